@@ -48,7 +48,7 @@ async function stranger(
   node: LocalNode,
   answer: (asked: Message) => Message | undefined,
 ): Promise<StrangerLink> {
-  const one = await link(await newStranger(), await targetOf(node), "127.0.0.1");
+  const one = await link(newStranger(), await targetOf(node), "127.0.0.1");
   if (one === undefined) throw new Error(`${node.plan.name} takes no stranger`);
   one.ws.on("message", (data: Buffer) => {
     const said = answer(decodeFrame(new Uint8Array(data)));

@@ -14,7 +14,7 @@ const nodes: { readonly transport: WsTransport; readonly address: string }[] = [
 let frames = 0;
 
 for (let i = 0; i < nodeCount; i++) {
-  const identity = await openNodeIdentity(new Uint8Array(32).fill(i + 1));
+  const identity = openNodeIdentity(new Uint8Array(32).fill(i + 1));
   const transport = await openWsTransport({
     identity,
     chainId: "bench",

@@ -3,7 +3,7 @@
 // a default; docs/reference/config.md, the environment variables and the flags are derived from it
 // (config/leaves.ts). Secrets never stand in it: keys and tokens are files that it names.
 
-import { z } from "zod";
+import * as z from "zod";
 import { contradictionsOf } from "./config/contradictions.ts";
 import { parseIpRange } from "./types/ip-range.ts";
 

@@ -38,7 +38,7 @@ export const TEST_LIMITS: Partial<PeerLimits> = {
 
 const silentMetrics: Metrics = { count: () => {}, gauge: () => {}, observe: () => {} };
 
-export const identityOf = (seed: number): Promise<NodeIdentity> =>
+export const identityOf = (seed: number): NodeIdentity =>
   openNodeIdentity(new Uint8Array(32).fill(seed));
 
 export class WsNodes {
@@ -54,7 +54,7 @@ export class WsNodes {
 
   /** A node that listens; start() makes it dial. */
   async node(seed: number, options: Partial<WsTransportOptions> = {}): Promise<WsTestNode> {
-    const identity = await identityOf(seed);
+    const identity = identityOf(seed);
     const log: LogLine[] = [];
     const host = options.host ?? "127.0.0.1";
     const transport = await openWsTransport({

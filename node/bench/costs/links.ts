@@ -20,7 +20,7 @@ const LARGE_BYTES = 16 * 1024;
 const nothing = (): void => undefined;
 
 async function open(seed: number, peers: readonly string[]) {
-  const identity = await openNodeIdentity(new Uint8Array(32).fill(seed));
+  const identity = openNodeIdentity(new Uint8Array(32).fill(seed));
   const transport = await openWsTransport({
     identity,
     chainId: "costs",

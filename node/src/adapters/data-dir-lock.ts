@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { ClassicLevel } from "classic-level";
-import { z } from "zod";
+import * as z from "zod";
 import { CodedError } from "../types/errors.ts";
 import { readPlainFile } from "./bounded-read.ts";
 import { errorCodeOf } from "./disk.ts";

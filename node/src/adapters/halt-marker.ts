@@ -3,7 +3,7 @@
 // (docs/adr/0024). As long as a file of that name stands there, whatever it holds, the node does not start. Clearing keeps it under another name: it is the proof.
 
 import { dirname, join } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { encodeCertificate } from "../codec/chain.ts";
 import { toHex } from "../codec/hex.ts";
 import type { Certificate, UnixMs, ValidatorSet } from "../types/chain.ts";

@@ -6,7 +6,7 @@
 
 import { renameSync } from "node:fs";
 import { open, rename } from "node:fs/promises";
-import { z } from "zod";
+import * as z from "zod";
 import type { Clock, Log, Timer } from "../ports.ts";
 import { faultsOf, reasonOf } from "../types/errors.ts";
 import { readPlainFile } from "./bounded-read.ts";

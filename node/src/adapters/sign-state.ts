@@ -3,7 +3,7 @@
 // Written and read by sign-state-file.ts.
 
 import { crc32 } from "node:zlib";
-import { z } from "zod";
+import * as z from "zod";
 import { fromHex, toHex } from "../codec/hex.ts";
 import type { SignStep } from "../ports.ts";
 import { fail, invariant, ok, type Result } from "../types/errors.ts";

@@ -3,7 +3,7 @@
 // may be left out. Called by commands/admin-commands.ts.
 
 import { connect, type TLSSocket } from "node:tls";
-import { z } from "zod";
+import * as z from "zod";
 import { readText } from "../adapters/local-files.ts";
 import { request } from "../adapters/node-http.ts";
 import { nodeIdOf } from "../crypto/pure-keys.ts";

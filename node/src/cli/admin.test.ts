@@ -21,7 +21,7 @@ beforeEach(async () => {
   writeFileSync(join(directory, "token"), `${TOKEN}\n`);
   seen = [];
   answer = { ok: true };
-  const identity = await openNodeIdentity(Uint8Array.from(NODE.seed));
+  const identity = openNodeIdentity(Uint8Array.from(NODE.seed));
   listener = await listenHttp(
     (request, response) => {
       let body = "";

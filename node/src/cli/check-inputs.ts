@@ -4,7 +4,7 @@
 // paid out by itself, a reward or a bond, has an id that is the hash of its own worth. An output of genesis is
 // checked against the genesis file where one was given.
 
-import { z } from "zod";
+import * as z from "zod";
 import { equalBytes } from "../codec/bytes.ts";
 import { decodeTransaction } from "../codec/chain.ts";
 import { fromHex, toHex } from "../codec/hex.ts";

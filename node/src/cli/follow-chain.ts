@@ -1,7 +1,7 @@
 // Follows a chain from a block that the user trusts to a later one, without trusting the node that shows them. Where
 // too many validators have changed in between, a block in the middle is asked for first. Called by `time-cli verify`.
 
-import { z } from "zod";
+import * as z from "zod";
 import { fromHex } from "../codec/hex.ts";
 import { decodeLightBlock } from "../codec/light-block.ts";
 import { judgeLightBlock, type LightRules, type TrustedHeader } from "../ledger/light-client.ts";

@@ -2,7 +2,7 @@
 // reached says nothing of the payment, so it is asked again until the time is over. No failure to ask
 // is a failure of the payment. Called by `time-cli send`.
 
-import { z } from "zod";
+import * as z from "zod";
 import { CodedError } from "../types/errors.ts";
 import type { CliIo } from "./cli-io.ts";
 import { ask, RemoteError, type RpcClient } from "./rpc-client.ts";

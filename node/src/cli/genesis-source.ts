@@ -4,7 +4,7 @@
 
 import { dirname, resolve } from "node:path";
 import { parse } from "yaml";
-import { z } from "zod";
+import * as z from "zod";
 import { readText } from "../adapters/local-files.ts";
 import { toHex } from "../codec/hex.ts";
 import { formatGenesis, type Genesis, GenesisFileSchema, parseGenesis } from "../genesis.ts";

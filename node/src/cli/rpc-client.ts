@@ -1,7 +1,7 @@
 // A JSON-RPC client of one URL. An error of the node keeps its code and next step, also where this
 // version does not know the code; everything else is RPC_UNREACHABLE or RPC_BAD_ANSWER.
 
-import { z } from "zod";
+import * as z from "zod";
 import { CodedError, faultsOf } from "../types/errors.ts";
 
 /** An error that the node answered with. */

@@ -1,7 +1,7 @@
 // Prepares a payment: asks the node for the chain, the fee rules and the coins; checks what it says;
 // builds and signs. The key never leaves this process. Called by `time-cli send`, which submits it.
 
-import { z } from "zod";
+import * as z from "zod";
 import { formatTime } from "../codec/amount.ts";
 import { encodeTransaction } from "../codec/chain.ts";
 import { fromHex, toHex } from "../codec/hex.ts";

@@ -2,7 +2,7 @@
 // kind and description. Derived from the schema, so that variables, flags and the reference page
 // can never lag behind it. Pure; used by the loader, the flags, describeConfig and the generator.
 
-import { z } from "zod";
+import * as z from "zod";
 import { NodeConfigSchema } from "../config.ts";
 
 type LeafKind = "string" | "integer" | "number" | "boolean" | "list";

@@ -213,7 +213,7 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   checkOwnKeys(config, chain, log);
   const signer = openSigner(options, chain);
   if (signer !== undefined) steps.add("validator key", () => signer.close());
-  const identity = await openNodeIdentity(readSeedFile(config.keys.nodeKeyFile).seed);
+  const identity = openNodeIdentity(readSeedFile(config.keys.nodeKeyFile).seed);
   const tools = { config, log, metrics: createMetrics({ runtime: true }) };
   const faults = await loadFaults(tools, chain);
   const isValidator = signer !== undefined;

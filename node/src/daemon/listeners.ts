@@ -9,7 +9,6 @@ import { systemClock, threadCpuMs } from "../adapters/system-clock.ts";
 import type { NodeIdentity } from "../adapters/ws-transport/handshake/node-identity.ts";
 import type { NodeConfig } from "../config.ts";
 import type { Faults } from "../faults/open-faults.ts";
-import { createAdminApp } from "../ops/admin-app.ts";
 import type { AdminFacts } from "../ops/admin-facts.ts";
 import type { BearerToken } from "../ops/bearer-token.ts";
 import { createOpsApp } from "../ops/ops-app.ts";
@@ -75,6 +74,8 @@ interface AdminParts {
 /** Its certificate is the one of the peer links: who knows the node id knows whom it talks to. */
 export async function openAdmin(parts: AdminParts): Promise<HttpListener> {
   const { config, log, identity, facts, token, faults } = parts;
+  // It brings express, 1.2 MB of code that a node without an admin token does not need.
+  const { createAdminApp } = await import("../ops/admin-app.ts");
   const app = createAdminApp({
     facts,
     token,

@@ -2,7 +2,7 @@
 // devnet.json in the devnet's directory, so that a kept devnet can be started again as it was.
 
 import { join } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 
 /** Loopback has 254 addresses; two cores have far less. */
 export const MAX_DEVNET_VALIDATORS = 100;

@@ -2,7 +2,7 @@
 // proof that they bite. Added to the admin application, so each request has shown its token.
 
 import type { Express } from "express";
-import { z } from "zod";
+import * as z from "zod";
 import { bodyOf } from "../ops/admin-body.ts";
 import { CodedError, orThrow } from "../types/errors.ts";
 import type { ActiveFaults } from "./active-faults.ts";

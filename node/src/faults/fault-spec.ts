@@ -1,7 +1,7 @@
 // The faults that a node can be given, as the admin API takes and lists them. One schema for the node, for what
 // runs experiments and for the operator (`@timecoin/node/fault-spec`). Times in ms, parts in permille. Pure.
 
-import { z } from "zod";
+import * as z from "zod";
 import { invariant } from "../types/errors.ts";
 
 /** So long a fault lasts at most: the node ends it, whatever has become of who asked for it. */

@@ -2,7 +2,7 @@
 // parameter is refused and never silently replaced by its default. What no schema can say (sums,
 // distinct keys, proofs) is checked by ../genesis.ts, the only caller.
 
-import { z } from "zod";
+import * as z from "zod";
 import { MAX_SATOSHI, SATOSHI_PER_TIME } from "../codec/amount.ts";
 import {
   MAX_ALLOCATIONS,

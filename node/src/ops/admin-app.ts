@@ -3,7 +3,7 @@
 // The daemon serves it over TLS, on a listener of its own.
 
 import express, { type Express, type Response } from "express";
-import { z } from "zod";
+import * as z from "zod";
 import type { Log } from "../ports.ts";
 import { CodedError, ERRORS, type ErrorCode, orThrow } from "../types/errors.ts";
 import { LOG_LEVELS } from "../types/log-level.ts";

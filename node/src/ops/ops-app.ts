@@ -1,8 +1,8 @@
-// The operations endpoints on express: metrics, probes and status; GET only, no state is changed.
+// The operations endpoints: metrics, probes and status; GET only, no state is changed.
 // Every probe answers JSON with `ok` and a reason. /livez proves no more than that the event loop
 // turns: a node that waits for others must not be restarted for it. The daemon mounts it.
 
-import express, { type Express, type Response } from "express";
+import type { RequestListener } from "node:http";
 import type { PromMetrics } from "../adapters/metrics.ts";
 import type { Log } from "../ports.ts";
 import type { OpsFacts } from "./ops-facts.ts";
@@ -32,52 +32,63 @@ function shared<T>(make: () => Promise<T>): () => Promise<T> {
   };
 }
 
+interface Answer {
+  readonly status: number;
+  readonly type: string;
+  readonly text: string;
+}
+
+type Route = () => Answer | Promise<Answer>;
+
+const json = (status: number, value: unknown): Answer => ({
+  status,
+  type: "application/json; charset=utf-8",
+  text: JSON.stringify(value),
+});
+
 /** `refusal` is the HTTP status where the verdict is no. */
-function answer(response: Response, { ok, reason }: Verdict, refusal: number): void {
-  response.status(ok ? 200 : refusal).json({ ok, reason });
+const verdict = ({ ok, reason }: Verdict, refusal = 503): Answer =>
+  json(ok ? 200 : refusal, { ok, reason });
+
+const started = (ok: boolean): Verdict => ({ ok, reason: ok ? "started" : "is still starting" });
+
+function routesOf({ facts, metrics }: OpsAppOptions): ReadonlyMap<string, Route> {
+  const metricsText = shared(() => metrics.text());
+  return new Map<string, Route>([
+    ["/livez", () => verdict({ ok: true, reason: "the event loop turns" })],
+    ["/startupz", () => verdict(started(facts.isStarted()))],
+    ["/readyz", () => verdict(ready(facts.isStarted(), facts.status()))],
+    ["/caught-up", () => verdict(caughtUp(facts.status()))],
+    ["/safe-to-stop", () => verdict(safeToStop(facts.status(), facts.nowMs()), 409)],
+    ["/status", () => json(200, facts.status())],
+    [
+      "/metrics",
+      async () => ({ status: 200, type: metrics.contentType, text: await metricsText() }),
+    ],
+  ]);
 }
 
 /** The operations application, for listenHttp. */
-export function createOpsApp({ facts, metrics, log }: OpsAppOptions): Express {
-  const metricsText = shared(() => metrics.text());
-  const app = express();
-  app.disable("x-powered-by");
-  app.disable("etag");
-  app.use((_request, response, next) => {
-    response.set("cache-control", "no-store");
-    next();
-  });
-  app.get("/livez", (_request, response) => {
-    answer(response, { ok: true, reason: "the event loop turns" }, 503);
-  });
-  app.get("/startupz", (_request, response) => {
-    const ok = facts.isStarted();
-    answer(response, { ok, reason: ok ? "started" : "is still starting" }, 503);
-  });
-  app.get("/readyz", (_request, response) => {
-    answer(response, ready(facts.isStarted(), facts.status()), 503);
-  });
-  app.get("/caught-up", (_request, response) => {
-    answer(response, caughtUp(facts.status()), 503);
-  });
-  app.get("/safe-to-stop", (_request, response) => {
-    answer(response, safeToStop(facts.status(), facts.nowMs()), 409);
-  });
-  app.get("/status", (_request, response) => {
-    response.json(facts.status());
-  });
-  app.get("/metrics", (_request, response, next) => {
-    metricsText().then((text) => response.type(metrics.contentType).send(text), next);
-  });
-  app.use((_request, response) => {
-    const paths = ["/livez", "/startupz", "/readyz", "/caught-up", "/safe-to-stop", "/status"];
-    response.status(404).json({ ok: false, reason: `GET one of ${paths.join(", ")}, /metrics` });
-  });
-  const onError: express.ErrorRequestHandler = (cause: unknown, request, response, next) => {
-    log.error({ path: request.path, cause }, "operations request failed");
-    if (response.headersSent) next(cause);
-    else response.status(500).json({ ok: false, reason: "failed; the node's log has the cause" });
+export function createOpsApp(options: OpsAppOptions): RequestListener {
+  const routes = routesOf(options);
+  const unknown = json(404, { ok: false, reason: `GET one of ${[...routes.keys()].join(", ")}` });
+  const answerTo = async (method: string | undefined, path: string): Promise<Answer> => {
+    const route = method === "GET" || method === "HEAD" ? routes.get(path) : undefined;
+    try {
+      return route === undefined ? unknown : await route();
+    } catch (cause) {
+      options.log.error({ path, cause }, "operations request failed");
+      return json(500, { ok: false, reason: "failed; the node's log has the cause" });
+    }
   };
-  app.use(onError);
-  return app;
+  return ({ method, url = "" }, response) => {
+    const [path = ""] = url.split("?");
+    void answerTo(method, path.replace(/\/$/, "")).then(({ status, type, text }) => {
+      response.statusCode = status;
+      return response
+        .setHeader("content-type", type)
+        .setHeader("cache-control", "no-store")
+        .end(text);
+    });
+  };
 }

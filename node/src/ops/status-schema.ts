@@ -2,7 +2,7 @@
 // parse it with this very schema (`@timecoin/node/status`). It changes additively only; readers drop
 // fields they do not know. Claims, not proofs: whoever must be sure verifies certificates. Pure.
 
-import { z } from "zod";
+import * as z from "zod";
 
 const hash = (what: string) =>
   z

@@ -2,7 +2,7 @@
 // come by name or by position, in the order of the schema's keys; unknown and surplus ones are
 // refused. The reference page is generated from the same rows. Pure but for what handlers ask.
 
-import { z } from "zod";
+import * as z from "zod";
 import { CodedError, faultsOf } from "../types/errors.ts";
 import type { NodeFacts } from "./node-facts.ts";
 

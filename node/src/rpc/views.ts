@@ -2,7 +2,7 @@
 // Names that Bitcoin's RPC has are kept (txid, vout, confirmations); hashes are lowercase hex, amounts
 // decimal TIME and satoshi text, never floating point. Pure.
 
-import { z } from "zod";
+import * as z from "zod";
 import { formatTime } from "../codec/amount.ts";
 import { blockSizeBytes, transactionSizeBytes } from "../codec/chain.ts";
 import { toHex } from "../codec/hex.ts";

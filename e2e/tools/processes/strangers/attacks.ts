@@ -70,7 +70,7 @@ async function sybils({ targets: [target] }: World): Promise<never> {
     for (;;) {
       const number = next++ % SYBILS;
       const address = `127.1.${number >> 2}.${1 + (number & 3)}`;
-      if ((await link(await newStranger(), target, address)) === undefined) await sleep(RETRY_MS);
+      if ((await link(newStranger(), target, address)) === undefined) await sleep(RETRY_MS);
     }
   });
 }

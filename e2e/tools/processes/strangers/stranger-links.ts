@@ -61,7 +61,7 @@ export function linked(misdeed: Misdeed): Attack {
 
 async function again({ act, asked }: Misdeed, world: World): Promise<never> {
   for (;;) {
-    const stranger = await link(await newStranger(), anyTarget(world.targets), anyAddress());
+    const stranger = await link(newStranger(), anyTarget(world.targets), anyAddress());
     if (stranger === undefined) {
       await sleep(RETRY_MS);
       continue;

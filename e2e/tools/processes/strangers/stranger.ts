@@ -40,7 +40,7 @@ const clock = {
   },
 };
 
-export const newStranger = (): Promise<NodeIdentity> => openNodeIdentity(randomBytes(KEY_BYTES));
+export const newStranger = (): NodeIdentity => openNodeIdentity(randomBytes(KEY_BYTES));
 
 /** TCP alone; undefined where it is refused. */
 export async function halfOpen(target: Target, localAddress: string): Promise<Socket | undefined> {

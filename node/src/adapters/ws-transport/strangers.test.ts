@@ -24,7 +24,7 @@ describe("strangers", () => {
 
   /** A linked stranger with a fresh key. */
   const stranger = async (node: WsTestNode, localAddress: string, hello = helloOf()) => {
-    const identity = await openNodeIdentity(randomBytes(32));
+    const identity = openNodeIdentity(randomBytes(32));
     const peer = await rawPeer(node.transport.port, identity, hello, { localAddress });
     closers.push(() => peer.ws.terminate());
     return { ...peer, identity };
@@ -98,7 +98,7 @@ describe("strangers", () => {
 
   it("that flood WebSocket pings are banned", async () => {
     const a = await nodes.listening();
-    const identity = await openNodeIdentity(randomBytes(32));
+    const identity = openNodeIdentity(randomBytes(32));
     const codes: number[] = [];
     while (codes.at(-1) !== BANNED && codes.length < 10) {
       const settings = { localAddress: "127.1.0.1" };

@@ -64,7 +64,7 @@ describe("ws transport against what the network brings", () => {
     hello: Hello,
     { exported, seed = 50 }: { exported?: Uint8Array; seed?: number } = {},
   ): Promise<number> => {
-    const identity = await identityOf(seed);
+    const identity = identityOf(seed);
     const socket = await rawTls(node.transport.port, identity);
     const ws = await rawWebSocket(socket);
     const closed = closeCode(ws);
@@ -118,7 +118,7 @@ describe("ws transport against what the network brings", () => {
 
     it("signed for another channel is refused", async () => {
       const a = await nodes.listening();
-      const first = await rawTls(a.transport.port, await identityOf(50));
+      const first = await rawTls(a.transport.port, identityOf(50));
       const exported = exportedOf(first);
       first.destroy();
       expect(await refusalOf(a, helloOf(), { exported })).toBe(4004);
@@ -132,8 +132,8 @@ describe("ws transport against what the network brings", () => {
 
     it("signed by another key than TLS proved is refused", async () => {
       const a = await nodes.listening();
-      const stranger = await identityOf(51);
-      const socket = await rawTls(a.transport.port, await identityOf(50));
+      const stranger = identityOf(51);
+      const socket = await rawTls(a.transport.port, identityOf(50));
       const ws = await rawWebSocket(socket);
       const closed = closeCode(ws);
       ws.send(encodeHello(helloOf(), exportedOf(socket), (message) => stranger.sign(message)));
@@ -142,7 +142,7 @@ describe("ws transport against what the network brings", () => {
 
     it("must be the first frame: nothing else reaches a handler", async () => {
       const a = await nodes.listening();
-      const ws = await rawWebSocket(await rawTls(a.transport.port, await identityOf(50)));
+      const ws = await rawWebSocket(await rawTls(a.transport.port, identityOf(50)));
       const closed = closeCode(ws);
       ws.send(Uint8Array.of(0x11, 1, 2, 3));
       expect(await closed).toBe(4012);
@@ -152,7 +152,7 @@ describe("ws transport against what the network brings", () => {
 
     it("cannot be preceded by many bytes", async () => {
       const a = await nodes.listening();
-      const ws = await rawWebSocket(await rawTls(a.transport.port, await identityOf(50)));
+      const ws = await rawWebSocket(await rawTls(a.transport.port, identityOf(50)));
       const closed = closeCode(ws);
       ws.send(new Uint8Array(100_000), { fin: false });
       await closed;
@@ -163,7 +163,7 @@ describe("ws transport against what the network brings", () => {
   describe("identity", () => {
     it("of another node than the one dialled is refused before any HTTP", async () => {
       const a = await nodes.listening();
-      const wrong = (await identityOf(77)).nodeId;
+      const wrong = identityOf(77).nodeId;
       const b = await nodes.node(2, { peers: [a.address.replace(a.id, wrong)] });
       b.start();
       await until(() => logged(b, "PEER_IDENTITY") !== undefined, "logged");
@@ -188,7 +188,7 @@ describe("ws transport against what the network brings", () => {
 
     it("without an Ed25519 certificate is refused by the listener", async () => {
       const a = await nodes.listening();
-      const socket = await rawTls(a.transport.port, await identityOf(50), {
+      const socket = await rawTls(a.transport.port, identityOf(50), {
         ...(await otherCertificate()),
         sigalgs: "ed25519:ecdsa_secp256r1_sha256",
       });
@@ -211,7 +211,7 @@ describe("ws transport against what the network brings", () => {
 
     // OpenSSL would check each of them before anything here hears of it.
     const chainOf = async (seed: number): Promise<{ cert: string; key: string }> => {
-      const { cert, key } = (await identityOf(seed)).serverOptions() as {
+      const { cert, key } = identityOf(seed).serverOptions() as {
         cert: string;
         key: string;
       };
@@ -221,7 +221,7 @@ describe("ws transport against what the network brings", () => {
 
     it("with a chain of certificates is refused by the listener before they are read", async () => {
       const a = await nodes.listening();
-      const linked = rawPeer(a.transport.port, await identityOf(50), helloOf(), await chainOf(50));
+      const linked = rawPeer(a.transport.port, identityOf(50), helloOf(), await chainOf(50));
       await expect(linked).rejects.toThrow();
       expect(logged(a, "PEER_HANDSHAKE_FAILED")?.detail).toContain("more than one certificate");
     });
@@ -234,14 +234,14 @@ describe("ws transport against what the network brings", () => {
       await once(server, "listening");
       const { port } = server.address() as AddressInfo;
       const b = await nodes.listening();
-      b.transport.learn([`${(await identityOf(50)).nodeId}@127.0.0.1:${port}`], "");
+      b.transport.learn([`${identityOf(50).nodeId}@127.0.0.1:${port}`], "");
       await until(() => logged(b, "PEER_HANDSHAKE_FAILED") !== undefined, "logged");
       expect(logged(b, "PEER_HANDSHAKE_FAILED")?.detail).toContain("more than one certificate");
     });
 
     it("is proved anew each time: a TLS session is never resumed", async () => {
       const a = await nodes.listening();
-      const identity = await identityOf(50);
+      const identity = identityOf(50);
       const first = await rawTls(a.transport.port, identity);
       const [session] = (await once(first, "session")) as [Buffer];
       first.destroy();
@@ -273,7 +273,7 @@ describe("ws transport against what the network brings", () => {
 
     it("that speaks HTTP but does not upgrade is refused", async () => {
       const a = await nodes.listening();
-      const socket = await rawTls(a.transport.port, await identityOf(50));
+      const socket = await rawTls(a.transport.port, identityOf(50));
       socket.write("GET / HTTP/1.1\r\nhost: x\r\n\r\n");
       socket.resume();
       await once(socket, "close");
@@ -285,7 +285,7 @@ describe("ws transport against what the network brings", () => {
       [
         "stops after TLS, in the middle of the HTTP head",
         async (port: number) => {
-          const socket = await rawTls(port, await identityOf(50));
+          const socket = await rawTls(port, identityOf(50));
           socket.write("GET / HTTP/1.1\r\nx-slow: ");
           return socket;
         },
@@ -293,7 +293,7 @@ describe("ws transport against what the network brings", () => {
       [
         "stops before its hello",
         async (port: number) => {
-          const socket = await rawTls(port, await identityOf(50));
+          const socket = await rawTls(port, identityOf(50));
           await rawWebSocket(socket);
           return socket;
         },
@@ -338,7 +338,7 @@ describe("ws transport against what the network brings", () => {
   describe("a linked peer", () => {
     it("that sends a frame above the limit is dropped, and both sides know why", async () => {
       const a = await nodes.listening();
-      const { ws } = await rawPeer(a.transport.port, await identityOf(50));
+      const { ws } = await rawPeer(a.transport.port, identityOf(50));
       await until(() => a.transport.peers().length === 1, "linked");
       const closed = closeCode(ws);
       ws.send(new Uint8Array(MAX_FRAME_BYTES + 1).fill(0x11));
@@ -352,7 +352,7 @@ describe("ws transport against what the network brings", () => {
       ["an empty frame", new Uint8Array(0)],
     ])("that sends %s is dropped", async (_, frame) => {
       const a = await nodes.listening();
-      const { ws } = await rawPeer(a.transport.port, await identityOf(50));
+      const { ws } = await rawPeer(a.transport.port, identityOf(50));
       const closed = closeCode(ws);
       ws.send(frame);
       expect(await closed).toBe(4012);
@@ -362,7 +362,7 @@ describe("ws transport against what the network brings", () => {
 
     it("that does not read is dropped when consensus frames pile up", async () => {
       const a = await nodes.listening({ limits: { maxSendBufferBytes: 4 * 1024 * 1024 } });
-      const { socket } = await rawPeer(a.transport.port, await identityOf(50));
+      const { socket } = await rawPeer(a.transport.port, identityOf(50));
       closers.push(() => socket.destroy());
       const [peer] = a.transport.peers();
       socket.pause();
@@ -374,7 +374,7 @@ describe("ws transport against what the network brings", () => {
 
     it("that does not read is dropped when nothing was taken for a while", async () => {
       const a = await nodes.listening({ limits: { stallTimeoutMs: 200 } });
-      const { socket } = await rawPeer(a.transport.port, await identityOf(50));
+      const { socket } = await rawPeer(a.transport.port, identityOf(50));
       closers.push(() => socket.destroy());
       const [peer] = a.transport.peers();
       socket.pause();
@@ -391,7 +391,7 @@ describe("ws transport against what the network brings", () => {
 
     it("that sends faster than its rate is slowed down, not dropped, and loses nothing", async () => {
       const a = await nodes.listening({ limits: { rateBytesPerSec: 8 * 1024 * 1024 } });
-      const { ws } = await rawPeer(a.transport.port, await identityOf(50));
+      const { ws } = await rawPeer(a.transport.port, identityOf(50));
       const frame = new Uint8Array(1024 * 1024).fill(0x22);
       for (let i = 0; i < 12; i++) ws.send(frame);
       await until(() => a.events.frames.length === 12, "all arrived");
@@ -401,7 +401,7 @@ describe("ws transport against what the network brings", () => {
 
     it("that was restarted takes the place of its dead link", async () => {
       const a = await nodes.listening();
-      const identity = await identityOf(50);
+      const identity = identityOf(50);
       const first = await rawPeer(a.transport.port, identity);
       const closed = closeCode(first.ws);
       const session = new Uint8Array(16).fill(2);
@@ -416,7 +416,7 @@ describe("ws transport against what the network brings", () => {
 
   describe("limits", () => {
     it("refuse a stranger above maxInbound, while a configured peer has a place besides", async () => {
-      const known = await identityOf(4);
+      const known = identityOf(4);
       // Nobody listens on the port that it is configured with: its link comes in from outside.
       const peers = [`${known.nodeId}@127.0.0.1:1`];
       const a = await nodes.listening({ peers, limits: { maxInbound: 1 } });
@@ -438,7 +438,7 @@ describe("ws transport against what the network brings", () => {
 
     it("refuse more links from one address than maxPerIp", async () => {
       const a = await nodes.listening({ limits: { maxPerIp: 1 } });
-      const { ws } = await rawPeer(a.transport.port, await identityOf(50));
+      const { ws } = await rawPeer(a.transport.port, identityOf(50));
       expect(await refusalOf(a, helloOf(), { seed: 51 })).toBe(4006);
       expect(logged(a, "PEER_TOO_MANY")).toBeDefined();
       ws.terminate();
@@ -504,7 +504,7 @@ describe("ws transport against what the network brings", () => {
   });
 
   it("does not open where p2p.refuse names itself", async () => {
-    const { nodeId } = await identityOf(70);
+    const { nodeId } = identityOf(70);
     const failure = await nodes.node(70, { refuse: [nodeId] }).catch((error: unknown) => error);
     expect(failure).toMatchObject({ code: "PEER_SELF" });
     expect(String(failure)).toContain("p2p.refuse");
@@ -512,7 +512,7 @@ describe("ws transport against what the network brings", () => {
 
   it("leaves itself out of a list of peers that all nodes share", async () => {
     const other = await nodes.node(71);
-    const { nodeId } = await identityOf(70);
+    const { nodeId } = identityOf(70);
     const peers = [`${nodeId}@127.0.0.1:9`, other.address];
     const one = await nodes.node(70, { peers });
     other.start();

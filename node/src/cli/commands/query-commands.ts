@@ -2,7 +2,7 @@
 // original CLI: the method's words with dashes.
 
 import { type Command, InvalidArgumentError } from "commander";
-import { z } from "zod";
+import * as z from "zod";
 import { wholeNumber } from "../../config/whole-number.ts";
 import { callAdmin } from "../admin-client.ts";
 import type { CliIo } from "../cli-io.ts";

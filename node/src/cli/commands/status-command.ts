@@ -2,7 +2,7 @@
 // is what the node says; the RPC's own commands show the rest.
 
 import type { Command } from "commander";
-import { z } from "zod";
+import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
 import { printable } from "../print.ts";
 import { ask } from "../rpc-client.ts";

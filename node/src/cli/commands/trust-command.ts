@@ -1,7 +1,7 @@
 // `time-cli trusted-block`: the node's newest block as --trust takes it. Whoever runs it vouches for that node.
 
 import { type Command } from "commander";
-import { z } from "zod";
+import * as z from "zod";
 import { CodedError } from "../../types/errors.ts";
 import type { CliIo } from "../cli-io.ts";
 import { ask } from "../rpc-client.ts";

@@ -3,7 +3,7 @@
 // process.
 
 import type { Command } from "commander";
-import { z } from "zod";
+import * as z from "zod";
 import { readKeyFile } from "../../adapters/local-files.ts";
 import { equalBytes } from "../../codec/bytes.ts";
 import { fromHex, toHex } from "../../codec/hex.ts";

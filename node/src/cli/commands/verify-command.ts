@@ -2,7 +2,7 @@
 // is trusted is the genesis file and, where given, one block (docs/protocol.md#light-clients).
 
 import type { Command } from "commander";
-import { z } from "zod";
+import * as z from "zod";
 import { equalBytes } from "../../codec/bytes.ts";
 import { decodeBlock } from "../../codec/chain.ts";
 import { toHex } from "../../codec/hex.ts";

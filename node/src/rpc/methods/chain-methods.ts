@@ -1,6 +1,6 @@
 // RPC methods about the chain: its head, blocks, and the network's identity.
 
-import { z } from "zod";
+import * as z from "zod";
 import { encodeBlock } from "../../codec/chain.ts";
 import { fromHex, toHex } from "../../codec/hex.ts";
 import { blockHashOf } from "../../crypto/ids.ts";

@@ -1,6 +1,6 @@
 // RPC methods about this node: mempool, peers, consensus, uptime.
 
-import { z } from "zod";
+import * as z from "zod";
 import { toHex } from "../../codec/hex.ts";
 import { nodeIdOf } from "../../crypto/pure-keys.ts";
 import { defineMethod, hash, height, noParams } from "../method.ts";

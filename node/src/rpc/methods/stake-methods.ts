@@ -1,6 +1,6 @@
 // RPC methods about what validators have at stake: their bonds, and the evidence that has cost somebody a part.
 
-import { z } from "zod";
+import * as z from "zod";
 import { toHex } from "../../codec/hex.ts";
 import { decodeAddress } from "../../crypto/address.ts";
 import { addressNetworkOf } from "../../genesis.ts";

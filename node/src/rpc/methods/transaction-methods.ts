@@ -1,7 +1,7 @@
 // RPC methods about transactions: submit, find, wait for finality. A transaction in a committed block
 // is final: there is no reorganisation below a certificate.
 
-import { z } from "zod";
+import * as z from "zod";
 import { decodeTransaction, encodeTransaction } from "../../codec/chain.ts";
 import { fromHex, toHex } from "../../codec/hex.ts";
 import { blockHashOf } from "../../crypto/ids.ts";

@@ -1,7 +1,7 @@
 // RPC methods about validators: who votes and when, who joins or leaves, and what is at stake. Whoever wants to
 // join or leave sends a transaction (`time-cli validator`).
 
-import { z } from "zod";
+import * as z from "zod";
 import { equalBytes } from "../../codec/bytes.ts";
 import { toHex } from "../../codec/hex.ts";
 import { encodeLightBlock } from "../../codec/light-block.ts";

@@ -1,6 +1,6 @@
 // RPC methods about addresses and their coins. The node holds no wallet: keys stay with the client.
 
-import { z } from "zod";
+import * as z from "zod";
 import { toHex } from "../../codec/hex.ts";
 import { decodeAddress } from "../../crypto/address.ts";
 import { addressNetworkOf } from "../../genesis.ts";

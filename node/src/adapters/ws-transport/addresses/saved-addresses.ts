@@ -2,7 +2,7 @@
 // strangers were linked at the end (anchors: they are dialled first, so a restart does not hand the node to
 // whoever shouts loudest), and at which addresses protected peers were. Configured peers are not in it.
 
-import { z } from "zod";
+import * as z from "zod";
 import type { Clock, Log } from "../../../ports.ts";
 import { MAX_PEER_ADDRESS_BYTES } from "../../../types/limits.ts";
 import { SavedFile } from "../../saved-file.ts";

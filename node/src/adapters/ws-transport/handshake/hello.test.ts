@@ -8,7 +8,7 @@ import type { NodeIdentity } from "./node-identity.ts";
 const exported = new Uint8Array(32).fill(4);
 let identity: NodeIdentity;
 beforeAll(async () => {
-  identity = await identityOf(5);
+  identity = identityOf(5);
 });
 
 const hello = helloOf({ listenAddress: "node-1.example.:24100", role: "validator" });

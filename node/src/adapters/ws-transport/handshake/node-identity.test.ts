@@ -6,24 +6,24 @@ import { otherCertificate } from "../../../../test/raw-peer.ts";
 import { nodeIdOf, publicKeyOf } from "../../../crypto/pure-keys.ts";
 import { openNodeIdentity, peerKeyOf } from "./node-identity.ts";
 
-const certificateOf = async (seed: Uint8Array): Promise<X509Certificate> => {
-  const { cert } = (await openNodeIdentity(seed)).serverOptions();
+const certificateOf = (seed: Uint8Array): X509Certificate => {
+  const { cert } = openNodeIdentity(seed).serverOptions();
   return new X509Certificate(String(cert));
 };
 
 describe("node identity", () => {
-  it("shows the seed's own key in its certificate, and wipes the seed", async () => {
+  it("shows the seed's own key in its certificate, and wipes the seed", () => {
     const seed = new Uint8Array(32).fill(6);
     const nodeKey = publicKeyOf(seed);
-    const identity = await openNodeIdentity(seed);
+    const identity = openNodeIdentity(seed);
     expect(seed.every((byte) => byte === 0)).toBe(true);
     expect(identity).toMatchObject({ nodeKey, nodeId: nodeIdOf(nodeKey) });
-    const certificate = await certificateOf(new Uint8Array(32).fill(6));
+    const certificate = certificateOf(new Uint8Array(32).fill(6));
     expect(peerKeyOf(certificate)).toEqual({ ok: true, value: nodeKey });
   });
 
-  it("holds no secret in what a log or an error could print", async () => {
-    const identity = await openNodeIdentity(new Uint8Array(32).fill(6));
+  it("holds no secret in what a log or an error could print", () => {
+    const identity = openNodeIdentity(new Uint8Array(32).fill(6));
     expect(JSON.stringify(identity)).not.toContain("PRIVATE");
     expect(JSON.stringify(identity)).not.toContain("06".repeat(32));
   });

@@ -3,17 +3,16 @@
 // unset clock cannot cut a node off. The secret stays in closures and in OpenSSL's memory; no property
 // and no log line shows it.
 
-import "reflect-metadata";
-import { constants, webcrypto, type X509Certificate } from "node:crypto";
+import { constants, type X509Certificate } from "node:crypto";
 import {
   type CommonConnectionOptions,
   createSecureContext,
   type SecureContextOptions,
 } from "node:tls";
-import { X509CertificateGenerator } from "@peculiar/x509";
 import { isTorsionFreeNative, openSigningKey } from "../../../crypto/keys.ts";
 import { nodeIdOf, type Seed } from "../../../crypto/pure-keys.ts";
 import { fail, ok, type Result } from "../../../types/errors.ts";
+import { selfSignedCertificate } from "./self-signed.ts";
 
 export interface NodeIdentity {
   readonly nodeId: string;
@@ -26,17 +25,14 @@ export interface NodeIdentity {
   linkOptions(): CommonConnectionOptions;
 }
 
-const ED25519 = { name: "Ed25519" };
 /** RFC 8410: the fixed head of a PKCS #8 key, then the 32 bytes of the seed. */
 const PKCS8_HEAD = Buffer.from("302e020100300506032b657004220420", "hex");
-const NOT_BEFORE = new Date("2020-01-01T00:00:00Z");
-const NOT_AFTER = new Date("9999-12-31T23:59:59Z");
 
 /** The identity of a seed. Overwrites the caller's seed. */
-export async function openNodeIdentity(seed: Seed): Promise<NodeIdentity> {
+export function openNodeIdentity(seed: Seed): NodeIdentity {
   const pkcs8 = Buffer.concat([PKCS8_HEAD, seed]);
   const key = openSigningKey(seed);
-  const certificate = await selfSigned(pkcs8, key.publicKey);
+  const certificate = pem("CERTIFICATE", selfSignedCertificate(key));
   const privateKey = pem("PRIVATE KEY", pkcs8);
   pkcs8.fill(0);
   const settings: SecureContextOptions = {
@@ -78,25 +74,6 @@ export function peerKeyOf(
   const { x } = publicKey.export({ format: "jwk" });
   const key = Uint8Array.from(Buffer.from(x ?? "", "base64url"));
   return isTorsionFreeNative(key) ? ok(key) : refuse("the key is not a sound Ed25519 point");
-}
-
-async function selfSigned(pkcs8: Uint8Array<ArrayBuffer>, nodeKey: Uint8Array): Promise<string> {
-  const { subtle } = webcrypto;
-  const privateKey = await subtle.importKey("pkcs8", pkcs8, ED25519, false, ["sign"]);
-  const publicBytes = Uint8Array.from(nodeKey);
-  const publicKey = await subtle.importKey("raw", publicBytes, ED25519, true, ["verify"]);
-  const certificate = await X509CertificateGenerator.createSelfSigned(
-    {
-      serialNumber: "01",
-      name: "CN=timecoin-node",
-      notBefore: NOT_BEFORE,
-      notAfter: NOT_AFTER,
-      keys: { privateKey, publicKey },
-      signingAlgorithm: ED25519,
-    },
-    webcrypto,
-  );
-  return certificate.toString("pem");
 }
 
 function pem(label: string, der: Buffer): string {

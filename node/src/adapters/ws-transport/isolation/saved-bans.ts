@@ -1,6 +1,6 @@
 // The ban list as a file: bans.json in the data directory. Read at start, so that a restart frees nobody.
 
-import { z } from "zod";
+import * as z from "zod";
 import type { Clock, Log } from "../../../ports.ts";
 import { MAX_BAN_REASON_CHARS, MAX_BANS } from "../../../types/bans.ts";
 import { SavedFile } from "../../saved-file.ts";
