@@ -126,7 +126,7 @@ async function countPackages(source: string, names: readonly Program[]): Promise
 async function build(source: string, names: readonly Program[]): Promise<void> {
   const output = join(source, "output");
   mkdirSync(output, { recursive: true });
-  const flags = ["-v", "-mod=mod", "-trimpath", "-ldflags", ldflags, "-o", `${output}/`];
+  const flags = ["-v", "-mod=mod", "-ldflags", ldflags, "-o", `${output}/`];
   const paths = names.map((name) => packages[name]);
   const args = ["build", ...flags, ...paths];
   await runGo({ cwd: source, timeoutMs: buildTimeoutMs, log, args });

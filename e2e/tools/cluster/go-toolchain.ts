@@ -55,7 +55,8 @@ export async function runGo(command: GoCommand): Promise<RunResult> {
     logFile: log,
     env: {
       CGO_ENABLED: "0",
-      GOFLAGS: "-buildvcs=false -modcacherw",
+      // The same for all builds, so that they share what is compiled. The linker drops debug data anyway.
+      GOFLAGS: "-buildvcs=false -modcacherw -trimpath -gcflags=all=-dwarf=false",
       GOWORK: "off",
       GOCACHE: cachePath("go-build"),
       GOMODCACHE: cachePath("go-mod"),

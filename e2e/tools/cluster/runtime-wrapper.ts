@@ -32,7 +32,7 @@ export async function ensureRuntimeWrapper(progress: Progress): Promise<string> 
       const common = { cwd: directory, timeoutMs: 180_000, log: "runtime-wrapper" };
       await runGo({ ...common, args: ["test", "./..."] });
       const ldflags = `-s -w -X main.runtimePath=${runtime}`;
-      await runGo({ ...common, args: ["build", "-trimpath", "-ldflags", ldflags, "-o", "runc"] });
+      await runGo({ ...common, args: ["build", "-ldflags", ldflags, "-o", "runc"] });
       for (const name of sources) rmSync(join(directory, name));
     });
   });
