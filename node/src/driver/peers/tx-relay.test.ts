@@ -471,3 +471,35 @@ describe("TxRelay", () => {
     expect(sent).toEqual([]);
   });
 });
+
+describe("a block that overtakes an answer", () => {
+  const blockOf = (...txs: readonly Transaction[]) => ({
+    txids: txs.map(({ body }) => txidOf(body)),
+    witnessIds: txs.map(witnessIdOf),
+  });
+
+  it("does not hold up the peer that answers", () => {
+    const [taken, left] = [txOf(0), txOf(1)];
+    const { relay, all, receive, vain, held } = world(1, {
+      refuse: (tx) => (tx === taken ? "TX_INPUT_MISSING" : undefined),
+    });
+    relay.announced(first(all), [taken, left].map(witnessIdOf));
+    relay.committed(blockOf(taken));
+    receive(first(all), [taken, left]);
+    expect(vain).toEqual([]);
+    expect([...held.keys()]).toEqual([idOf(left)]);
+  });
+
+  it("ends the question, so that the next one is asked at once", () => {
+    const { relay, all, idsSent } = world(1);
+    relay.announced(first(all), [txOf(0), txOf(1)].map(witnessIdOf));
+    relay.announced(first(all), [witnessIdOf(txOf(2))]);
+    relay.committed(blockOf(txOf(0)));
+    expect(idsSent("getTxs")).toEqual([["p0", 2]]);
+    relay.committed(blockOf(txOf(1)));
+    expect(idsSent("getTxs")).toEqual([
+      ["p0", 2],
+      ["p0", 1],
+    ]);
+  });
+});

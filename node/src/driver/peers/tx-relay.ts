@@ -197,6 +197,8 @@ export class TxRelay {
   committed({ txids, witnessIds }: Pick<AppliedBlock, "txids" | "witnessIds">): void {
     for (const id of witnessIds) this.#final.add(toHex(id));
     if (this.#early.size > 0) for (const txid of txids) this.#bringIn(toHex(txid));
+    this.#wants.dropSettled((hex) => this.#isHere(hex));
+    for (const peerId of this.#wants.announcers()) this.#ask(peerId);
     const nowMs = this.#parts.clock.monotonicMs();
     if (nowMs - this.#saidAgainAtMs < AGAIN_MS) return;
     const passedOver = this.#parts.pool.passedOver(MAX_TX_IDS);
@@ -268,6 +270,8 @@ export class TxRelay {
       this.#parts.metrics.count("p2p_dropped_total", { reason: "unsolicited" });
       return true;
     }
+    // A block has overtaken the answer. That is no fault of the peer, and under load it happens all the time.
+    if (this.#final.has(witnessId)) return true;
     const taken = this.#take(identified, "peer");
     if (taken.ok || taken.code === "TX_KNOWN") this.#undelivered.set(peer.id, -FORGIVEN_IDS);
     else if (FAULTS.has(taken.code)) {

@@ -137,6 +137,16 @@ export class TxWants {
     return over;
   }
 
+  /** Ends the questions for which nothing is missing any more: a peer says nothing of what a block took from it. */
+  dropSettled(isHere: (hex: HashHex) => boolean): void {
+    for (const announcer of this.#announcers.values()) {
+      const ids = announcer.question?.ids;
+      if (ids === undefined || ![...ids].every(isHere)) continue;
+      announcer.question = undefined;
+      for (const hex of ids) this.#notAsked(hex);
+    }
+  }
+
   /** Peers that have announced what could be asked for. */
   *announcers(): Iterable<string> {
     for (const [peerId, { offered, question }] of this.#announcers)
