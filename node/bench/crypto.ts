@@ -97,7 +97,7 @@ const GROUPS: readonly (readonly [title: string, candidates: readonly Candidate[
   [
     "SHAKE128 to 2,048 bytes",
     [
-      ["shake128", () => shake128(LTHASH_BYTES, element)],
+      ["shake128", () => shake128(Buffer.allocUnsafe(LTHASH_BYTES), element)],
       ["@noble/hashes", () => shake128Noble(element, { dkLen: LTHASH_BYTES })],
     ],
   ],

@@ -34,15 +34,15 @@ describe("sha256", () => {
 
 describe("shake128", () => {
   it("gives the FIPS 202 examples", () => {
-    expect(toHex(shake128(32))).toBe(
+    expect(toHex(shake128(Buffer.alloc(32), text("")))).toBe(
       "7f9c2ba4e88f827d616045507605853ed73b8093f6efbc88eb1a6eacfa66ef26",
     );
-    expect(toHex(shake128(16, text("a"), text("bc")))).toBe("5881092dd818bf5cf8a3ddb793fbcba7");
+    expect(toHex(shake128(Buffer.alloc(16), text("abc")))).toBe("5881092dd818bf5cf8a3ddb793fbcba7");
   });
 
   it("extends: a longer output starts with the shorter one", () => {
-    const long = shake128(2048, text("element"));
+    const long = shake128(Buffer.alloc(2048), text("element"));
     expect(long.length).toBe(2048);
-    expect(shake128(100, text("element"))).toStrictEqual(long.slice(0, 100));
+    expect(shake128(Buffer.alloc(100), text("element"))).toStrictEqual(long.subarray(0, 100));
   });
 });

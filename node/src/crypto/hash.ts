@@ -2,21 +2,23 @@
 // state accumulator. Synchronous and deterministic. Callers put their own domain tag in front; parts
 // are concatenated without a separator, so every part but the last needs a fixed length.
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 
-const view = (buffer: Buffer): Uint8Array =>
-  new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.byteLength);
+const SHA256_BYTES = 32;
 
 /** SHA-256 (FIPS 180-4) of the concatenated parts: 32 bytes. */
 export function sha256(...parts: readonly Uint8Array[]): Uint8Array {
-  const digest = createHash("sha256");
-  for (const part of parts) digest.update(part);
-  return view(digest.digest());
+  // The digest comes as text, a character for each byte: 1.0 µs. A Hash object and a Buffer both need memory
+  // outside of the heap: 4.6 µs (docs/adr/0036).
+  const text = hash("sha256", Buffer.concat(parts), "binary");
+  const digest = new Uint8Array(SHA256_BYTES);
+  for (let i = 0; i < SHA256_BYTES; i++) digest[i] = text.charCodeAt(i);
+  return digest;
 }
 
-/** SHAKE128 (FIPS 202) of the concatenated parts, `outputBytes` long. */
-export function shake128(outputBytes: number, ...parts: readonly Uint8Array[]): Uint8Array {
-  const digest = createHash("shake128", { outputLength: outputBytes });
-  for (const part of parts) digest.update(part);
-  return view(digest.digest());
+/** Fills `output` with SHAKE128 (FIPS 202) of `input`. */
+export function shake128(output: Buffer, input: Uint8Array): Buffer {
+  const options = { outputLength: output.length, outputEncoding: "binary" } as const;
+  output.write(hash("shake128", input, options), "binary");
+  return output;
 }

@@ -1,16 +1,17 @@
 // The hashes by which things are known: each is SHA-256 over a domain of its own and SSZ, so that no
 // two kinds of thing can share an id.
 
+import type { ValueOf } from "@chainsafe/ssz";
 import {
+  bodyWithin,
   encodeCertificate,
   encodeHeader,
-  encodeTransaction,
   encodeTransactionBody,
   encodeValidatorSet,
 } from "../codec/chain.ts";
 import { DOMAINS } from "../codec/domains.ts";
 import { encodeEvidence } from "../codec/evidence.ts";
-import { PayoutSchema } from "../codec/schemas.ts";
+import { PayoutSchema, TransactionSchema } from "../codec/schemas.ts";
 import { encodeValidatorState } from "../codec/validator-state.ts";
 import type {
   BlockHeader,
@@ -24,6 +25,10 @@ import type { Evidence } from "../types/evidence.ts";
 import type { StoredBlock, Utxo } from "../types/ledger.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
 import { sha256 } from "./hash.ts";
+import { pooledEncoding } from "./pooled-bytes.ts";
+
+const bytesOf = (tx: Transaction): Uint8Array =>
+  pooledEncoding(TransactionSchema, tx as ValueOf<typeof TransactionSchema>);
 
 /** Id of a transaction: all of it but the witnesses, so a re-signed copy keeps its id. 32 bytes. */
 export const txidOf = (body: TransactionBody): Uint8Array =>
@@ -37,8 +42,14 @@ export const payoutIdOf = ({ height, value, address }: Omit<Utxo, "outPoint">): 
   sha256(DOMAINS.payout, PayoutSchema.serialize({ height, value, address }));
 
 /** Id of a transaction with its witnesses; blocks and gossip name transactions by it. 32 bytes. */
-export const witnessIdOf = (tx: Transaction): Uint8Array =>
-  sha256(DOMAINS.witness, encodeTransaction(tx));
+export const witnessIdOf = (tx: Transaction): Uint8Array => sha256(DOMAINS.witness, bytesOf(tx));
+
+/** Both ids of a transaction and its size, from one encoding. */
+export function idsOf(tx: Transaction) {
+  const bytes = bytesOf(tx);
+  const txid = sha256(DOMAINS.transaction, bodyWithin(bytes));
+  return { txid, witnessId: sha256(DOMAINS.witness, bytes), sizeBytes: bytes.length };
+}
 
 /** The block hash. 32 bytes. */
 export const blockHashOf = (header: BlockHeader): Uint8Array =>

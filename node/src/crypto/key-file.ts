@@ -25,8 +25,13 @@ export function formatSeed(seed: Seed): string {
 /**
  * The key pair of a key file's text. `path` only names the file in the reason; the next step is the
  * catalogue's action for KEY_FILE_DAMAGED.
+ * @param derive publicKeyOf, or a faster equal of it.
  */
-export function loadSeed(text: string, path: string): Result<KeyPair, "KEY_FILE_DAMAGED"> {
+export function loadSeed(
+  text: string,
+  path: string,
+  derive = publicKeyOf,
+): Result<KeyPair, "KEY_FILE_DAMAGED"> {
   const damaged = (reason: string) => fail("KEY_FILE_DAMAGED", `${path}: ${reason}`);
   if (text.length > MAX_KEY_FILE_CHARACTERS) {
     return damaged(`longer than ${MAX_KEY_FILE_CHARACTERS} characters, so it is no key file`);
@@ -45,7 +50,7 @@ export function loadSeed(text: string, path: string): Result<KeyPair, "KEY_FILE_
     return damaged("its publicKey is not 64 lowercase hex digits");
   }
   const seed = fromHex(seedHex);
-  const publicKey = publicKeyOf(seed);
+  const publicKey = derive(seed);
   if (toHex(publicKey) !== publicKeyHex) {
     seed.fill(0);
     return damaged("its seed and publicKey do not belong together");

@@ -45,6 +45,15 @@ export function openSigningKey(seed: Seed): SigningKey {
   };
 }
 
+/** publicKeyOf of pure-keys.ts, without the tables that it computes at its first call. */
+export function publicKeyOfNative(seed: Seed): Uint8Array {
+  const publicKey = new Uint8Array(PUBLIC_KEY_BYTES);
+  const secretKey = sodium.sodium_malloc(SECRET_KEY_BYTES);
+  sodium.crypto_sign_seed_keypair(publicKey, secretKey, ownMemory(seed));
+  sodium.sodium_memzero(secretKey);
+  return publicKey;
+}
+
 /** isTorsionFree of pure-keys.ts at native speed, for keys that enter state. */
 export function isTorsionFreeNative(publicKey: Uint8Array): boolean {
   if (publicKey.length !== PUBLIC_KEY_BYTES) return false;

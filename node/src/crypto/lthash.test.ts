@@ -22,7 +22,7 @@ function definition(list: readonly Uint8Array[]): Uint8Array {
   for (let i = 0; i < LTHASH_BYTES; i += 2) {
     let lane = 0n;
     for (const element of list) {
-      const expanded = shake128(LTHASH_BYTES, element);
+      const expanded = shake128(Buffer.alloc(LTHASH_BYTES), element);
       lane += BigInt(expanded[i] ?? 0) + 256n * BigInt(expanded[i + 1] ?? 0);
     }
     bytes[i] = Number(lane % 256n);
@@ -35,8 +35,12 @@ describe("LtHash", () => {
   it("is zero for the empty set, and SHAKE128 itself for one element", () => {
     expect(LtHash.empty().toBytes()).toStrictEqual(new Uint8Array(LTHASH_BYTES));
     const element = new TextEncoder().encode("outpoint");
-    expect(accumulatorOf([element]).toBytes()).toStrictEqual(shake128(LTHASH_BYTES, element));
-    expect(accumulatorOf([element]).digest()).toEqual(sha256(shake128(LTHASH_BYTES, element)));
+    expect(accumulatorOf([element]).toBytes()).toStrictEqual(
+      new Uint8Array(shake128(Buffer.alloc(LTHASH_BYTES), element)),
+    );
+    expect(accumulatorOf([element]).digest()).toEqual(
+      sha256(shake128(Buffer.alloc(LTHASH_BYTES), element)),
+    );
   });
 
   it("is the sum of its elements, lane by lane", () => {

@@ -16,6 +16,8 @@ export const LTHASH_BYTES = 2 * LANES;
 
 export class LtHash {
   readonly #lanes: Uint16Array;
+  /** Room for one stretched element. */
+  readonly #stretched = Buffer.alloc(LTHASH_BYTES);
 
   private constructor(lanes: Uint16Array) {
     this.#lanes = lanes;
@@ -34,12 +36,12 @@ export class LtHash {
   }
 
   add(element: Uint8Array): void {
-    this.#accumulate(shake128(LTHASH_BYTES, element), 1);
+    this.#accumulate(shake128(this.#stretched, element), 1);
   }
 
   /** Undoes the addition of the same bytes. */
   remove(element: Uint8Array): void {
-    this.#accumulate(shake128(LTHASH_BYTES, element), -1);
+    this.#accumulate(shake128(this.#stretched, element), -1);
   }
 
   /** Adds all elements of another set, given by its accumulator as toBytes wrote it. */

@@ -34,10 +34,11 @@ export function verifySignature(
   if (!(signature instanceof Uint8Array) || signature.length !== SIGNATURE_BYTES) return false;
   if (!(publicKey instanceof Uint8Array) || publicKey.length !== PUBLIC_KEY_BYTES) return false;
   if (!(message instanceof Uint8Array)) return false;
+  // Copies: the addon would move a small array out of the heap, for as long as its transaction lives.
   const answer = sodium.crypto_sign_verify_detached(
-    ownMemory(signature),
+    Buffer.from(signature),
     ownMemory(message),
-    ownMemory(publicKey),
+    Buffer.from(publicKey),
   );
   return answer === true;
 }

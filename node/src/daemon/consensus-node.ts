@@ -59,7 +59,8 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     genesisHash,
     rules: { ...rules, checked: (tx, witnessId) => mempool.checked(tx, witnessId) },
     rulesOnce,
-    verify,
+    // Votes have a memory of their own (driver/chain/verified-votes.ts).
+    verify: rulesOnce.verify,
     self: signer?.publicKey,
     clock: ports.clock,
     metrics: ports.metrics,

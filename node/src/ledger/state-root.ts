@@ -2,12 +2,12 @@
 // pot, the supply, and the validators. What is hashed is fixed-size SSZ behind a domain; golden vectors pin it.
 
 import { ContainerType } from "@chainsafe/ssz";
-import { concatBytes } from "../codec/bytes.ts";
 import { DOMAINS } from "../codec/domains.ts";
 import { bytes20, bytes32, uint32, uint64, uint64Big } from "../codec/schemas.ts";
 import { sha256 } from "../crypto/hash.ts";
 import { validatorStateHashOf } from "../crypto/ids.ts";
 import type { LtHash } from "../crypto/lthash.ts";
+import { pooledEncoding } from "../crypto/pooled-bytes.ts";
 import type { ChainHead, Utxo } from "../types/ledger.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
 
@@ -29,10 +29,10 @@ const StateSchema = new ContainerType({
 /** The bytes of an unspent output in the accumulator: domain ‖ SSZ, 88 bytes. */
 export function utxoElement({ outPoint, value, address, height }: Utxo): Uint8Array {
   const { txid, index } = outPoint;
-  return concatBytes(
-    DOMAINS.utxo,
-    UtxoElementSchema.serialize({ txid, index, value, address, height }),
-  );
+  const fields = { txid, index, value, address, height };
+  const element = pooledEncoding(UtxoElementSchema, fields, DOMAINS.utxo.length);
+  element.set(DOMAINS.utxo);
+  return element;
 }
 
 /** SHA-256(domain ‖ SSZ{digest of the accumulator, fee pot, supply, hash of the validators}): 32 bytes. */

@@ -7,10 +7,9 @@
 
 import { formatTime, MAX_SATOSHI } from "../codec/amount.ts";
 import { equalBytes } from "../codec/bytes.ts";
-import { bodyWithin, encodeTransaction } from "../codec/chain.ts";
-import { DOMAINS } from "../codec/domains.ts";
 import { txSignBytes } from "../codec/sign-bytes.ts";
 import { sha256 } from "../crypto/hash.ts";
+import { idsOf } from "../crypto/ids.ts";
 import { KEY_HASH_BYTES } from "../crypto/pure-keys.ts";
 import type { VerifyFunction } from "../crypto/verify.ts";
 import type { Satoshi, Transaction } from "../types/chain.ts";
@@ -80,11 +79,7 @@ export interface TxRules {
   readonly checked?: (tx: Transaction, witnessId?: Uint8Array) => CheckedTransaction | undefined;
 }
 
-export function identify(tx: Transaction): IdentifiedTx {
-  const bytes = encodeTransaction(tx);
-  const txid = sha256(DOMAINS.transaction, bodyWithin(bytes));
-  return { tx, txid, witnessId: sha256(DOMAINS.witness, bytes), sizeBytes: bytes.length };
-}
+export const identify = (tx: Transaction): IdentifiedTx => ({ tx, ...idsOf(tx) });
 
 /** Every rule but the signatures' verification. What is left of the inputs is fee, but for a new validator's bond. */
 export function checkSpend(
@@ -187,7 +182,7 @@ export function checkWitnesses(
   const signBytes = txSignBytes(params.genesisHash, priced.txid);
   for (const [i, { publicKey, signature }] of priced.tx.witnesses.entries()) {
     const owner = spent[i]?.address;
-    const keyHash = sha256(publicKey).subarray(0, KEY_HASH_BYTES);
+    const keyHash = sha256(publicKey).slice(0, KEY_HASH_BYTES);
     if (owner === undefined || !equalBytes(keyHash, owner)) {
       return fail("TX_WITNESS_KEY", `witness ${i} has a key of another address`);
     }

@@ -32,6 +32,7 @@ import {
   ValidatorStateSchema,
 } from "../../codec/schemas.ts";
 import { LTHASH_BYTES } from "../../crypto/lthash.ts";
+import type { Encoder } from "../../crypto/pooled-bytes.ts";
 import type { OutPoint } from "../../types/chain.ts";
 import { CodedError } from "../../types/errors.ts";
 import type { ChainHead, Utxo } from "../../types/ledger.ts";
@@ -56,8 +57,7 @@ export const LocationRecord = new ContainerType({ height: uint64, index: uint32 
 export const UtxoRecord = new ContainerType({ value: uint64Big, address: bytes20, height: uint64 });
 export const BalanceRecord = new ContainerType({ balance: uint64Big, count: uint64 });
 
-export interface Schema<T> {
-  serialize(value: T): Uint8Array;
+export interface Schema<T> extends Encoder<T> {
   deserialize(bytes: Uint8Array): T;
 }
 
@@ -79,11 +79,20 @@ const [BLOCK, HASH, TX, UTXO, ADDRESS, BALANCE] = ["b", "n", "t", "u", "a", "s"]
   Uint8Array,
 ];
 
-function outPointBytes({ txid, index }: OutPoint): Uint8Array {
-  const bytes = new Uint8Array(36);
-  bytes.set(txid);
-  new DataView(bytes.buffer).setUint32(32, index);
-  return bytes;
+/** The table's letter, `roomBytes` for the caller to fill, then the outpoint. */
+function outPointKey(letter: Uint8Array, { txid, index }: OutPoint, roomBytes = 0): Buffer {
+  const key = Buffer.allocUnsafe(1 + roomBytes + 36);
+  key.set(letter);
+  key.set(txid, 1 + roomBytes);
+  key.writeUInt32BE(index, key.length - 4);
+  return key;
+}
+
+function addressKey({ address, value, outPoint }: Utxo): Uint8Array {
+  const key = outPointKey(ADDRESS, outPoint, address.length + 8);
+  key.set(address, 1);
+  key.writeBigUInt64BE(MAX_UINT64 - value, 1 + address.length);
+  return key;
 }
 
 export const KEYS = {
@@ -93,11 +102,10 @@ export const KEYS = {
   base: table("p"),
   block: (height: number) => concatBytes(BLOCK, uint64BigEndian(height)),
   hash: (blockHash: Uint8Array) => concatBytes(HASH, blockHash),
-  tx: (txid: Uint8Array) => concatBytes(TX, txid),
-  utxo: (outPoint: OutPoint) => concatBytes(UTXO, outPointBytes(outPoint)),
-  ofAddress: ({ address, value, outPoint }: Utxo) =>
-    concatBytes(ADDRESS, address, uint64BigEndian(MAX_UINT64 - value), outPointBytes(outPoint)),
-  balance: (address: Uint8Array) => concatBytes(BALANCE, address),
+  tx: (txid: Uint8Array): Uint8Array => Buffer.concat([TX, txid]),
+  utxo: (outPoint: OutPoint): Uint8Array => outPointKey(UTXO, outPoint),
+  ofAddress: addressKey,
+  balance: (address: Uint8Array): Uint8Array => Buffer.concat([BALANCE, address]),
 } as const;
 
 /** First and last possible key of all unspent outputs. */
@@ -127,22 +135,23 @@ const checksumOf = (key: Uint8Array, payload: Uint8Array): number => crc32(paylo
 
 /** A payload with its checksum in front, as it is stored under `key`. */
 export function seal(key: Uint8Array, payload: Uint8Array): Uint8Array {
-  const value = new Uint8Array(CRC_BYTES + payload.length);
-  new DataView(value.buffer).setUint32(0, checksumOf(key, payload), true);
+  const value = Buffer.allocUnsafe(CRC_BYTES + payload.length);
+  value.writeUInt32LE(checksumOf(key, payload));
   value.set(payload, CRC_BYTES);
   return value;
 }
 
 /**
- * The payload that seal() stored under `key`, in memory of its own.
+ * The payload that seal() stored under `key`: a view of `value`.
  * @throws CodedError STORE_CORRUPT where the checksum does not fit.
  */
 export function unseal(key: Uint8Array, value: Uint8Array): Uint8Array {
-  const own = new Uint8Array(value);
-  const payload = own.subarray(CRC_BYTES);
+  // Not a Buffer: what is decoded from one would be Buffers, too.
+  const { buffer, byteOffset, length } = value;
+  const payload = new Uint8Array(buffer, byteOffset, length).subarray(CRC_BYTES);
   const sound =
-    own.length >= CRC_BYTES &&
-    new DataView(own.buffer).getUint32(0, true) === checksumOf(key, payload);
+    length >= CRC_BYTES &&
+    new DataView(buffer, byteOffset).getUint32(0, true) === checksumOf(key, payload);
   if (!sound) throw corrupt(`the record ${keyName(key)} is damaged`);
   return payload;
 }

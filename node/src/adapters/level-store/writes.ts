@@ -5,6 +5,7 @@
 import { encodeCertifiedBlock } from "../../codec/chain.ts";
 import { toHex } from "../../codec/hex.ts";
 import { validatorStateToWire } from "../../codec/validator-state.ts";
+import { pooledEncoding } from "../../crypto/pooled-bytes.ts";
 import type { Height, OutPoint } from "../../types/chain.ts";
 import type { BlockCommit, StoredBlock, Utxo } from "../../types/ledger.ts";
 import {
@@ -29,7 +30,7 @@ export type Write =
 export type ReadRecord = <T>(key: Uint8Array, schema: Schema<T>) => T | undefined;
 
 export function put<T>(key: Uint8Array, schema: Schema<T>, value: T): Write {
-  return { type: "put", key, value: seal(key, schema.serialize(value)) };
+  return { type: "put", key, value: seal(key, pooledEncoding(schema, value)) };
 }
 
 export const putHead = ({ head, utxoCount }: StoredHead): Write => {
@@ -60,7 +61,7 @@ export const blockDeletes = ({ certified, blockHash, txids }: StoredBlock): Writ
 
 /** An output and its place in the list of its address. */
 export function outputWrites(utxo: Utxo): Write[] {
-  const payload = UtxoRecord.serialize(utxo);
+  const payload = pooledEncoding(UtxoRecord, utxo);
   return [KEYS.utxo(utxo.outPoint), KEYS.ofAddress(utxo)].map((key) => ({
     type: "put",
     key,
