@@ -178,7 +178,7 @@ const Consensus = z.strictObject({
   voteRelay: z
     .enum(["mesh", "leader", "auto"])
     .default("auto")
-    .describe("Votes go to all, or through the leader; auto: through it above 64 validators"),
+    .describe("Votes go to all, or through the leader; auto: through it above 31 validators"),
   compactFromBytes: z
     .int()
     .min(0)

@@ -259,7 +259,8 @@ function assemble(
   const { chain, driver } = node;
   protectValidators(transport, chain);
   const signers = new RecentSigners(chain, store);
-  const sync = new SyncState(chain);
+  const newForMs = 2 * genesis.parameters.emptyBlockIntervalMs;
+  const sync = new SyncState(chain, () => Date.now() - chain.head.timestampMs < newForMs);
   const version = buildVersion(env);
   metrics.gauge("build_info", 1, { version, chain_id: genesis.chainId });
   const about = { version, nodeId: identity.nodeId, genesis, genesisHash };

@@ -10,7 +10,6 @@ import { openWsTransport, type WsTransport } from "../adapters/ws-transport/ws-t
 import type { NodeConfig } from "../config.ts";
 import type { ChainState } from "../driver/chain/chain-state.ts";
 import type { Faults } from "../faults/open-faults.ts";
-import { validatorSetOf } from "../genesis.ts";
 import type { Metrics } from "../ports.ts";
 import type { OpenChain } from "./open-chain.ts";
 
@@ -27,7 +26,6 @@ export interface OpenTransportParts extends Pick<OpenChain, "genesis" | "genesis
 export async function openTransport(parts: OpenTransportParts): Promise<WsTransport> {
   const { config, log, metrics, genesis, genesisHash, identity, isValidator, faults } = parts;
   const { host, port, advertise, peers, refuse, clusterRanges, ...limits } = config.p2p;
-  const validators = validatorSetOf(genesis);
   return await openWsTransport({
     identity,
     chainId: genesis.chainId,
@@ -42,11 +40,7 @@ export async function openTransport(parts: OpenTransportParts): Promise<WsTransp
     dataDir: config.dataDir,
     lookup: faults?.lookup(lookup),
     isCutOff: faults && ((peerId) => faults.isApart(peerId)),
-    limits: {
-      ...limits,
-      // Votes travel over direct links only, so a validator seeks a link to every other one.
-      targetPeers: isValidator ? Math.max(8, validators.length) : 8,
-    },
+    limits,
     clock: systemClock,
     random: systemRandom,
     log: log.child({ part: "peers" }),

@@ -3,18 +3,19 @@ import { RecordedMetrics } from "../../test/recorded-metrics.ts";
 import { PeerBook, type PeerState } from "../driver/peers/peer-book.ts";
 import { measureSync, SyncState } from "./sync-state.ts";
 
-const validators = [0, 1, 2, 3].map((i) => ({
+const fifty = Array.from({ length: 50 }, (_, i) => ({
   publicKey: new Uint8Array(32).fill(i + 1),
   nodeKey: new Uint8Array(32).fill(i + 11),
   power: 1,
 }));
+const validators = fifty.slice(0, 4);
 
 /** Linked peers by the index of their validator (99: none) and the height that each claims. */
 function peers(...claims: readonly (readonly [index: number, height: number])[]) {
-  const book = new PeerBook(validators);
+  const book = new PeerBook(fifty);
   for (const [index, height] of claims) {
     const id = `p${index}`;
-    const nodeKey = validators[index]?.nodeKey ?? new Uint8Array(32);
+    const nodeKey = fifty[index]?.nodeKey ?? new Uint8Array(32);
     const address = `${id}@host:1`;
     book.connected({
       id,
@@ -31,7 +32,7 @@ function peers(...claims: readonly (readonly [index: number, height: number])[])
 }
 
 const targetOf = (linked: readonly PeerState[], self: number | undefined, head: number) =>
-  new SyncState({ validators }).targetHeight(linked, self, head);
+  new SyncState({ validators }, () => false).targetHeight(linked, self, head);
 
 describe("SyncState", () => {
   it("takes the height that f + 1 validators claim as its target", () => {
@@ -45,12 +46,21 @@ describe("SyncState", () => {
     expect(targetOf(peers([0, 1_000_000], [1, 8]), undefined, 5)).toBe(8);
   });
 
+  it("of a full node with few links goes by the age of its head, then by most of its links", () => {
+    const target = (isHeadNew: boolean, linked: readonly PeerState[], self?: number) =>
+      new SyncState({ validators: fifty }, () => isHeadNew).targetHeight(linked, self, 5);
+    expect(target(true, peers([0, 900], [1, 900], [2, 900]))).toBe(5);
+    expect(target(false, peers([0, 900], [1, 20], [2, 19]))).toBe(20);
+    expect(target(false, peers([0, 900], [1, 20]))).toBeUndefined();
+    expect(target(true, peers([0, 5], [1, 5], [2, 5]), 7)).toBeUndefined();
+  });
+
   it("is never behind its own head", () => {
     expect(targetOf(peers([0, 3], [1, 2]), undefined, 7)).toBe(7);
   });
 
   it("is starting until it hears enough, and caught up within a block of the target", () => {
-    const sync = new SyncState({ validators });
+    const sync = new SyncState({ validators }, () => false);
     expect(sync.state(undefined, 0)).toBe("starting");
     expect(sync.state(50, 10)).toBe("catchingUp");
     expect(sync.state(undefined, 10)).toBe("starting");

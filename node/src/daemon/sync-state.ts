@@ -1,6 +1,9 @@
 // Where catching up stands, for readiness and status. A claim of one peer moves nothing: the target is
 // the height that at least f + 1 validators claim, so one of them is honest. Readiness must not depend
 // on others being there: a node that was caught up and lost its peers stays so.
+//
+// A full node of a large network has fewer links than f + 1. Its head is the target while that block is new: a
+// quorum has signed its time. With an old head it believes most of the validators that it is linked to.
 
 import { faultyPower, totalPowerOf } from "../crypto/certificate.ts";
 import type { PeerState } from "../driver/peers/peer-book.ts";
@@ -10,16 +13,20 @@ import type { Height, ValidatorSet } from "../types/chain.ts";
 
 /** Blocks behind the target that still count as caught up: one may be on its way. */
 const SLACK = 1;
+/** The least number of linked validators of whom one liar is no majority. */
+const FEW_VALIDATORS = 3;
 
 /** In the order of the metric's values. */
 const STATES = ["starting", "catchingUp", "caughtUp"] as const;
 
 export class SyncState {
   readonly #chain: { readonly validators: ValidatorSet };
+  readonly #isHeadNew: () => boolean;
   #wasCaughtUp = false;
 
   /** `chain.validators`: the set of the height in progress. */
-  constructor(chain: { readonly validators: ValidatorSet }) {
+  constructor(chain: { readonly validators: ValidatorSet }, isHeadNew: () => boolean) {
+    this.#isHeadNew = isHeadNew;
     this.#chain = chain;
   }
 
@@ -30,8 +37,8 @@ export class SyncState {
     head: Height,
   ): Height | undefined {
     const { validators } = this.#chain;
-    const claims = peers.flatMap(({ validatorIndex, height }) =>
-      validatorIndex === undefined
+    const claims = peers.flatMap(({ validatorIndex, height, claimed }) =>
+      validatorIndex === undefined || !claimed
         ? []
         : [{ height, power: validators[validatorIndex]?.power ?? 0 }],
     );
@@ -42,7 +49,8 @@ export class SyncState {
       power += claim.power;
       if (power >= needed) return Math.max(claim.height, head);
     }
-    return undefined;
+    if (self !== undefined || claims.length < FEW_VALIDATORS) return undefined;
+    return this.#isHeadNew() ? head : Math.max(head, claims[claims.length >> 1]?.height ?? 0);
   }
 
   state(target: Height | undefined, head: Height): "starting" | "catchingUp" | "caughtUp" {

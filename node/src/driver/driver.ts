@@ -24,6 +24,7 @@ import type { Written } from "./watches/block-repair.ts";
 import { type Course, connectParts, type Intake, type Links, type Watches } from "./wiring.ts";
 
 const TICK_MS = 500;
+const LINKS_AGAIN_MS = 100;
 /** Every so many ticks each peer is pinged and told our height and further addresses. */
 const TICKS_PER_GREETING = 10;
 
@@ -158,8 +159,14 @@ export class Driver {
   #nextContext(): HeightContext {
     const context = this.#options.chain.nextContext();
     const peers = this.peers.validators();
-    const timeouts = this.#course.timing.timeouts(context.validators, context.self, peers);
-    this.#course.votes.entered(context);
+    const { timing, votes } = this.#course;
+    const timeouts = timing.timeouts(
+      context.validators,
+      context.self,
+      peers,
+      votes.hopsOf(context),
+    );
+    votes.entered(context);
     return { ...context, timeouts };
   }
 
@@ -205,6 +212,11 @@ export class Driver {
   }
 
   #timeout(timeout: FiredTimeout): void {
+    // The first height waits while validators still come: rounds without them would fail, and slow their start.
+    if (timeout.step === "newHeight" && timeout.height === 1 && this.#links.reach.isLinking) {
+      this.#timers.start({ type: "startTimeout", ...timeout, delayMs: LINKS_AGAIN_MS });
+      return;
+    }
     if (timeout.step === "newHeight") this.#course.pace.begun();
     this.#loop.feed({ type: "timeout", ...timeout });
   }
@@ -259,7 +271,7 @@ export class Driver {
     metrics.gauge("consensus_height", height + 1);
     wal.reset(height + 1);
     this.#course.exchange.committed();
-    this.#intake.messages.announceHeight();
+    this.#intake.messages.announceHeight(this.#course.votes.wasRelayed(height));
     this.#compare();
     this.#watches.forks.headMoved();
     this.#watches.heights.headMoved();
@@ -277,7 +289,7 @@ export class Driver {
         this.#links.warnings.check();
         this.#effects.releaseSigns();
         this.#catchUp.advance();
-        if (this.#ticks % TICKS_PER_GREETING === 0) this.#intake.messages.greetAll();
+        if (this.#ticks % TICKS_PER_GREETING === 0) this.#intake.messages.greet();
         this.#startTick();
       });
     });

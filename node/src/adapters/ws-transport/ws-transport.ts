@@ -77,6 +77,7 @@ export class WsTransport implements Transport {
       ...options,
       book: this.#addresses.book,
       limits: this.#limits,
+      isValidator: options.role === "validator",
       isProtected: (peerId) => protectedPeers.has(peerId),
       isApart: () => protectedPeers.isApart(options.identity.nodeId, this.peers()),
       isGroupFull: (group) => this.#isGroupFull(group),

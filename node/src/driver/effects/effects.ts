@@ -7,6 +7,7 @@ import type { CertifiedBlock, HashHex } from "../../types/chain.ts";
 import type { ProposalMessage } from "../../types/consensus.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { ConsensusTimers } from "../core/timers.ts";
+import { allToAllMs } from "../peers/all-to-all.ts";
 import type { Forwarding } from "../peers/forwarding.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import { proposalFrame } from "../peers/proposal-frame.ts";
@@ -40,7 +41,7 @@ export interface EffectsParts {
   /** Proposals with so many bytes of transactions are sent compact. */
   readonly compactFromBytes: number;
   readonly exchange: EvidenceExchange;
-  readonly reach: Pick<Reach, "stoodStill">;
+  readonly reach: Pick<Reach, "stoodStill" | "isLinking">;
   readonly forwarding: Pick<Forwarding, "stoodStill">;
   readonly feed: (input: Input) => void;
   readonly decide: (certified: CertifiedBlock, blockHash: HashHex) => void;
@@ -51,6 +52,7 @@ export class Effects {
   readonly #signs: SignQueue;
   /** The start of height 1, as long as the node may not begin it. */
   #withheld: StartTimeout | undefined;
+  #lastRebroadcast = { height: 0, atMs: -Infinity };
 
   constructor(parts: EffectsParts) {
     this.#parts = parts;
@@ -92,7 +94,7 @@ export class Effects {
       case "standsStill":
         return this.#parts.reach.stoodStill();
       case "rebroadcast":
-        return this.#rebroadcast(effect);
+        return this.#takesRebroadcast() ? this.#rebroadcast(effect) : undefined;
       case "fetchBlock":
         return catchUp.needBlock(effect.height);
       case "fetchProposal":
@@ -137,9 +139,21 @@ export class Effects {
     this.#parts.feed({ type: "vote", vote });
   }
 
+  /** Not while links are being made, nor before the last one of this height can have been read. The core asks again. */
+  #takesRebroadcast(): boolean {
+    const { chain, clock, reach } = this.#parts;
+    const last = this.#lastRebroadcast;
+    const now = { height: chain.head.height, atMs: clock.monotonicMs() };
+    const isSoon =
+      now.height === last.height && now.atMs - last.atMs < allToAllMs(chain.validators);
+    if (isSoon || reach.isLinking) return false;
+    this.#lastRebroadcast = now;
+    return true;
+  }
+
   #rebroadcast(effect: Extract<Effect, { type: "rebroadcast" }>): void {
     const { proposal, votes, certificate, roundCertificate } = effect;
-    const { outbound, metrics } = this.#parts;
+    const { outbound, metrics, reach } = this.#parts;
     metrics.count("consensus_rebroadcasts_total");
     this.#parts.votes.fallBack();
     if (proposal !== undefined) this.#sendProposal(proposal);
@@ -148,7 +162,7 @@ export class Effects {
     if (roundCertificate !== undefined) {
       outbound.toValidators({ type: "roundCertificate", certificate: roundCertificate });
     }
-    this.#parts.reach.stoodStill();
+    reach.stoodStill();
     this.#parts.forwarding.stoodStill(effect.held);
   }
 

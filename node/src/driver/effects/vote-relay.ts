@@ -28,7 +28,7 @@ import type { Reach } from "../peers/reach.ts";
 export type VoteRelayMode = "mesh" | "leader" | "auto";
 
 /** `auto` relays votes of larger sets than this. */
-const MESH_VALIDATORS = 64;
+const MESH_VALIDATORS = 31;
 /** Within it a validator has decided by the votes, written its block and told its height. */
 const OWN_DECISION_MS = 200;
 
@@ -49,6 +49,8 @@ export class VoteRelay {
   readonly #parts: VoteRelayParts;
   /** The height that has gone back to the mesh. */
   #meshHeight: Height = 0;
+  /** The last height that was decided without the mesh. */
+  #relayedHeight: Height = 0;
   /** The height whose polka this node, its leader, has shown. */
   #polkaHeight: Height = 0;
   /** The height whose commit certificate a peer has shown. */
@@ -68,6 +70,16 @@ export class VoteRelay {
   /** A height begins. */
   entered(context: HeightContext): void {
     this.#parts.metrics.gauge("consensus_vote_relay", this.#isOn(context) ? 1 : 0);
+  }
+
+  /** The links that a vote of this height crosses until everybody knows of it. */
+  hopsOf(context: HeightContext): number {
+    return this.#isOn(context) ? 2 : 1;
+  }
+
+  /** Whether the leader has carried all votes of this decided height. */
+  wasRelayed(height: Height): boolean {
+    return this.#relayedHeight === height;
   }
 
   /** An own vote, just signed. */
@@ -129,6 +141,7 @@ export class VoteRelay {
     }
     const { height, round } = certificate;
     const isRelayed = round === 0 && this.#isOn(core.context) && this.#meshHeight !== height;
+    if (isRelayed) this.#relayedHeight = height;
     if (isRelayed && this.#learnedHeight === height) return;
     // Where links are dead one way, nobody can be asked for the height before: its proof must not be left out.
     this.#showWaiting();

@@ -13,7 +13,7 @@ import type { BlockBodies } from "../peers/block-bodies.ts";
 import type { Forwarding } from "../peers/forwarding.ts";
 import type { HeightClaims } from "../peers/height-claims.ts";
 import type { Outbound } from "../peers/outbound.ts";
-import type { PeerBook } from "../peers/peer-book.ts";
+import type { PeerBook, PeerState } from "../peers/peer-book.ts";
 import type { Reach } from "../peers/reach.ts";
 import type { SnapshotAnswers } from "../peers/snapshot-answers.ts";
 import type { DriverPool, TxRelay } from "../peers/tx-relay.ts";
@@ -27,9 +27,15 @@ import type { Work } from "./work-lane.ts";
 const GREETED_TXS = 1_000;
 /** Pings that follow each other on a new link, so that its delay is known soon (driver/timing/timing.ts). */
 const FIRST_PINGS = 8;
+/** In a large set the delay is taken from many links, so each needs fewer. */
+const FEW_FIRST_PINGS = 2;
 /** A new link is told addresses at every greeting, so that a young network finds itself; then at each twelfth. */
 const NEW_LINK_MS = 30_000;
 const GREETINGS_PER_INTRODUCTION = 12;
+/** What each validator tells each other one grows with n². Beyond so many links to validators they take turns. */
+const MANY_LINKS = 30;
+/** A ping every 15 s: the clock guard still has two answers of each validator. */
+const TURNS = 3;
 
 export interface PeerMessagesParts {
   readonly clock: Clock;
@@ -92,21 +98,37 @@ export class PeerMessages {
     this.#parts.outbound.questions.disconnected(peer.id);
   }
 
-  /** Tells every peer our height: after each commit, and from time to time. */
-  announceHeight(): void {
-    this.#parts.outbound.toAll({ type: "status", status: this.#status() });
+  /**
+   * Tells peers our height, after each commit.
+   * @param isShown the leader has shown the commit to all validators: then they are told in turns.
+   */
+  announceHeight(isShown: boolean): void {
+    const { peers, chain, outbound } = this.#parts;
+    const told = isShown ? this.#inTurn(chain.head.height) : peers.all();
+    outbound.toEach(told, { type: "status", status: this.#status() });
   }
 
   /** From time to time: round-trip times, heights and addresses. */
-  greetAll(): void {
-    const { peers, clock } = this.#parts;
-    this.announceHeight();
+  greet(): void {
+    const { outbound, clock } = this.#parts;
     this.#greetings++;
+    const greeted = this.#inTurn(this.#greetings);
+    outbound.toEach(greeted, { type: "status", status: this.#status() });
     const isDue = this.#greetings % GREETINGS_PER_INTRODUCTION === 0;
-    for (const { peer } of peers.all()) {
+    for (const { peer } of greeted) {
       this.#ping(peer);
       if (isDue || clock.nowMs() - peer.connectedAtMs < NEW_LINK_MS) this.#introduce(peer);
     }
+  }
+
+  /** All peers; but of more than MANY_LINKS validators each one only in every third turn. */
+  #inTurn(turn: number): readonly PeerState[] {
+    const { peers, chain } = this.#parts;
+    if (peers.validators().length <= MANY_LINKS) return peers.all();
+    const own = turn + (chain.selfIndex ?? 0);
+    return peers
+      .all()
+      .filter(({ validatorIndex: index }) => index === undefined || (own + index) % TURNS === 0);
   }
 
   /** What is left to do of it, if it is done in pieces. */
@@ -184,12 +206,13 @@ export class PeerMessages {
   }
 
   #ponged(peer: Peer, nonce: number, theirNowMs: UnixMs): void {
-    const { peers, clock, clocks, metrics } = this.#parts;
+    const { peers, chain, clock, clocks, metrics } = this.#parts;
     const roundTripMs = peers.ponged(peer.id, nonce, clock.monotonicMs());
     if (roundTripMs === undefined) return;
     metrics.observe("p2p_rtt_seconds", roundTripMs / 1_000);
     clocks.heard(peer.id, roundTripMs, theirNowMs);
-    if ((peers.get(peer.id)?.rttSamples ?? FIRST_PINGS) < FIRST_PINGS) this.#ping(peer);
+    const wanted = chain.validators.length - 1 > MANY_LINKS ? FEW_FIRST_PINGS : FIRST_PINGS;
+    if ((peers.get(peer.id)?.rttSamples ?? wanted) < wanted) this.#ping(peer);
   }
 
   #checkClaim(peer: Peer): void {

@@ -142,6 +142,12 @@ describe("the chain goes on", () => {
     );
   });
 
+  it("where two large groups have one link between them, and validators share the forwarding", () => {
+    const shape = bothWays((low, high) => low >= 9 || high < 9 || (low === 0 && high === 9));
+    const { network, up } = begin(18, { down: 0, shape });
+    goesOn(network, up, 3);
+  });
+
   it("where a link is dead one way only, and one is down", () => {
     const shape: Shape = (from, to) => from !== 0 || to !== 1;
     const { network, up } = begin(4, { down: 1, shape });
@@ -208,6 +214,24 @@ describe("what it costs", () => {
     const before = forwarded(network.nodes);
     goesOn(network, network.nodes);
     expect(forwarded(network.nodes)).toBe(before);
+  });
+
+  it("is about four copies of a vote in a large mesh, not one from each member", () => {
+    const { network } = new ShapedNetwork(22);
+    const up = network.nodes.slice(0, 21);
+    network.start(...up);
+    const lacking = network.loosePeer(21);
+    network.untilHeight(1, ...up);
+    const missing = [network.keyOf(0).publicKey];
+    for (const node of up) lacking.send(node, { type: "reach", missing });
+    goesOn(network, up, 4);
+    const signatures = lacking.heard.flatMap((message) =>
+      message.type === "vote" ? [toHex(message.vote.signature)] : [],
+    );
+    const copies = signatures.map((one) => signatures.filter((other) => other === one).length);
+    // One of them comes from the signer itself.
+    expect(Math.max(...copies)).toBeGreaterThan(3);
+    expect(Math.max(...copies)).toBeLessThan(8);
   });
 
   it("is one copy of each message from each member, for a liar that says it hears nobody", () => {

@@ -10,12 +10,13 @@
 import type { Message } from "../../codec/frames.ts";
 import { toHex } from "../../codec/hex.ts";
 import type { HeldMessages, Input } from "../../consensus/api.ts";
+import type { CoreView } from "../../consensus/core-view.ts";
 import type { Metrics, Peer } from "../../ports.ts";
 import type { HashHex, Height } from "../../types/chain.ts";
 import type { ProposalMessage } from "../../types/consensus.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Outbound } from "./outbound.ts";
-import type { PeerBook, PeerState } from "./peer-book.ts";
+import type { PeerState } from "./peer-book.ts";
 import { proposalFrame } from "./proposal-frame.ts";
 import type { Reach } from "./reach.ts";
 
@@ -24,10 +25,10 @@ const LATELY_HEIGHTS = 1;
 
 export interface ForwardingParts {
   readonly chain: ChainState;
-  readonly peers: PeerBook;
   readonly outbound: Pick<Outbound, "to">;
   readonly metrics: Metrics;
   readonly reach: Reach;
+  readonly core: Pick<CoreView, "round">;
   /** Proposals with so many bytes of transactions are sent compact. */
   readonly compactFromBytes: number;
 }
@@ -91,13 +92,18 @@ export class Forwarding {
     this.#held = held;
     this.#heldHeight = this.#parts.chain.head.height + 1;
     if (!this.#parts.reach.isPartial) return;
-    for (const state of this.#parts.peers.validators()) this.#show(state);
+    for (const state of this.#served()) this.#show(state);
   }
 
-  /** This peer lacks more or others than before. */
+  /** This peer lacks somebody new. */
   reached(peer: Peer): void {
-    const state = this.#parts.peers.get(peer.id);
+    const state = this.#served().find((served) => served.peer.id === peer.id);
     if (state !== undefined) this.#show(state);
+  }
+
+  /** The linked validators for which it is this node's turn. */
+  #served(): readonly PeerState[] {
+    return this.#parts.reach.servedIn(this.#parts.core.round);
   }
 
   /** The public key of a validator of the height in progress; undefined for the own one. */
@@ -135,9 +141,7 @@ export class Forwarding {
 
   #toThose(lack: (state: PeerState) => boolean, message: () => Message): void {
     const from = this.#fromPeerId;
-    const takers = this.#parts.peers
-      .validators()
-      .filter((state) => state.peer.id !== from && lack(state));
+    const takers = this.#served().filter((state) => state.peer.id !== from && lack(state));
     if (takers.length === 0) return;
     const made = message();
     for (const { peer } of takers) this.#send(peer.id, made);

@@ -4,7 +4,7 @@
 import { encodeFrame, type Message } from "../../codec/frames.ts";
 import type { Metrics, Transport } from "../../ports.ts";
 import { OpenQuestions } from "./open-questions.ts";
-import type { PeerBook } from "./peer-book.ts";
+import type { PeerBook, PeerState } from "./peer-book.ts";
 
 export class Outbound {
   /** What peers have been asked. */
@@ -39,9 +39,9 @@ export class Outbound {
       if (isVoter) this.#send(peer.id, frame, message.type);
   }
 
-  toAll(message: Message): void {
+  toEach(peers: readonly PeerState[], message: Message): void {
     const frame = encodeFrame(message);
-    for (const { peer } of this.#peers.all()) this.#send(peer.id, frame, message.type);
+    for (const { peer } of peers) this.#send(peer.id, frame, message.type);
   }
 
   #send(peerId: string, frame: Uint8Array, type: string): boolean {

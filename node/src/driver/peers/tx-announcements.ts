@@ -7,10 +7,13 @@ import { fromHex } from "../../codec/hex.ts";
 import type { Clock, Timer } from "../../ports.ts";
 import type { HashHex } from "../../types/chain.ts";
 import { MAX_TX_IDS } from "../../types/limits.ts";
+import { allToAllMs } from "./all-to-all.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerBook } from "./peer-book.ts";
 
 const BATCH_MS = 100;
+/** Among many validators batches are larger and fewer: two a second with 50 of them. */
+const BATCHES_PER_EXCHANGE = 5;
 /** A client's batch is taken within it, and announced as one. */
 const AT_ONCE_MS = 5;
 const FAN_OUT = 8;
@@ -36,8 +39,9 @@ export class TxAnnouncements {
   add(witnessId: HashHex): void {
     if (this.#pending.length < MAX_PENDING) this.#pending.push(witnessId);
     if (this.#timer !== undefined) return;
-    const { clock } = this.#parts;
-    const delayMs = Math.max(AT_ONCE_MS, this.#lastAtMs + BATCH_MS - clock.monotonicMs());
+    const { clock, peers } = this.#parts;
+    const batchMs = Math.max(BATCH_MS, allToAllMs(peers.validators()) / BATCHES_PER_EXCHANGE);
+    const delayMs = Math.max(AT_ONCE_MS, this.#lastAtMs + batchMs - clock.monotonicMs());
     this.#timer = clock.startTimer(delayMs, () => this.#flush());
   }
 

@@ -5,7 +5,8 @@
 // D, the delay, is the least time within which validators of a quorum's power (this one at 0) answer one
 // way: half of (round trip + 4 x deviation) of each, as RFC 6298 would wait for an answer, and for one
 // without a link of its own the lateness of its votes (vote-times.ts). Where fewer than a quorum are measured
-// there is no D. X is what proposals take (proposal-times.ts): a round trip of 20 bytes says nothing of a
+// there is no D, and a guess by the size of the set stands for it (all-to-all.ts).
+// X is what proposals take (proposal-times.ts): a round trip of 20 bytes says nothing of a
 // block of a megabyte. Up to f liars can neither raise D or X above the slowest honest validator's, nor
 // starve them. P is the time of a block check. Then T_propose = max(2 D + P, 1.25 X) and T_vote = 1.5 D.
 // The configured timeouts are the least ones. Called by the driver and the intake.
@@ -16,6 +17,7 @@ import { faultyPower, quorumPower, totalPowerOf } from "../../crypto/certificate
 import type { Clock, Metrics } from "../../ports.ts";
 import type { HashHex, ValidatorSet } from "../../types/chain.ts";
 import type { Vote } from "../../types/consensus.ts";
+import { allToAllMs } from "../peers/all-to-all.ts";
 import type { PeerState } from "../peers/peer-book.ts";
 import { type Place, ProposalTimes } from "./proposal-times.ts";
 import { quorumDelayMs } from "./quorum-delay.ts";
@@ -97,19 +99,28 @@ export class Timing {
     this.#votes.heard(vote, toHex(publicKey), this.#nowMs());
   }
 
-  /** The timeouts of a height of `validators`, seen from member `self` (or from outside). */
+  /**
+   * The timeouts of a height of `validators`, seen from member `self` (or from outside).
+   * @param voteHops 2 where votes go by way of the leader: T_vote is twice as long then.
+   */
   timeouts(
     validators: ValidatorSet,
     self: number | undefined,
     peers: readonly PeerState[],
+    voteHops = 1,
   ): HeightTimeouts {
     const { adaptive, floor, metrics } = this.#options;
     this.#votes.follow(validators);
     const delayMs = delayTo(validators, self, peers, (key) => this.#votes.delayMs(key));
     const proposalMs = this.#proposals.quorumMs(validators, self);
-    const timeouts = adaptive
-      ? timeoutsFor(floor, delayMs ?? 0, this.#validationP95Ms(), proposalMs)
-      : floor;
+    const assumedMs = delayMs ?? allToAllMs(validators) / 2;
+    const { proposeMs, voteMs } = timeoutsFor(
+      floor,
+      assumedMs,
+      this.#validationP95Ms(),
+      proposalMs,
+    );
+    const timeouts = adaptive ? { proposeMs, voteMs: voteHops * voteMs } : floor;
     metrics.gauge("consensus_delay_seconds", (delayMs ?? 0) / 1_000);
     metrics.gauge("consensus_proposal_seconds", proposalMs / 1_000);
     metrics.gauge("consensus_timeout_seconds", timeouts.proposeMs / 1_000, { step: "propose" });

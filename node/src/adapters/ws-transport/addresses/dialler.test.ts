@@ -14,7 +14,7 @@ const addressOf = (number: number, host = "host"): PeerAddress => {
 };
 
 /** A dialler whose dials end as the test says: by default they hang. */
-function openDialler(limits: Partial<PeerLimits> = {}) {
+function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false) {
   const clock = new VirtualClock();
   const validators = new Set<string>();
   const apart = { now: false };
@@ -35,6 +35,7 @@ function openDialler(limits: Partial<PeerLimits> = {}) {
     clock,
     random: new SeededRandom(1),
     limits: { ...DEFAULT_PEER_LIMITS, ...limits },
+    isValidator,
     outboundLinks: () => linked.size,
     isProtected,
     isApart: () => apart.now,
@@ -76,6 +77,20 @@ const waits = (dials: readonly { atMs: number }[]): number[] =>
   dials.slice(1).map(({ atMs }, i) => atMs - (dials[i]?.atMs ?? 0));
 
 describe("dialler", () => {
+  it.each([
+    { who: "a validator", isValidator: true, links: 20 },
+    { who: "a full node", isValidator: false, links: 8 },
+  ])("of $who links with $links of 20 validators, and no stranger", ({ isValidator, links }) => {
+    const { clock, book, validators, linked, answer, dialler } = openDialler({}, isValidator);
+    for (let i = 1; i <= 20; i++) validators.add(idOf(i));
+    for (let i = 1; i <= 30; i++) book.learn(addressOf(i, `host-${i}`), `source ${i}`);
+    answer.set("all", true);
+    dialler.start();
+    clock.runUntil(60_000);
+    expect(linked.size).toBe(links);
+    expect([...linked].filter((id) => !validators.has(id))).toEqual([]);
+  });
+
   it("retries a configured peer for ever, from 0.25 s to 10 s with jitter", () => {
     const { clock, book, dials, answer, dialler } = openDialler();
     book.configure(addressOf(1));

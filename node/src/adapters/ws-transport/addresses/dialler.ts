@@ -1,5 +1,6 @@
-// Keeps the node connected. Configured peers are dialled for ever, validators of the chain and learned addresses
-// until targetPeers outbound links stand. Each address waits between attempts. The wait doubles from
+// Keeps the node connected. Configured peers are dialled for ever, and a validator dials all other validators.
+// Everybody else is dialled until targetPeers outbound links stand.
+// Each address waits between attempts. The wait doubles from
 // minBackoffMs, with jitter, up to maxBackoffMs, or maxStrangerBackoffMs for strangers. Only a link that lived
 // for stableAfterMs resets it, so an address whose links keep breaking is dialled seldom. Where a validator or a
 // configured peer is back that was lost, the others that were lost are dialled, too. While a validator reaches no
@@ -32,6 +33,8 @@ export interface DiallerParts {
     | "strangerDialsAtOnce"
     | "stableAfterMs"
   >;
+  /** This node holds a validator key. */
+  readonly isValidator: boolean;
   /** Outbound links that stand. */
   readonly outboundLinks: () => number;
   /** A validator of the chain, or a configured peer. */
@@ -150,14 +153,13 @@ export class Dialler {
     this.#timer?.cancel();
     this.#timer = undefined;
     if (!this.#isRunning) return;
-    const { clock, limits } = this.#parts;
+    const { clock } = this.#parts;
     this.#outbound = this.#parts.outboundLinks();
     const nowMs = clock.monotonicMs();
     const { sure, strangers, nextMs } = this.#due(nowMs);
     for (const entry of sure.toSorted(configuredFirst)) {
-      const target = entry.isConfigured ? limits.maxOutbound : limits.targetPeers;
       // Without room the end of a link or of an attempt wakes the dialler again.
-      if (this.#hasRoom(target)) this.#dial(entry);
+      if (this.#hasRoom(this.#targetFor(entry))) this.#dial(entry);
     }
     const strangersMs = this.#dialStrangers(strangers, nowMs);
     const wakeMs = Math.min(nextMs, strangersMs);
@@ -167,14 +169,13 @@ export class Dialler {
 
   /** What is to be dialled now, and when the next one will be due. */
   #due(nowMs: number) {
-    const { book, limits, isGroupFull } = this.#parts;
+    const { book, isGroupFull } = this.#parts;
     const sure: AddressEntry[] = [];
     const strangers: AddressEntry[] = [];
     let nextMs = Infinity;
     for (const entry of book.entries()) {
       if (entry.linkedSinceMs !== undefined || entry.isDialing) continue;
-      const target = entry.isConfigured ? limits.maxOutbound : limits.targetPeers;
-      if (!this.#hasRoom(target)) continue;
+      if (!this.#hasRoom(this.#targetFor(entry))) continue;
       const isAnchor = entry.isAnchor && entry.failures === 0;
       const isSure = isAnchor || this.#isSure(entry);
       if (!isSure && isGroupFull(entry.group)) continue;
@@ -226,6 +227,13 @@ export class Dialler {
 
   #dueAt(entry: AddressEntry): number {
     return Math.max(entry.nextDialMs, this.#parts.bannedUntil(entry.address.id) ?? 0);
+  }
+
+  /** With so many outbound links this address is dialled no more. */
+  #targetFor(entry: AddressEntry): number {
+    const { limits, isValidator } = this.#parts;
+    const isNeeded = isValidator ? this.#isSure(entry) : entry.isConfigured;
+    return isNeeded ? limits.maxOutbound : limits.targetPeers;
   }
 
   #hasRoom(target: number): boolean {

@@ -1,0 +1,66 @@
+// A large set does not answer its own slowness with more frames (docs/adr/0045). Production drivers on the
+// memory network.
+
+import { describe, expect, it } from "vitest";
+import { DriverNetwork } from "../../test/driver-network.ts";
+import type { CounterName } from "../types/metrics.ts";
+
+const VALIDATORS = 34;
+const QUORUM = 23;
+
+const mostOf = (
+  { nodes }: DriverNetwork,
+  name: CounterName,
+  labels: Readonly<Record<string, string>> = {},
+): number => Math.max(...nodes.map(({ metrics }) => metrics.value(name, labels)));
+
+function startedOneByOne(count: number): DriverNetwork {
+  const network = new DriverNetwork({ validators: VALIDATORS });
+  for (const node of network.nodes.slice(0, count)) {
+    network.clock.advance(500);
+    network.start(node);
+  }
+  return network;
+}
+
+describe("a large set", () => {
+  it("begins its first height when the last validator has come, and decides it in round 0", () => {
+    const network = startedOneByOne(VALIDATORS);
+    expect(network.signed).toEqual([]);
+    network.untilHeight(1);
+    expect(network.at(0).commits[0]?.certificate.round).toBe(0);
+    expect(mostOf(network, "consensus_rebroadcasts_total")).toBe(0);
+  });
+
+  it("begins without validators that never come", () => {
+    const network = startedOneByOne(QUORUM);
+    network.untilHeight(3, ...network.nodes.slice(0, QUORUM));
+    network.checkSafety();
+  });
+
+  it("tells a third of the validators of each height that the leader has shown to all", () => {
+    const network = new DriverNetwork({ validators: VALIDATORS });
+    network.start();
+    network.untilHeight(2);
+    const told = () => mostOf(network, "p2p_messages_total", { direction: "out", type: "status" });
+    const before = told();
+    network.untilHeight(5);
+    expect(told() - before).toBe(VALIDATORS - 1);
+    const claims = network.at(0).node.driver.peers.all();
+    network.clock.advance(10);
+    expect(Math.min(...claims.map(({ height }) => height))).toBe(3);
+  });
+
+  it("says its votes again less than once a second while it has no quorum, and then goes on", () => {
+    const network = new DriverNetwork({ validators: VALIDATORS });
+    network.start();
+    network.untilHeight(2);
+    for (const node of network.nodes.slice(QUORUM - 1)) node.crash();
+    network.clock.advance(14_000);
+    expect(mostOf(network, "consensus_rebroadcasts_total")).toBeGreaterThan(5);
+    expect(mostOf(network, "consensus_rebroadcasts_total")).toBeLessThan(14);
+    network.start(network.at(QUORUM - 1));
+    network.untilHeight(4, ...network.nodes.slice(0, QUORUM));
+    network.checkSafety();
+  });
+});

@@ -1,0 +1,10 @@
+// Large sets need more patience than small ones (docs/adr/0045). When each of n validators sends a few frames to
+// each other one, the work grows with n². Validators that share a machine need seconds for it. A node that
+// reacts sooner with still more frames keeps the network overloaded for good.
+
+const MS_PER_LINK = 1;
+const MAX_MS = 3_000;
+
+/** The time that is granted to one such exchange: 16 ms for 4 validators, 256 ms for 16, 2.5 s for 50. */
+export const allToAllMs = ({ length }: { readonly length: number }): number =>
+  Math.min(MAX_MS, MS_PER_LINK * length ** 2);
