@@ -116,6 +116,7 @@ function genesisOf(file: ParsedGenesisFile, faults: string[]): Genesis {
     parameters: {
       ...parameters,
       minBlockMs,
+      messageDelayMs: messageDelayMsOf(file, file.validators.length),
       admissionKey: admissionKeyOf(file, faults),
     },
     validators: file.validators.map((validator, i) => ({
@@ -156,6 +157,10 @@ function admissionKeyOf({ parameters }: ParsedPlan, faults: string[]): Uint8Arra
 
 const minBlockMsOf = ({ parameters }: ParsedPlan, validators: number): number =>
   parameters.minBlockMs ?? (validators <= FAST_VALIDATORS ? 50 : 1_000);
+
+/** A proposal that is older is refused. In a large set that must not come before the longest T_propose. */
+const messageDelayMsOf = ({ parameters }: ParsedPlan, validators: number): number =>
+  parameters.messageDelayMs ?? (validators <= FAST_VALIDATORS ? 2_000 : 10_000);
 
 function checkParameters(file: ParsedPlan, validators: number, faults: string[]): void {
   const { parameters, profile } = file;

@@ -16,7 +16,10 @@ function statusOf(network: DriverNetwork, { node, options, signer, store }: Test
   const { chain, driver } = node;
   const { genesis, genesisHash } = network;
   const about = { version: "0", nodeId: options.id, genesis, genesisHash };
-  const watches = { signers: new RecentSigners(chain, store), sync: new SyncState(chain) };
+  const watches = {
+    signers: new RecentSigners(chain, store),
+    sync: new SyncState(chain, () => false),
+  };
   return NodeStatusSchema.parse(
     nodeStatus(
       { ...about, ...watches, signer, chain, driver },

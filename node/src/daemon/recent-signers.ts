@@ -13,10 +13,17 @@ const RECENT = 3;
 /** The sets by height: a certificate's bits are indices into that of its own. */
 type Validators = Pick<ChainState, "validators" | "validatorsAt" | "selfIndexAt">;
 
+interface Recent {
+  readonly publicKeys: string[];
+  readonly power: number;
+}
+
 export class RecentSigners {
   readonly #chain: Validators;
   #certificates: Certificate[] = [];
   #lastSignedHeight: Height = 0;
+  /** Until the next block: every probe asks. */
+  #recent: Recent | undefined;
 
   constructor(chain: Validators, store: Pick<Store, "head" | "block">) {
     this.#chain = chain;
@@ -28,6 +35,7 @@ export class RecentSigners {
   }
 
   add({ block, certificate }: CertifiedBlock): void {
+    this.#recent = undefined;
     const { lastCommit } = block;
     if (lastCommit !== undefined) {
       this.#certificates = [...this.#certificates, lastCommit];
@@ -53,7 +61,12 @@ export class RecentSigners {
   }
 
   /** Keys and summed power of the present validators that are in any recent certificate. */
-  recent(): { readonly publicKeys: string[]; readonly power: number } {
+  recent(): Recent {
+    this.#recent ??= this.#find();
+    return this.#recent;
+  }
+
+  #find(): Recent {
     const keys = new Set<string>();
     for (const { height, signers } of this.#certificates) {
       for (const [index, { publicKey }] of this.#chain.validatorsAt(height).entries()) {

@@ -278,7 +278,7 @@ function openIntake(
 /** When the frames of peers are handled, and what becomes of their transactions. */
 function openWork(
   { transport, metrics, pool, store, chain, pacing }: DriverOptions,
-  { clock, links, course }: Made,
+  { clock, loop, links, course }: Made,
   { voters, inbound }: { readonly voters: VoterLinks; readonly inbound: () => Inbound },
 ) {
   const { peers, outbound, punish, forwarding } = links;
@@ -292,6 +292,7 @@ function openWork(
     handle: (peer, frame) => forwarding.from(peer.id, () => inbound().frame(peer, frame)),
   });
   const relay = new TxRelay({
+    core: loop.view,
     clock,
     transport,
     outbound,

@@ -74,6 +74,15 @@ const PERIOD_MS: Readonly<Record<Attention, number>> = {
   Attentive: 1_000,
   Arbiter: 1_000,
 };
+/** Each round costs all members an answer and the operator a reconcile, while a large network needs its CPU to start. */
+const ATTENTIVE_MS_PER_MEMBER = 80;
+
+/** Example: an attentive network of 12 is asked every second, one of 50 every four seconds. */
+function periodMsOf({ attention, targets }: Tracked): number {
+  const bySizeMs = attention === "Attentive" ? ATTENTIVE_MS_PER_MEMBER * targets.length : 0;
+  return Math.min(PERIOD_MS.Relaxed, Math.max(PERIOD_MS[attention], bySizeMs));
+}
+
 /** A starved node is slow, not gone. The arbiter takes no answer older than two seconds. */
 const BUDGET_MS: Readonly<Record<Attention, number>> = {
   Relaxed: 5_000,
@@ -170,7 +179,7 @@ export class NodeCollector {
     const rounds = new Set<Promise<void>>();
     while (!signal.aborted) {
       for (const [key, tracked] of this.#networks) {
-        const dueMs = tracked.askedAtMs + PERIOD_MS[tracked.attention];
+        const dueMs = tracked.askedAtMs + periodMsOf(tracked);
         if (tracked.asking || clock.monotonicMs() < dueMs) continue;
         const round = this.askRound(key);
         rounds.add(round);

@@ -116,4 +116,14 @@ export class Gate {
   #suspect({ peerId, ip }: PeerAt): Suspect {
     return { peerId, ip, isProtected: this.protectedPeers.has(peerId) };
   }
+
+  /**
+   * The time for a handshake with a validator, a configured peer or an address of the own cluster: 5 s for each 8
+   * validators, 30 s at most. When a large set starts on one machine, handshakes wait for the processor, and one
+   * that is given up must be paid for again (docs/adr/0045).
+   */
+  knownHandshakeMs({ handshakeTimeoutMs }: { readonly handshakeTimeoutMs: number }): number {
+    const eights = Math.ceil(this.protectedPeers.validatorCount / 8);
+    return handshakeTimeoutMs * Math.min(6, Math.max(1, eights));
+  }
 }

@@ -41,7 +41,7 @@ export const DEFAULT_PEER_LIMITS = {
   /** Links to learned addresses are dialled until this many outbound links stand. */
   targetPeers: 8,
   /** Dials in progress at one time. */
-  maxDialing: 16,
+  maxDialing: 8,
   /** A failed dial waits between these, doubled each time, with jitter. */
   minBackoffMs: 250,
   maxBackoffMs: 10_000,

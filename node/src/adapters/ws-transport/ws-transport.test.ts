@@ -307,6 +307,16 @@ describe("ws transport against what the network brings", () => {
       expect(a.events.lines).toEqual([]);
     });
 
+    it.each([
+      { from: "the own cluster", clusterRanges: ["127.0.0.0/8"], limitMs: 600 },
+      { from: "elsewhere", clusterRanges: [], limitMs: 100 },
+    ])("from $from has $limitMs ms in a large set", async ({ clusterRanges, limitMs }) => {
+      const a = await nodes.listening({ clusterRanges, limits: { handshakeTimeoutMs: 100 } });
+      a.transport.protect(Array.from({ length: 50 }, (_, i) => new Uint8Array(32).fill(i)));
+      await once(connectTcp(a.transport.port, "127.0.0.1").resume(), "close");
+      expect(logged(a, "PEER_HANDSHAKE_TIMEOUT")?.detail).toBe(`no hello within ${limitMs} ms`);
+    });
+
     it("gets only a few handshakes at a time, and the places come back", async () => {
       const a = await nodes.listening({ limits: { maxPendingPerIp: 2 } });
       const idle = [0, 1].map(() => connectTcp(a.transport.port, "127.0.0.1"));

@@ -185,7 +185,6 @@ export class WsTransport implements Transport {
 
   /** Every socket is closed within one second; no event follows. */
   stop(done: () => void): void {
-    const { clock } = this.#options;
     const table = this.#table;
     this.#stopping = true;
     this.#sweep?.cancel();
@@ -198,7 +197,7 @@ export class WsTransport implements Transport {
       cut.cancel();
       done();
     };
-    const cut = clock.startTimer(STOP_GRACE_MS, () => table?.destroyAll());
+    const cut = this.#options.clock.startTimer(STOP_GRACE_MS, () => table?.destroyAll());
     this.#addresses.close(closed);
     this.#gate.close(closed);
     this.#listener.close(closed);
@@ -230,6 +229,7 @@ export class WsTransport implements Transport {
         clock,
         groupsOf: this.#gate.groupsOf,
         isExpected: (ip) => this.#gate.isExpected(ip),
+        knownTimeoutMs: () => this.#gate.knownHandshakeMs(this.#limits),
         banOf: (ip) => this.#gate.isolation.addressBan(ip),
         dropped: (pending, reason, detail) => listener.dropped(pending, reason, detail),
       }),
@@ -259,10 +259,12 @@ export class WsTransport implements Transport {
     const { identity, clock } = this.#options;
     const { protectedPeers, groupsOf } = this.#gate;
     const version = this.#addresses.book.get(address.id)?.version ?? this.#newest;
+    const isKnown = protectedPeers.has(address.id);
     const context = {
       identity,
       clock,
       timeoutMs: this.#limits.handshakeTimeoutMs,
+      connectedTimeoutMs: isKnown ? this.#gate.knownHandshakeMs(this.#limits) : undefined,
       lookup: this.#lookups(protectedPeers.isConfigured(address.id)),
       groupsOf,
       hello: this.#hello(version),
@@ -282,16 +284,13 @@ export class WsTransport implements Transport {
       } else {
         const entry = this.#addresses.book.get(address.id);
         this.#reports.dialFailed(address, entry, outcome);
-        if (entry !== undefined) entry.version = this.#versionAfter(outcome.code, version);
+        // A peer of an older program refuses the newest version: the next dial speaks the one before.
+        const isOlder = outcome.code === "PEER_PROTOCOL_VERSION" && version > this.#oldest;
+        if (entry !== undefined) entry.version = isOlder ? version - 1 : undefined;
       }
       this.#dialler.dialled(address.id, outcome.ok ? outcome.value.ip.group : undefined);
     });
     this.#dials.add(dial);
-  }
-
-  /** A peer of an older program refuses the newest version: the next dial speaks the one before. */
-  #versionAfter(code: LinkEnd, version: number): number | undefined {
-    return code === "PEER_PROTOCOL_VERSION" && version > this.#oldest ? version - 1 : undefined;
   }
 
   /** Only when it is reached it is known where a name leads; and it may have been banned meanwhile. */

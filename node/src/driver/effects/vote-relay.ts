@@ -21,6 +21,7 @@ import { isNil } from "../../consensus/tally.ts";
 import type { Clock, Metrics, Timer } from "../../ports.ts";
 import { type Certificate, type Height, PREVOTE } from "../../types/chain.ts";
 import type { Vote } from "../../types/consensus.ts";
+import { allToAllMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { Reach } from "../peers/reach.ts";
@@ -145,7 +146,8 @@ export class VoteRelay {
     if (isRelayed && this.#learnedHeight === height) return;
     // Where links are dead one way, nobody can be asked for the height before: its proof must not be left out.
     this.#showWaiting();
-    const timer = clock.startTimer(OWN_DECISION_MS, () => this.#showWaiting());
+    const waitMs = Math.max(OWN_DECISION_MS, allToAllMs(core.context.validators));
+    const timer = clock.startTimer(waitMs, () => this.#showWaiting());
     this.#waiting = { certificate, timer };
     if (isRelayed || !this.#isWholeMesh()) this.#showWaiting();
   }

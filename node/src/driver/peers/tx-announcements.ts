@@ -4,6 +4,7 @@
 // Bounds: MAX_PENDING ids wait; FAN_OUT links are told at a time. Called by tx-relay.ts.
 
 import { fromHex } from "../../codec/hex.ts";
+import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Timer } from "../../ports.ts";
 import type { HashHex } from "../../types/chain.ts";
 import { MAX_TX_IDS } from "../../types/limits.ts";
@@ -12,8 +13,6 @@ import type { Outbound } from "./outbound.ts";
 import type { PeerBook } from "./peer-book.ts";
 
 const BATCH_MS = 100;
-/** Among many validators batches are larger and fewer: two a second with 50 of them. */
-const BATCHES_PER_EXCHANGE = 5;
 /** A client's batch is taken within it, and announced as one. */
 const AT_ONCE_MS = 5;
 const FAN_OUT = 8;
@@ -23,6 +22,7 @@ export interface TxAnnouncementsParts {
   readonly clock: Clock;
   readonly outbound: Pick<Outbound, "to">;
   readonly peers: PeerBook;
+  readonly core: Pick<CoreView, "proposeMs">;
 }
 
 export class TxAnnouncements {
@@ -39,8 +39,9 @@ export class TxAnnouncements {
   add(witnessId: HashHex): void {
     if (this.#pending.length < MAX_PENDING) this.#pending.push(witnessId);
     if (this.#timer !== undefined) return;
-    const { clock, peers } = this.#parts;
-    const batchMs = Math.max(BATCH_MS, allToAllMs(peers.validators()) / BATCHES_PER_EXCHANGE);
+    const { clock, peers, core } = this.#parts;
+    // Among many validators batches are fewer, and fewer still while the network is slow.
+    const batchMs = Math.max(BATCH_MS, Math.min(allToAllMs(peers.validators()), core.proposeMs));
     const delayMs = Math.max(AT_ONCE_MS, this.#lastAtMs + batchMs - clock.monotonicMs());
     this.#timer = clock.startTimer(delayMs, () => this.#flush());
   }

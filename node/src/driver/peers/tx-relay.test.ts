@@ -48,13 +48,19 @@ interface WorldOptions {
   readonly refuse?: (tx: Transaction) => ErrorCode | undefined;
   readonly passedOver?: () => readonly HashHex[];
   readonly isFinal?: (txid: Uint8Array) => boolean;
+  readonly proposeMs?: number;
+  /** All peers are validators. */
+  readonly areValidators?: boolean;
   readonly isCurrent?: () => boolean;
 }
 
 function world(peerCount = 2, options: WorldOptions = {}) {
   const { refuse, passedOver = () => [], isFinal = () => false, isCurrent = () => true } = options;
   const clock = new VirtualClock();
-  const peers = new PeerBook([]);
+  const { nodeKey } = peerOf("any");
+  const peers = new PeerBook(
+    options.areValidators ? [{ publicKey: nodeKey, nodeKey, power: 1 }] : [],
+  );
   const all = Array.from({ length: peerCount }, (_, i) => peerOf(`p${i}`));
   for (const peer of all) peers.connected(peer);
   const sent: { to: string; message: Message }[] = [];
@@ -88,6 +94,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
   const punished: string[] = [];
   const vain: { peer: string; holdMs: number; points: number }[] = [];
   const relay = new TxRelay({
+    core: { proposeMs: options.proposeMs ?? 300 },
     clock,
     transport: { queuedBytes: () => 0 },
     outbound,
@@ -503,3 +510,21 @@ describe("a block that overtakes an answer", () => {
     ]);
   });
 });
+
+it.each([
+  { proposeMs: 300, areValidators: true, waitMs: 2_000 },
+  { proposeMs: 3_000, areValidators: true, waitMs: 12_000 },
+  { proposeMs: 3_000, areValidators: false, waitMs: 2_000 },
+])(
+  "asks the next peer after $waitMs ms: T_propose $proposeMs, validators $areValidators",
+  (given) => {
+    const { relay, all, clock, idsSent } = world(2, given);
+    for (const peer of all) relay.announced(peer, [witnessIdOf(txOf(0))]);
+    clock.advance(given.waitMs - 1);
+    relay.check();
+    expect(idsSent("getTxs")).toHaveLength(1);
+    clock.advance(1);
+    relay.check();
+    expect(idsSent("getTxs")).toHaveLength(2);
+  },
+);

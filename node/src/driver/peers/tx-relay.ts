@@ -7,6 +7,7 @@
 import { transactionSizeBytes } from "../../codec/chain.ts";
 import { transactionCostMs } from "../../codec/frame-costs.ts";
 import { fromHex, toHex } from "../../codec/hex.ts";
+import type { CoreView } from "../../consensus/core-view.ts";
 import type { AppliedBlock } from "../../ledger/apply-block.ts";
 import {
   type CheckedTransaction,
@@ -24,12 +25,12 @@ import type { Outbound } from "./outbound.ts";
 import type { PeerBook } from "./peer-book.ts";
 import { RecentIds } from "./recent-ids.ts";
 import { TxAnnouncements } from "./tx-announcements.ts";
-import { TxWants, type WantLimits } from "./tx-wants.ts";
+import { ANSWER_MS, TxWants, type WantLimits } from "./tx-wants.ts";
 
 /** At least so many of the last blocks' ids are known, and at most twice as many. */
 const FINAL_IDS = 10_000;
-/** Transactions that blocks pass over are announced again so often. */
-const AGAIN_MS = 2_000;
+/** A question and its answer both wait behind consensus, each for up to two T_propose. */
+const PATIENCE_PROPOSALS = 4;
 
 const VALIDATOR_WANTS: WantLimits = { perQuestion: MAX_TX_IDS, offers: 20_000 };
 const STRANGER_WANTS: WantLimits = { perQuestion: 100, offers: 1_000 };
@@ -88,6 +89,7 @@ export interface TxRelayParts {
   readonly outbound: Pick<Outbound, "to">;
   readonly peers: PeerBook;
   readonly pool: TxPool;
+  readonly core: Pick<CoreView, "proposeMs">;
   readonly metrics: Metrics;
   readonly punish: (peer: Peer, reason: string) => void;
   /** A peer has made this node work in vain: what its work waits for, and what it is charged. */
@@ -200,7 +202,7 @@ export class TxRelay {
     this.#wants.dropSettled((hex) => this.#isHere(hex));
     for (const peerId of this.#wants.announcers()) this.#ask(peerId);
     const nowMs = this.#parts.clock.monotonicMs();
-    if (nowMs - this.#saidAgainAtMs < AGAIN_MS) return;
+    if (nowMs - this.#saidAgainAtMs < this.#patienceMs()) return;
     const passedOver = this.#parts.pool.passedOver(MAX_TX_IDS);
     if (passedOver.length === 0) return;
     this.#saidAgainAtMs = nowMs;
@@ -212,7 +214,8 @@ export class TxRelay {
     const { clock, peers } = this.#parts;
     const nowMs = clock.monotonicMs();
     this.#early.expire(nowMs);
-    for (const { peerId, ids, sentAtMs } of this.#wants.overdue(nowMs)) {
+    const answerMs = (id: string) => (this.#isValidator(id) ? this.#patienceMs() : ANSWER_MS);
+    for (const { peerId, ids, sentAtMs } of this.#wants.overdue(nowMs, answerMs)) {
       const peer = peers.get(peerId)?.peer;
       const missing = this.#missing(ids);
       if (peer === undefined || missing.size === 0) continue;
@@ -235,6 +238,14 @@ export class TxRelay {
 
   stop(): void {
     this.#announcements.stop();
+  }
+
+  /**
+   * After so long a validator's answer is given up, and what blocks pass over is announced again. It follows the
+   * measured timeouts: in an overloaded network a fixed time had each body sent six times.
+   */
+  #patienceMs(): number {
+    return Math.max(ANSWER_MS, PATIENCE_PROPOSALS * this.#parts.core.proposeMs);
   }
 
   #isHere(hex: HashHex): boolean {

@@ -8,7 +8,7 @@
 import type { HashHex } from "../../types/chain.ts";
 import { invariant } from "../../types/errors.ts";
 
-/** How long a peer has for its answer. */
+/** How long a peer has for its answer, at least. */
 export const ANSWER_MS = 2_000;
 
 export interface WantLimits {
@@ -125,11 +125,14 @@ export class TxWants {
   }
 
   /** Ends the questions that nobody answered; whom each was put to, and what did not come. */
-  overdue(nowMs: number): readonly Unanswered[] {
+  overdue(
+    nowMs: number,
+    answerMs: (peerId: string) => number = () => ANSWER_MS,
+  ): readonly Unanswered[] {
     const over: Unanswered[] = [];
     for (const [peerId, announcer] of this.#announcers) {
       const { question } = announcer;
-      if (question === undefined || nowMs - question.sentAtMs < ANSWER_MS) continue;
+      if (question === undefined || nowMs - question.sentAtMs < answerMs(peerId)) continue;
       announcer.question = undefined;
       for (const hex of question.ids) this.#notAsked(hex);
       over.push({ peerId, ids: question.ids, sentAtMs: question.sentAtMs });

@@ -45,6 +45,8 @@ export interface PendingParts {
   readonly groupsOf: IpGrouping;
   /** Whether a validator or a configured peer is known at this address. */
   readonly isExpected: (ip: IpGroups) => boolean;
+  /** The time that reserved places and the own cluster have; absent: handshakeTimeoutMs. */
+  readonly knownTimeoutMs?: () => number;
   readonly banOf: (ip: IpGroups) => Ban | undefined;
   /** The connection was given up; its socket is destroyed afterwards. */
   readonly dropped: (pending: PendingHandshake, reason: LinkEnd, detail: string) => void;
@@ -79,7 +81,8 @@ export class PendingHandshakes {
     if (ban?.by === "operator") return fail("PEER_BANNED", `${ban.target} is banned`);
     const isReserved = this.#hasReserved(ip);
     if (!isReserved) this.#makeRoom(ip, ban !== undefined);
-    const { handshakeTimeoutMs } = limits;
+    const knownMs = isReserved || ip.isCluster ? this.#parts.knownTimeoutMs?.() : undefined;
+    const handshakeTimeoutMs = knownMs ?? limits.handshakeTimeoutMs;
     const deadline = clock.startTimer(handshakeTimeoutMs, () => {
       dropped(entry, "PEER_HANDSHAKE_TIMEOUT", `no hello within ${handshakeTimeoutMs} ms`);
       raw.destroy();

@@ -36,6 +36,10 @@ export class ProtectedPeers {
     for (const id of this.#addresses.keys()) if (!this.has(id)) this.#addresses.delete(id);
   }
 
+  get validatorCount(): number {
+    return this.#validators.size;
+  }
+
   has(peerId: string): boolean {
     return this.#configured.has(peerId) || this.#validators.has(peerId);
   }

@@ -22,6 +22,8 @@ export interface DialContext {
   readonly identity: NodeIdentity;
   readonly clock: Clock;
   readonly timeoutMs: number;
+  /** A longer time in all, which holds once TCP is connected. */
+  readonly connectedTimeoutMs?: number | undefined;
   readonly lookup: LookupFunction;
   readonly groupsOf: IpGrouping;
   /** Address of this machine to dial from; absent: the system's choice. */
@@ -42,7 +44,7 @@ export function dialPeer(
   context: DialContext,
   done: (outcome: DialOutcome) => void,
 ): { abort(): void } {
-  const { identity, clock, timeoutMs } = context;
+  const { identity, clock, timeoutMs, connectedTimeoutMs = timeoutMs } = context;
   let settled = false;
   let socket: TLSSocket | undefined;
   const raw = connectTcp({
@@ -55,7 +57,7 @@ export function dialPeer(
   const settle = (outcome: DialOutcome): void => {
     if (settled) return;
     settled = true;
-    deadline.cancel();
+    for (const deadline of deadlines) deadline.cancel();
     done(outcome);
   };
   const giveUp = (code: LinkEnd, reason: string): void => {
@@ -65,11 +67,14 @@ export function dialPeer(
   };
   const failed = (reason: string): void =>
     giveUp(socket === undefined ? "PEER_UNREACHABLE" : "PEER_HANDSHAKE_FAILED", reason);
-  const deadline = clock.startTimer(timeoutMs, () =>
-    socket === undefined
-      ? giveUp("PEER_UNREACHABLE", `no connection within ${timeoutMs} ms`)
-      : giveUp("PEER_HANDSHAKE_TIMEOUT", `no handshake within ${timeoutMs} ms`),
-  );
+  const deadlines = [
+    clock.startTimer(timeoutMs, () => {
+      if (socket === undefined) giveUp("PEER_UNREACHABLE", `no connection within ${timeoutMs} ms`);
+    }),
+    clock.startTimer(connectedTimeoutMs, () =>
+      giveUp("PEER_HANDSHAKE_TIMEOUT", `no handshake within ${connectedTimeoutMs} ms`),
+    ),
+  ];
   if (isIP(address.host) !== 0) context.trying(address.host);
   raw.on("lookup", (_error, ip) => context.trying(ip));
   raw.on("error", (error) => failed(error.message));
