@@ -92,7 +92,7 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[A-Za-z0-9_][A-Za-z0-9._-]*$')
                           message: must be the tag of an image, e.g. 1.4.0
-                      description: Tag of the image. After a change the operator replaces the pods, one at a time
+                      description: Tag of the image. A change reaches the members one at a time, as spec.upgrade says
                     digest:
                       description: Digest of the image. With it the pods run this very image, whatever the tag says
                       type: string
@@ -130,6 +130,66 @@ spec:
                     - repository
                     - tag
                   description: The image that all members run
+                upgrade:
+                  description: How the members get a new image
+                  default:
+                    prepare: true
+                    canary: 1
+                    observe: 30s
+                    hold: false
+                    onDegraded: Rollback
+                  type: object
+                  properties:
+                    prepare:
+                      default: true
+                      description: Pull the image on the members' workers and let it check their configuration, before any
+                        member stops
+                      type: boolean
+                    canary:
+                      default: 1
+                      description: Validators that get the image first. Finality is measured after each of them
+                      type: integer
+                      minimum: 0
+                      maximum: 100
+                    observe:
+                      default: 30s
+                      description: How long finality is measured, before the first canary and after each
+                      type: string
+                      maxLength: 10
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[1-9][0-9]{0,6}(ms|s|m)$')
+                          message: must be a whole number with the unit ms, s or m, e.g. 500ms
+                        - rule: "!self.matches(r'^[1-9][0-9]{0,6}(ms|s|m)$') || (duration(self) >= duration('1s') &&
+                            duration(self) <= duration('1h'))"
+                          message: must be between 1s and 1h
+                    hold:
+                      default: false
+                      description: Give the image to no further member beyond the canaries
+                      type: boolean
+                    onDegraded:
+                      default: Rollback
+                      description: "What happens when an updated member fails or finality degrades: all stay as they are,
+                        or all return to the image of before"
+                      type: string
+                      enum:
+                        - Hold
+                        - Rollback
+                    promoted:
+                      description: An image tag that goes on to all members in spite of hold and of an earlier failure. A
+                        member that fails afterwards stops it again
+                      type: string
+                      maxLength: 128
+                disruption:
+                  description: What a planned stop must leave
+                  default: {}
+                  type: object
+                  properties:
+                    reserve:
+                      description: "Further validators that may fail while one is stopped on purpose, as far as the size
+                        of the set allows. Without it: 0 below 7 validators, else 1"
+                      type: integer
+                      minimum: 0
+                      maximum: 32
                 chain:
                   type: object
                   properties:
@@ -2546,6 +2606,111 @@ spec:
                   required:
                     - current
                     - target
+                upgrade:
+                  description: Which member is to run which image. Absent until all have decided blocks with one image
+                  type: object
+                  properties:
+                    stable:
+                      type: string
+                      maxLength: 512
+                      description: The image with which all members last decided blocks
+                    target:
+                      description: The image of the spec, while that is another one
+                      type: string
+                      maxLength: 512
+                    stage:
+                      description: How far the target has come
+                      type: string
+                      enum:
+                        - Preparing
+                        - Rolling
+                        - Degraded
+                        - RollingBack
+                        - RolledBack
+                    assigned:
+                      description: Members that are to run another image than the stable one
+                      x-kubernetes-list-type: atomic
+                      maxItems: 900
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          image:
+                            type: string
+                            maxLength: 512
+                            description: The target, or an earlier one
+                          members:
+                            maxItems: 900
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 32
+                            description: Their names
+                            x-kubernetes-list-type: atomic
+                        required:
+                          - image
+                          - members
+                    failure:
+                      description: Why the upgrade was stopped
+                      type: string
+                      maxLength: 512
+                    promoted:
+                      description: Whether spec.upgrade.promoted has taken effect
+                      type: boolean
+                    baseline:
+                      description: The chain before the first canary
+                      type: object
+                      properties:
+                        intervalMs:
+                          type: integer
+                          minimum: 0
+                          description: Mean time between two blocks
+                        finalityMs:
+                          description: Mean time until a transaction was final. Absent where there were too few
+                          type: integer
+                          minimum: 0
+                      required:
+                        - intervalMs
+                    reading:
+                      description: A validator's counters when this period began
+                      type: object
+                      properties:
+                        podUID:
+                          type: string
+                          maxLength: 64
+                          description: UID of the pod that was read
+                        atMs:
+                          type: integer
+                          minimum: 0
+                          description: When, in milliseconds since the Unix epoch
+                        height:
+                          type: integer
+                          minimum: 0
+                          description: Its height
+                        transactions:
+                          type: integer
+                          minimum: 0
+                          description: Transactions that it has seen become final
+                        waitedMs:
+                          type: integer
+                          minimum: 0
+                          description: Sum of the times that they waited
+                      required:
+                        - podUID
+                        - atMs
+                        - height
+                        - transactions
+                        - waitedMs
+                    slowPeriods:
+                      description: Periods in a row that were slower than the baseline
+                      type: integer
+                      minimum: 0
+                    canariesPassed:
+                      description: Canaries with which the chain kept its pace
+                      type: integer
+                      minimum: 0
+                  required:
+                    - stable
                 disruptions:
                   description: Open permits to stop a member. The operator alone writes them, and all of them at once
                   x-kubernetes-list-type: atomic

@@ -12,10 +12,12 @@ import { FUZZ_BENCHMARKS } from "./fuzz-benchmarks.ts";
 import { HOUSE_BENCHMARKS } from "./house-benchmarks.ts";
 import { MEMORY_BENCHMARKS } from "./memory-benchmarks.ts";
 import { OPERATOR_CALM_BENCHMARKS } from "./operator-calm-benchmarks.ts";
+import { OPERATOR_CHANGE_BENCHMARKS } from "./operator-change-benchmarks.ts";
 import { OPERATOR_CONTROL_PLANE_BENCHMARKS } from "./operator-control-plane-benchmarks.ts";
 import { OPERATOR_DRAIN_BENCHMARKS } from "./operator-drain-benchmarks.ts";
 import { OPERATOR_DRIFT_BENCHMARKS } from "./operator-drift-benchmarks.ts";
 import { OPERATOR_FAILOVER_BENCHMARKS } from "./operator-failover-benchmarks.ts";
+import { OPERATOR_PLANNER_BENCHMARKS } from "./operator-planner-benchmarks.ts";
 import { OPERATOR_RACES_BENCHMARKS } from "./operator-races-benchmarks.ts";
 import { OPERATOR_SPECS_BENCHMARKS } from "./operator-specs-benchmarks.ts";
 import { OPERATOR_UPGRADE_BENCHMARKS } from "./operator-upgrade-benchmarks.ts";
@@ -36,6 +38,8 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...START_BENCHMARKS,
   ...PATHS_BENCHMARKS,
   ...CLUSTER_BENCHMARKS,
+  ...OPERATOR_PLANNER_BENCHMARKS,
+  ...OPERATOR_CHANGE_BENCHMARKS,
   ...OPERATOR_DRIFT_BENCHMARKS,
   ...OPERATOR_SPECS_BENCHMARKS,
   ...OPERATOR_FAILOVER_BENCHMARKS,

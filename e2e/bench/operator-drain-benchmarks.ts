@@ -1,9 +1,9 @@
 // operator.drain: one of three workers is drained and comes back, as for an update of its kernel. Then with a validator
 // that serves and signs nothing: its own worker can be drained, and no other, because the rest is needed.
 
+import { followGuide } from "../tools/network/guides.ts";
 import { KubeAccess } from "../tools/network/kube-access.ts";
 import { OPERATOR_NAMESPACE } from "../tools/network/operator-release.ts";
-import { followGuide } from "../tools/network/recovery-guide.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "./benchmark.ts";
 import { onOwnCluster, SETTLED_MS, SpreadNetwork } from "./operator-workers.ts";

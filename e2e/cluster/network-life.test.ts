@@ -3,7 +3,7 @@
 
 import { describe, expect, it } from "vitest";
 import { Faucet } from "../tools/network/faucet.ts";
-import { KubeAccess, type KubeJson } from "../tools/network/kube-access.ts";
+import { KubeAccess } from "../tools/network/kube-access.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { OPERATOR_NAMESPACE } from "../tools/network/operator-release.ts";
 import { killPodProcesses } from "../tools/network/pod-processes.ts";
@@ -12,22 +12,6 @@ import { smallNetwork, useCluster } from "./setup.ts";
 
 const NAMESPACE = "life";
 const QUORATE_MS = 180_000;
-
-interface ContainerStatus {
-  readonly restartCount: number;
-}
-
-/** Pod identity and restarts: what must not change when others join. */
-const lives = (pods: readonly KubeJson[]): Record<string, string> =>
-  Object.fromEntries(
-    pods.map((pod) => {
-      const { containerStatuses = [] } = pod.status as {
-        containerStatuses?: readonly ContainerStatus[];
-      };
-      const restarts = containerStatuses.reduce((sum, { restartCount }) => sum + restartCount, 0);
-      return [pod.metadata.name, `${pod.metadata.uid}/${restarts}`];
-    }),
-  );
 
 describe("a network of four validators", () => {
   const fixture = useCluster(NAMESPACE);
@@ -81,7 +65,7 @@ describe("a network of four validators", () => {
 
   it("adds three full nodes without a restart of any running pod", async () => {
     const { kube } = fixture();
-    const before = lives(await network().pods());
+    const before = await network().lives();
     await kube.run([
       "patch",
       "timecoinnetworks",
@@ -99,7 +83,7 @@ describe("a network of four validators", () => {
         ? { done: undefined }
         : { waiting: `${following.length} of 7 follow` };
     });
-    const after = lives(await network().pods());
+    const after = await network().lives();
     expect(Object.keys(after)).toHaveLength(7);
     expect(after).toEqual(expect.objectContaining(before));
   });

@@ -2,8 +2,8 @@
 // just that. And what an edit or a deletion of a child comes to on a real API server.
 
 import { beforeAll, describe, expect, it } from "vitest";
+import { followGuide } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { followGuide } from "../tools/network/recovery-guide.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
@@ -23,7 +23,7 @@ describe("a network that loses parts of itself", () => {
     await network().waitForCondition("Ready", "True", WAIT_MS);
   });
 
-  const follow = async (heading: string, member: string): Promise<void> =>
+  const follow = async (heading: string, member: string): Promise<string> =>
     await followGuide(fixture().kube, heading, { member, timeoutMs: WAIT_MS });
 
   const uidOf = async (pod: string): Promise<string | undefined> =>

@@ -4,7 +4,6 @@
 import { describe, expect, it } from "vitest";
 import { ToolingError } from "../tools/coded-error.ts";
 import { Faucet } from "../tools/network/faucet.ts";
-import type { KubeJson } from "../tools/network/kube-access.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
@@ -12,19 +11,6 @@ import { smallNetwork, useCluster } from "./setup.ts";
 const NAMESPACE = "scaling";
 const READY_MS = 180_000;
 const SCALED_MS = 300_000;
-
-interface ContainerStatus {
-  readonly restartCount: number;
-}
-
-const livesOf = (pods: readonly KubeJson[]): Record<string, string> =>
-  Object.fromEntries(
-    pods.map(({ metadata, status = {} }) => {
-      const containers = (status["containerStatuses"] ?? []) as readonly ContainerStatus[];
-      const restarts = containers.reduce((sum, { restartCount }) => sum + restartCount, 0);
-      return [metadata.name, `${metadata.uid}/${restarts}`];
-    }),
-  );
 
 describe("a network of four validators", () => {
   const fixture = useCluster(NAMESPACE);
@@ -85,10 +71,10 @@ describe("a network of four validators", () => {
   }
 
   it.each([5, 4])("has %i after kubectl scale, and nobody else is touched", async (replicas) => {
-    const before = livesOf(await network().pods());
+    const before = await network().lives();
     const payments = await payingDuring(() => scaleTo(replicas));
     expect(payments).toBeGreaterThan(0);
-    const after = livesOf(await network().pods());
+    const after = await network().lives();
     expect(Object.keys(after)).toHaveLength(replicas);
     const stayed = Object.entries(before).filter(([name]) => name in after);
     expect(Object.fromEntries(stayed.map(([name]) => [name, after[name]]))).toEqual(

@@ -6,6 +6,7 @@ metadata:
   name: quickstart
 spec:
   image: { repository: timecoin/timed, tag: 0.1.0 }
+  upgrade: { observe: 5s }
   chain:
     id: quickstart-1
     profile: Devnet

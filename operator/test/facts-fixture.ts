@@ -91,6 +91,8 @@ export function podOf(network: string, member: string, fields: Partial<PodFacts>
     noNode: "",
     halted: false,
     image: "registry.example/timed:1.4.0",
+    restarts: 0,
+    createdAtMs: NOW_MS - 1_000_000,
     ...fields,
   };
 }
@@ -121,6 +123,7 @@ function healthyMember(network: TimeCoinNetwork, member: Member, index: number):
       lastSignedHeight: isValidator ? HEIGHT : undefined,
       signedAgeMs: isValidator ? 100 : undefined,
       isStateLost: false,
+      firstHeight: 0,
     },
     safety: { ageMs: 100, safe: true, reason: "" },
     node: { generation: 1, status: { claimUID: `${member.name}-claim` } },
@@ -153,6 +156,7 @@ export function healthyFacts(fields: NetworkFields = {}): Facts {
     chain: CHAIN,
     refusal: undefined,
     members: members.map((member, index) => healthyMember(network, member, index)),
+    checks: [],
     leftovers: [],
   };
 }

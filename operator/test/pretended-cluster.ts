@@ -9,7 +9,7 @@ import { fromHex, toHex } from "@timecoin/node/codec/hex";
 import { keyHashOf } from "@timecoin/node/keys";
 import type { RpcClient } from "@timecoin/node/rpc-client";
 import { intentHash } from "../src/desired/intent-hash.ts";
-import { KEY_LABEL, NETWORK_LABEL } from "../src/desired/labels.ts";
+import { CHECK_LABEL, KEY_LABEL, NETWORK_LABEL } from "../src/desired/labels.ts";
 import { isJsonObject } from "../src/kube/errors.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
@@ -23,7 +23,9 @@ export class PretendedCluster implements NodeProbe {
   readonly #fake: FakeApiServer;
   /** Images that never start. */
   readonly brokenTags = new Set<string>();
-  /** Pods evicted so far, in order. */
+  /** Images that pass their check and crash as members. */
+  readonly crashingTags = new Set<string>();
+  /** Pods of members evicted so far, in order. */
   readonly evicted: string[] = [];
   /** Beats in which too few voting members ran for a block, by network. */
   readonly stalls: string[] = [];
@@ -32,7 +34,8 @@ export class PretendedCluster implements NodeProbe {
   constructor(fake: FakeApiServer) {
     this.#fake = fake;
     fake.table.subscribe(({ kind, after, deleted }) => {
-      if (kind.kind === "Pod" && deleted) this.evicted.push(after.metadata.name ?? "");
+      if (kind.kind === "Pod" && deleted && !isCheck(after))
+        this.evicted.push(after.metadata.name ?? "");
     });
   }
 
@@ -51,6 +54,10 @@ export class PretendedCluster implements NodeProbe {
       if (row !== undefined && !isWanted) this.#fake.table.remove(row);
     }
     for (const pod of this.#fake.table.all(KINDS.Pod)) {
+      if (isCheck(pod)) {
+        this.#runCheck(pod);
+        continue;
+      }
       const set = (pod.metadata.name ?? "").replace(/-0$/, "");
       const row = this.#fake.table.row(KINDS.Pod, NAMESPACE, pod.metadata.name ?? "");
       const isOwned = this.#fake.table.row(KINDS.StatefulSet, NAMESPACE, set) !== undefined;
@@ -60,6 +67,18 @@ export class PretendedCluster implements NodeProbe {
       else this.#orphans.add(set);
     }
     for (const network of this.#networks()) this.#grow(network);
+  }
+
+  #runCheck(pod: KubeObject): void {
+    if (pod.status?.["containerStatuses"] !== undefined) return;
+    const state = this.brokenTags.has(imageTag(pod.spec ?? {}))
+      ? { waiting: { reason: "ImagePullBackOff", message: "not found" } }
+      : { terminated: { exitCode: 0, reason: "Completed" } };
+    this.#put("Pod", { ...pod, status: { containerStatuses: [{ name: "timed", state }] } });
+  }
+
+  async finality() {
+    return { transactions: 0, waitedMs: 0 };
   }
 
   readonly #orphans = new Set<string>();
@@ -134,7 +153,9 @@ export class PretendedCluster implements NodeProbe {
     const metadata = isJsonObject(template["metadata"]) ? template["metadata"] : {};
     const labels = isJsonObject(metadata["labels"]) ? metadata["labels"] : {};
     const spec = isJsonObject(template["spec"]) ? template["spec"] : {};
-    const works = !this.brokenTags.has(imageTag(spec));
+    const crashes = this.crashingTags.has(imageTag(spec));
+    const waiting = { reason: crashes ? "CrashLoopBackOff" : "ImagePullBackOff" };
+    const works = !crashes && !this.brokenTags.has(imageTag(spec));
     this.#addresses += 1;
     const status: JsonObject = works
       ? {
@@ -142,7 +163,9 @@ export class PretendedCluster implements NodeProbe {
           conditions: [{ type: "Ready", status: "True" }],
           containerStatuses: [{ state: { running: {} } }],
         }
-      : { containerStatuses: [{ state: { waiting: { reason: "ImagePullBackOff" } } }] };
+      : {
+          containerStatuses: [{ name: "timed", restartCount: Number(crashes), state: { waiting } }],
+        };
     const pod: KubeObject = {
       apiVersion: "v1",
       kind: "Pod",
@@ -184,6 +207,8 @@ export class PretendedCluster implements NodeProbe {
   /** By the text of the genesis; bounded by the networks of one test. */
   readonly #chains = new Map<string, PretendedChain>();
 }
+
+const isCheck = ({ metadata }: KubeObject) => metadata.labels?.[CHECK_LABEL] !== undefined;
 
 const REVISION_LABEL = "controller-revision-hash";
 

@@ -36,7 +36,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 - apiGroups: [""]
   resources: [services, serviceaccounts]
   verbs: [get, list, watch, create, patch]
-# Pods are created in dry runs only, to hear what the cluster would say to them.
+# Pods are created to check a new image, and in dry runs.
 - apiGroups: [""]
   resources: [pods]
   verbs: [get, list, watch, create]

@@ -61,7 +61,24 @@ export class NetworkHandle {
 
   /** The members' pods. */
   async pods(): Promise<readonly KubeJson[]> {
-    return await this.kube.list("pods", `timecoin.dev/network=${this.name}`);
+    return await this.kube.list("pods", `timecoin.dev/network=${this.name},timecoin.dev/member`);
+  }
+
+  /** UID and restarts of each member's pod: they stay the same while nothing touches it. */
+  async lives(): Promise<Record<string, string>> {
+    const entries = (await this.pods()).map(({ metadata, status = {} }) => {
+      const containers = (status["containerStatuses"] ?? []) as readonly { restartCount: number }[];
+      const restarts = containers.reduce((sum, { restartCount }) => sum + restartCount, 0);
+      return [metadata.name, `${metadata.uid}/${restarts}`] as const;
+    });
+    return Object.fromEntries(entries);
+  }
+
+  /** Waits until the operator has done what it will do for the spec as it is now; the condition Progressing. */
+  async waitForRest(timeoutMs: number): Promise<Condition> {
+    const wait = ["wait", `tcn/${this.name}`, "--for=condition=Progressing=False"];
+    await this.kube.run([...wait, `--timeout=${timeoutMs}ms`], { timeoutMs: 2 * timeoutMs });
+    return await this.waitForCondition("Progressing", "False", timeoutMs);
   }
 
   /** What the node in a pod says of itself. */

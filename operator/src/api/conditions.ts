@@ -19,6 +19,15 @@ const SPEC_FAULTS = {
     "The API server, a quota or a missing object stands against it. The message has the server's words.",
 } as const;
 
+/** The image of the spec does not reach the members. */
+export const UPGRADE_FAULTS = {
+  PreparationFailed:
+    "The new image cannot be pulled, or refuses the configuration. No member was stopped for it.",
+  Degraded: "A member failed with the new image, or finality degraded. No further member gets it.",
+  RollingBack: "The new image has failed. The members return to the one of before.",
+  RolledBack: "The new image has failed. All members run the one of before.",
+} as const;
+
 const NOT_APPLICABLE = { NotApplicable: "The question does not arise." } as const;
 
 export const NETWORK_CONDITIONS = {
@@ -30,6 +39,7 @@ export const NETWORK_CONDITIONS = {
       Creating: "Members start for the first time.",
       MemberFailing:
         "A member does not serve, or a validator does not sign, for half a minute. The others go on.",
+      ...UPGRADE_FAULTS,
     },
   },
   Accepted: {
@@ -74,7 +84,10 @@ export const NETWORK_CONDITIONS = {
     reasons: {
       Complete: "All members run it.",
       Creating: "Members start for the first time.",
+      Preparing: "A new image is pulled and checked on the members' workers.",
       RollingOut: "Members are replaced, one at a time.",
+      Held: "spec.upgrade.hold keeps the new image from further members.",
+      ...UPGRADE_FAULTS,
       Scaling:
         "Validators join or leave the chain, one at a time. The message says who, and what it waits for.",
       ...SPEC_FAULTS,

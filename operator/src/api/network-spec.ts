@@ -8,6 +8,7 @@ import { z } from "zod";
 import { ExposeSchema } from "./access-spec.ts";
 import { duration, mapByName, rules, text } from "./schema-parts.ts";
 import { FIXED_CLASS, GroupTemplateSchema, TemplateSchema } from "./template-spec.ts";
+import { DisruptionPolicySchema, UpgradeSchema } from "./upgrade-spec.ts";
 
 /** Names of groups have no dash, so that "<network>-<group>-<number>" reads back in one way only. */
 const GROUP_NAME = /^[a-z][a-z0-9]{0,11}$/;
@@ -28,7 +29,7 @@ const ImageSchema = z.object({
     128,
     /^[A-Za-z0-9_][A-Za-z0-9._-]*$/,
     "must be the tag of an image, e.g. 1.4.0",
-  ).describe("Tag of the image. After a change the operator replaces the pods, one at a time"),
+  ).describe("Tag of the image. A change reaches the members one at a time, as spec.upgrade says"),
   digest: text(
     71,
     /^sha256:[0-9a-f]{64}$/,
@@ -206,6 +207,8 @@ export const NetworkSpecSchema = z
       .describe("Which operator serves this network: the one started with this class")
       .meta(rules({ rule: "self == oldSelf", message: "operatorClass must stay as it is" })),
     image: ImageSchema.describe("The image that all members run"),
+    upgrade: UpgradeSchema.prefault({}).describe("How the members get a new image"),
+    disruption: DisruptionPolicySchema.prefault({}).describe("What a planned stop must leave"),
     chain: ChainSchema,
     validators: ValidatorsSchema,
     fullNodes: z

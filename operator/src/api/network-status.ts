@@ -4,6 +4,7 @@
  */
 import { z } from "zod";
 import { ConditionsSchema } from "./condition.ts";
+import { UpgradeStatusSchema } from "./upgrade-status.ts";
 
 export const MAX_DISRUPTIONS = 32;
 
@@ -89,6 +90,9 @@ export const NetworkStatusSchema = z.object({
     })
     .optional()
     .describe("The version that runs and the one that is wanted"),
+  upgrade: UpgradeStatusSchema.optional().describe(
+    "Which member is to run which image. Absent until all have decided blocks with one image",
+  ),
   disruptions: z
     .array(DisruptionSchema)
     .max(MAX_DISRUPTIONS)

@@ -47,7 +47,7 @@ export interface OperatorSettings {
 }
 
 export interface BuildContext {
-  readonly network: Pick<TimeCoinNetwork, "name" | "namespace" | "uid" | "spec">;
+  readonly network: Pick<TimeCoinNetwork, "name" | "namespace" | "uid" | "spec" | "status">;
   readonly operator: OperatorSettings;
 }
 

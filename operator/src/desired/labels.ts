@@ -10,6 +10,8 @@ export const MANAGED_BY_LABEL = "app.kubernetes.io/managed-by";
 export const NETWORK_LABEL = "timecoin.dev/network";
 export const MEMBER_LABEL = "timecoin.dev/member";
 export const ROLE_LABEL = "timecoin.dev/role";
+/** On a pod that checks a new image, and is no member. */
+export const CHECK_LABEL = "timecoin.dev/check";
 /** The key hash (40 hex digits) of the key that identifies the member. */
 export const KEY_LABEL = "timecoin.dev/public-key";
 

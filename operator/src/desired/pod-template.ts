@@ -5,7 +5,6 @@
  * (docs/adr/0033). Probes ask the node about itself only; none of them fails because the chain lacks a quorum.
  */
 import type { JsonMap } from "../api/manifest.ts";
-import type { NetworkSpec } from "../api/network-spec.ts";
 import { quantityBytes } from "../api/quantity.ts";
 import type { BuildContext, GenesisFacts, Identity } from "./context.ts";
 import { GENESIS_KEY } from "./genesis-config-map.ts";
@@ -19,7 +18,8 @@ import {
   TEMPLATE_ANNOTATION,
 } from "./labels.ts";
 import { configTextOf } from "./member-config.ts";
-import { type MemberTemplate, templateOf } from "./member-template.ts";
+import { imageOf } from "./member-image.ts";
+import { templateOf } from "./member-template.ts";
 import { accountName, claimName, genesisName, keysName, type Member } from "./names.ts";
 import { CONFIG_FILE, CONFIG_FOLDER, CONFIG_NAME, DATA_FOLDER } from "./paths.ts";
 import { portsOf } from "./ports.ts";
@@ -75,10 +75,9 @@ export function podTemplate(context: BuildContext, input: PodInput): PodTemplate
   return { template: { metadata: { labels, annotations: sealed }, spec }, templateHash, config };
 }
 
-function podSpec(context: BuildContext, member: Member, isFirstStart: boolean): JsonMap {
-  const { network } = context;
+/** What the spec of every pod of a network has. */
+export function podBasics({ network }: BuildContext): JsonMap {
   const { pullSecrets } = network.spec.image;
-  const template = templateOf(network.spec, member);
   return {
     serviceAccountName: accountName(network.name),
     automountServiceAccountToken: false,
@@ -93,34 +92,45 @@ function podSpec(context: BuildContext, member: Member, isFirstStart: boolean): 
       fsGroupChangePolicy: "OnRootMismatch",
       seccompProfile: { type: "RuntimeDefault" },
     },
+  };
+}
+
+export const CONTAINER_SECURITY = {
+  allowPrivilegeEscalation: false,
+  readOnlyRootFilesystem: true,
+  capabilities: { drop: ["ALL"] },
+};
+
+const CONFIG_FIELD = { fieldPath: `metadata.annotations['${CONFIG_ANNOTATION}']` };
+export const CONFIG_SOURCE = {
+  downwardAPI: { items: [{ path: CONFIG_NAME, fieldRef: CONFIG_FIELD }] },
+};
+
+function podSpec(context: BuildContext, member: Member, isFirstStart: boolean): JsonMap {
+  const { network } = context;
+  const template = templateOf(network.spec, member);
+  return {
+    ...podBasics(context),
     ...schedulingOf(network.name, member, template),
-    containers: [container(context, template, isFirstStart)],
+    containers: [container(context, member, isFirstStart)],
     volumes: volumes(network.name, member),
   };
 }
 
-function container(
-  { network }: BuildContext,
-  template: MemberTemplate,
-  isFirstStart: boolean,
-): JsonMap {
+function container({ network }: BuildContext, member: Member, isFirstStart: boolean): JsonMap {
   const { image, chain } = network.spec;
-  const { requests, limits } = template.resources;
+  const { requests, limits } = templateOf(network.spec, member).resources;
   const ports = portsOf(chain.profile);
   const heapMib = Math.floor((quantityBytes(limits.memory) * HEAP_SHARE) / MIB);
   return {
     name: "timed",
-    image: imageName(image),
+    image: imageOf(network, member.name),
     imagePullPolicy: image.pullPolicy,
     args: ["run", "--config", CONFIG_FILE, ...(isFirstStart ? ["--init"] : [])],
     env: [{ name: "NODE_OPTIONS", value: `--max-old-space-size=${heapMib}` }],
     ports: Object.entries(ports).map(([name, containerPort]) => ({ name, containerPort })),
     resources: { requests, limits },
-    securityContext: {
-      allowPrivilegeEscalation: false,
-      readOnlyRootFilesystem: true,
-      capabilities: { drop: ["ALL"] },
-    },
+    securityContext: CONTAINER_SECURITY,
     startupProbe: probe("/startupz", { periodSeconds: 1, failureThreshold: 1800 }),
     livenessProbe: probe("/livez", { periodSeconds: 10, failureThreshold: 6 }),
     readinessProbe: probe("/readyz", { periodSeconds: 3, failureThreshold: 3 }),
@@ -131,10 +141,6 @@ function container(
   };
 }
 
-/** With a digest the runtime takes that image and ignores the tag, which then is for readers. */
-const imageName = ({ repository, tag, digest }: NetworkSpec["image"]): string =>
-  digest === undefined ? `${repository}:${tag}` : `${repository}:${tag}@${digest}`;
-
 const probe = (path: string, pace: { periodSeconds: number; failureThreshold: number }) => ({
   httpGet: { path, port: "ops" },
   timeoutSeconds: 5,
@@ -144,9 +150,8 @@ const probe = (path: string, pace: { periodSeconds: number; failureThreshold: nu
 function volumes(network: string, member: Member): readonly JsonMap[] {
   const keyFiles =
     member.role === "Validator" ? [VALIDATOR_KEY_FILE, NODE_KEY_FILE] : [NODE_KEY_FILE];
-  const config = { fieldPath: `metadata.annotations['${CONFIG_ANNOTATION}']` };
   const sources = [
-    { downwardAPI: { items: [{ path: CONFIG_NAME, fieldRef: config }] } },
+    CONFIG_SOURCE,
     { configMap: { name: genesisName(network), items: [{ key: GENESIS_KEY, path: GENESIS_KEY }] } },
     {
       secret: {

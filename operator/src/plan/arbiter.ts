@@ -6,8 +6,8 @@
 import type { Verdict } from "../api/condition.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
 import { type Facts, FRESH_MS, isVoter, type MemberFacts } from "./facts.ts";
-import { signingMembers, validAnswer } from "./health.ts";
-import { neededBeside } from "./quorum.ts";
+import { healthOf, signingMembers, validAnswer } from "./health.ts";
+import { neededBeside, reserveOf } from "./quorum.ts";
 
 export type Ruling =
   | { readonly allowed: true }
@@ -28,7 +28,9 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   const { others: elsewhere = 0, othersSigning: elsewhereSigning = 0 } = facts.chain ?? {};
   const others = validators.filter((other) => other.member.name !== member.name);
   const fresh = others.filter((other) => validAnswer(facts, other, FRESH_MS) !== undefined);
-  const needed = neededBeside(validators.length + elsewhere);
+  const total = validators.length + elsewhere;
+  const reserve = isKnownSilent(facts, subject) ? 0 : facts.network.spec.disruption.reserve;
+  const needed = neededBeside(total, reserve);
   const signing = signingMembers(facts, FRESH_MS);
   const othersSigning =
     others.filter((other) => signing.has(other.member.name)).length + elsewhereSigning;
@@ -42,7 +44,16 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
         );
   }
   if (quorate.status !== "True") return blocked("FinalityDegraded", quorate.message);
-  return subject.pod?.ready === true ? nodeAgrees(subject) : { allowed: true };
+  // A node counts with the usual reserve, so it would object to every smaller one.
+  const hasSay = subject.pod?.ready === true && reserveOf(total, reserve) >= reserveOf(total);
+  return hasSay ? nodeAgrees(subject) : { allowed: true };
+}
+
+/** Its stop takes no vote away. With a reserve beside each, two such members would block each other's repair. */
+function isKnownSilent(facts: Facts, subject: MemberFacts): boolean {
+  const { name } = subject.member;
+  if (healthOf(facts).signing.has(name) || signingMembers(facts, FRESH_MS).has(name)) return false;
+  return validAnswer(facts, subject, FRESH_MS) !== undefined;
 }
 
 /** The member itself must agree; one that is not ready has nothing to say. */

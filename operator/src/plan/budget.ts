@@ -27,7 +27,7 @@ export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInpu
   const keptSigning = kept.filter((name) => signing.has(name)).length;
   return {
     active: validators.length,
-    needed: neededBeside(total) - othersSigning,
+    needed: neededBeside(total, health.reserve) - othersSigning,
     readyNotSigning,
     kept,
     keptSigning,

@@ -48,6 +48,24 @@ export interface PodFacts {
   /** It ended for good, with exit code 71 (a fork, or a state that is not the network's), and waits for a person. */
   readonly halted: boolean;
   readonly image: string;
+  /** How often the node's container has ended and was started again. */
+  readonly restarts: number;
+  readonly createdAtMs: number;
+}
+
+/** A pod that pulls and checks a new image. */
+export interface CheckFacts {
+  readonly name: string;
+  readonly uid: string;
+  readonly hasPassed: boolean;
+  /** In the words of the kubelet or of the image; "" while it may still pass. */
+  readonly failure: string;
+}
+
+/** A node's counters since its start. */
+export interface FinalityFacts {
+  readonly transactions: number;
+  readonly waitedMs: number;
 }
 
 /** A node's answer to /status, as far as the plan looks at it. */
@@ -64,6 +82,10 @@ export interface AnswerFacts {
   readonly signedAgeMs: number | undefined;
   /** It does not know what its key has signed, and waits for blocks before it signs. */
   readonly isStateLost: boolean;
+  /** The chain's height when this pod first answered. A signature up to it may be of an earlier pod. */
+  readonly firstHeight: number;
+  /** Only the witness of an upgrade is asked for it. */
+  readonly finality?: FinalityFacts | undefined;
 }
 
 /** A node's answer to /safe-to-stop. */
@@ -131,6 +153,7 @@ export interface Facts {
   readonly refusal: string | undefined;
   /** The members that the network should have, validators first. */
   readonly members: readonly MemberFacts[];
+  readonly checks: readonly CheckFacts[];
   /** Objects of an earlier network of this name, which Kubernetes is about to remove with it. */
   readonly leftovers: readonly string[];
 }

@@ -72,6 +72,7 @@ const idle: Partial<MemberFacts> = {
     lastSignedHeight: undefined,
     signedAgeMs: undefined,
     isStateLost: false,
+    firstHeight: 0,
   },
 };
 

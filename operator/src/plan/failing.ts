@@ -2,7 +2,14 @@
  * Members that do not do their work, and since when. A restart takes seconds, so who is back soon is not told.
  * The network is not Ready beside one of these. Called by plan.ts.
  */
-import { type Facts, isValidator, type MemberFacts, STALE_MS, type Standing } from "./facts.ts";
+import {
+  type Facts,
+  isValidator,
+  isVoter,
+  type MemberFacts,
+  STALE_MS,
+  type Standing,
+} from "./facts.ts";
 import { type Health, validAnswer } from "./health.ts";
 
 const PATIENCE_MS = 30_000;
@@ -15,12 +22,17 @@ const COMING_OR_GOING: ReadonlySet<Standing> = new Set(["New", "Registered", "Le
 
 /** One sentence for each member that fails. */
 export function failures(facts: Facts, health: Health): readonly string[] {
-  return facts.members
-    .filter(({ standing }) => !COMING_OR_GOING.has(standing))
-    .filter((member) => !isTakingItsTurn(facts, member))
-    .filter((member) => facts.nowMs - failingSinceMs(facts, health, member) >= PATIENCE_MS)
-    .map(whatFails);
+  return facts.members.filter((member) => isFailing(facts, health, member)).map(whatFails);
 }
+
+export function isFailing(facts: Facts, health: Health, subject: MemberFacts): boolean {
+  if (COMING_OR_GOING.has(subject.standing) || isTakingItsTurn(facts, subject)) return false;
+  return facts.nowMs - failingSinceMs(facts, health, subject) >= PATIENCE_MS;
+}
+
+/** It serves, and signs where it has a vote. */
+export const takesPart = ({ signing }: Health, subject: MemberFacts): boolean =>
+  subject.pod?.ready === true && (!isVoter(subject) || signing.has(subject.member.name));
 
 /** A member that the rollout replaces may take as long for its image as its permit says. */
 function isTakingItsTurn({ network, nowMs }: Facts, { member, pod }: MemberFacts): boolean {

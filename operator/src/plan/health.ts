@@ -72,7 +72,7 @@ export function healthOf(facts: Facts): Health {
   return {
     total,
     needed: quorumOf(total),
-    reserve: reserveOf(total),
+    reserve: reserveOf(total, facts.network.spec.disruption.reserve),
     signing: new Set(validators.filter((each) => signs(facts, each)).map(nameOf)),
     othersSigning,
     answered: validators.filter((member) => validAnswer(facts, member, STALE_MS) !== undefined)
@@ -130,6 +130,15 @@ export function quorateVerdict(facts: Facts, health: Health, patienceMs = 0): Ve
   }
   const message = `no block was decided for ${limitMs} ms${whoWaits(facts)}`;
   return { status: "False", reason: "NoRecentCommit", message };
+}
+
+/** Whether the chain has decided nothing for a while. Members that are ready and do not answer may well decide. */
+export function standsStill(facts: Facts, { needed }: Health): boolean {
+  const told = facts.network.status.conditions?.find(({ type }) => type === "Quorate");
+  if (told === undefined || told.status === "True") return false;
+  if (facts.nowMs - Date.parse(told.lastTransitionTime) < PATIENCE_MS) return false;
+  const ready = facts.members.filter((each) => isVoter(each) && each.pod?.ready === true).length;
+  return told.status === "False" || ready + (facts.chain?.others ?? 0) < needed;
 }
 
 /** A chain of which no block was ever seen. */

@@ -4,7 +4,7 @@
  * nothing: network.test.ts in reconcile/ looks at every write.
  */
 import type { Verdict } from "../api/condition.ts";
-import type { ConditionType } from "../api/conditions.ts";
+import { type ConditionType, UPGRADE_FAULTS } from "../api/conditions.ts";
 import type { Disruption } from "../api/network-status.ts";
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import { budgetFigures } from "./budget.ts";
@@ -29,6 +29,7 @@ import { canEverStopOne } from "./quorum.ts";
 import { type Eviction, outdatedMembers, planRollout, type RolloutDecision } from "./rollout.ts";
 import { planScaling, type ScaleStep, type ScalingDecision } from "./scaling.ts";
 import { isUnbegun, specFault } from "./spec-checks.ts";
+import { planUpgrade, type UpgradeDecision } from "./upgrade.ts";
 
 export interface Decision {
   /** The spec is refused and nothing exists yet: nothing is made for it. */
@@ -45,6 +46,7 @@ export interface Decision {
   /** A validator joins or leaves. */
   readonly scale: ScaleStep | undefined;
   readonly disruptions: readonly Disruption[];
+  readonly upgrade: UpgradeDecision;
   readonly health: Health;
   readonly budget: ValidatorBudgetInput;
   readonly verdicts: Readonly<Record<ConditionType, Verdict>>;
@@ -68,9 +70,13 @@ export function plan(all: Facts): Decision {
   const scale = accepted.status === "True" ? scaling.step : undefined;
   // Nothing is made any more for a member that is being removed.
   const facts = scale?.kind === "Remove" ? without(all, scale.member) : all;
+  const upgrade = planUpgrade(facts, health, quorate);
   const rollout =
-    fault === undefined ? rolloutBeside(facts, scaling, judged.quorate) : withheld(facts, fault);
-  const progressing = fault ?? progressingVerdict(facts, rollout.disruptions, scaling);
+    fault === undefined
+      ? rolloutBeside(facts, scaling, judged.quorate, upgrade)
+      : withheld(facts, fault);
+  const progressing =
+    fault ?? withUpgrade(progressingVerdict(facts, rollout.disruptions, scaling), upgrade);
   const isBusy = progressing.status === "True" || quorate.status !== "True";
   const restMs = isBusy ? BUSY_MS : REST_MS;
   const missing = fault === undefined ? namesOf(facts.members.filter(mayStart)) : [];
@@ -85,10 +91,14 @@ export function plan(all: Facts): Decision {
     evict: rollout.evict,
     scale,
     disruptions: rollout.disruptions,
+    upgrade,
     health,
     budget: budgetFigures(all, health),
     verdicts: {
-      Ready: readyVerdict({ accepted, quorate, progressing }, failures(facts, health)),
+      Ready: readyVerdict(
+        { accepted, quorate, progressing, upgrade: upgrade.progress },
+        failures(facts, health),
+      ),
       Accepted: accepted,
       Quorate: quorate,
       FaultTolerant: faultTolerantVerdict(facts, health, quorate),
@@ -114,8 +124,9 @@ function rolloutBeside(
   facts: Facts,
   { isSetChanging }: ScalingDecision,
   quorate: Verdict,
+  { waiting }: UpgradeDecision,
 ): RolloutDecision {
-  const rollout = planRollout(facts, quorate);
+  const rollout = planRollout(facts, quorate, waiting);
   const { conditions = [], disruptions = [] } = facts.network.status;
   const isRefused = conditions.some(
     ({ type, status }) => type === "ScaleRefused" && status === "True",
@@ -190,6 +201,13 @@ function progressingVerdict(
   return { status: "False", reason: "Complete", message: "all members run the current spec" };
 }
 
+/** Beside an upgrade that is held or rolled back other changes go on, and they are told. */
+function withUpgrade(other: Verdict, { progress }: UpgradeDecision): Verdict {
+  if (progress === undefined) return other;
+  const givesWay = progress.reason === "Held" || progress.reason === "RolledBack";
+  return givesWay && other.status === "True" ? other : progress;
+}
+
 const canRoll = (facts: Facts) => canEverStopOne(healthOf(facts).total);
 
 const MAX_NAMED = 5;
@@ -200,13 +218,16 @@ function readyVerdict(
     readonly accepted: Verdict;
     readonly quorate: Verdict;
     readonly progressing: Verdict;
+    readonly upgrade: Verdict | undefined;
   },
   failing: readonly string[],
 ): Verdict {
-  const { accepted, quorate, progressing } = verdicts;
+  const { accepted, quorate, progressing, upgrade } = verdicts;
   if (accepted.status !== "True") return { ...accepted, status: "False" };
   if (quorate.status !== "True") return quorate;
   if (progressing.reason === "Creating") return { ...progressing, status: "False" };
+  if (upgrade !== undefined && upgrade.reason in UPGRADE_FAULTS)
+    return { ...upgrade, status: "False" };
   if (failing.length > 0) {
     const message = `${failing.slice(0, MAX_NAMED).join("; ")}${failing.length > MAX_NAMED ? `; and ${failing.length - MAX_NAMED} more` : ""}`;
     return { status: "False", reason: "MemberFailing", message };

@@ -10,11 +10,13 @@ export const quorumOf = (validators: number) => Math.floor((2 * validators) / 3)
 export const toleratedFaults = (validators: number) =>
   Math.max(0, Math.floor((validators - 1) / 3));
 
-/** Below seven validators there is no fault to spare beside the one that is stopped on purpose. */
-export const reserveOf = (validators: number) => (validators < 7 ? 0 : 1);
+/** As much of the wanted reserve as there is beside the one that is stopped: below seven validators none. */
+export const reserveOf = (validators: number, wanted = 1) =>
+  Math.max(0, Math.min(wanted, validators - 1 - quorumOf(validators)));
 
 /** Others that must sign while one is stopped on purpose. */
-export const neededBeside = (validators: number) => quorumOf(validators) + reserveOf(validators);
+export const neededBeside = (validators: number, reserve?: number) =>
+  quorumOf(validators) + reserveOf(validators, reserve);
 
 /** Whether any planned stop can ever be allowed in a network of this size. */
 export const canEverStopOne = (validators: number) => neededBeside(validators) <= validators - 1;

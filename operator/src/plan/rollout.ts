@@ -10,6 +10,7 @@ import { rfc3339 } from "../api/rfc3339.ts";
 import { mayStop } from "./arbiter.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
 import { type Facts, FRESH_MS, isValidator, isVoter, type MemberFacts } from "./facts.ts";
+import { takesPart } from "./failing.ts";
 import { healthOf, signingMembers } from "./health.ts";
 import { canEverStopOne, neededBeside } from "./quorum.ts";
 
@@ -48,22 +49,27 @@ const podOutdated = ({ pod, wanted }: MemberFacts) =>
 /** Members that do not run the current spec. What changes no pod is written at once (freeSteps). */
 export const outdatedMembers = (facts: Facts) => facts.members.filter(podOutdated);
 
-/** The next step of the rollout. That data is at risk is said before any other reason to wait. */
-export function planRollout(facts: Facts, quorate: Verdict): RolloutDecision {
-  const step = nextStep(facts, quorate);
+/**
+ * The next step of the rollout. The members in `waiting` get no permit. That data is at risk is said before any
+ * other reason to wait.
+ */
+export function planRollout(
+  facts: Facts,
+  quorate: Verdict,
+  waiting: readonly string[] = [],
+): RolloutDecision {
+  const step = nextStep(facts, quorate, waiting);
   return { ...step, blocked: riskVerdict(facts) ?? step.blocked };
 }
 
-function nextStep(facts: Facts, quorate: Verdict): RolloutDecision {
+function nextStep(facts: Facts, quorate: Verdict, waiting: readonly string[]): RolloutDecision {
   const open = (facts.network.status.disruptions ?? []).filter(isPermit);
   const free = freeSteps(facts);
   const base = { ...free, disruptions: open, blocked: NONE, needsFreshAnswers: false };
   const [permit] = open;
   if (permit !== undefined) return withPermit(facts, { permit, quorate, base });
   if (free.evict !== undefined) return base;
-  const candidates = outdatedMembers(facts)
-    .filter(({ pod }) => pod?.running === true && !pod.deleting)
-    .filter((member) => !isAtRisk(facts, member));
+  const candidates = rolloutOrder(facts).filter(({ member }) => !waiting.includes(member.name));
   if (candidates.length === 0) return base;
   return withoutPermit(facts, { candidates, quorate, base });
 }
@@ -118,7 +124,7 @@ function withPermit(facts: Facts, step: Step & { readonly permit: Disruption }):
 }
 
 /** Reasons for which every pod waits for a moment. */
-const STARTING: ReadonlySet<string> = new Set(["", "ContainerCreating", "PodInitializing"]);
+export const STARTING: ReadonlySet<string> = new Set(["", "ContainerCreating", "PodInitializing"]);
 
 function whyNotBack(facts: Facts, permit: Disruption, pod: MemberFacts["pod"]): Verdict {
   const waiting = pod?.waiting ?? "";
@@ -135,14 +141,22 @@ function evictNow(facts: Facts, step: Step & { readonly subject: MemberFacts }):
   if (subject.workload?.observed !== true) return base;
   if (subject.pod?.running !== true) return { ...base, evict: evictionOf(subject) };
   const ruling = mayStop(facts, subject, quorate);
-  if (!ruling.allowed) return { ...base, blocked: ruling.verdict, needsFreshAnswers: true };
-  return { ...base, evict: evictionOf(subject), needsFreshAnswers: true };
+  if (ruling.allowed) return { ...base, evict: evictionOf(subject), needsFreshAnswers: true };
+  // It may wait for the very member that needs the change to sign again.
+  const health = healthOf(facts);
+  const givesWay = rolloutOrder(facts).some(
+    (other) => !takesPart(health, other) && mayStop(facts, other, quorate).allowed,
+  );
+  const disruptions = givesWay ? [] : base.disruptions;
+  return { ...base, disruptions, blocked: ruling.verdict, needsFreshAnswers: true };
 }
 
 function hasReturned(facts: Facts, subject: MemberFacts): boolean {
   const { pod, member } = subject;
   if (pod === undefined || pod.deleting || !pod.ready || podOutdated(subject)) return false;
-  return !isVoter(subject) || signingMembers(facts, FRESH_MS).has(member.name);
+  if (!isVoter(subject)) return true;
+  const { lastSignedHeight = 0, firstHeight = 0 } = subject.answer ?? {};
+  return lastSignedHeight > firstHeight && signingMembers(facts, FRESH_MS).has(member.name);
 }
 
 function withoutPermit(
@@ -150,7 +164,7 @@ function withoutPermit(
   step: Step & { readonly candidates: readonly MemberFacts[] },
 ): RolloutDecision {
   const { base, candidates, quorate } = step;
-  const [subject] = candidates.toSorted((a, b) => rank(a) - rank(b));
+  const [subject] = candidates;
   if (subject === undefined) return base;
   const { total: validators } = healthOf(facts);
   if (isVoter(subject) && !canEverStopOne(validators)) {
@@ -172,9 +186,18 @@ function withoutPermit(
   };
 }
 
-/** Those that help nobody first, then full nodes, then validators. */
-const rank = (member: MemberFacts) =>
-  (member.pod?.ready === true ? 2 : 0) + (isValidator(member) ? 1 : 0);
+/** The running members that need a permit: those that help nobody first, then full nodes, then validators. */
+export function rolloutOrder(facts: Facts): readonly MemberFacts[] {
+  const health = healthOf(facts);
+  // One that is ready and does not answer may sign.
+  const helps = (each: MemberFacts) =>
+    each.answer === undefined ? each.pod?.ready === true : takesPart(health, each);
+  const rank = (each: MemberFacts) => (helps(each) ? 2 : 0) + (isValidator(each) ? 1 : 0);
+  return outdatedMembers(facts)
+    .filter(({ pod }) => pod?.running === true && !pod.deleting)
+    .filter((member) => !isAtRisk(facts, member))
+    .toSorted((a, b) => rank(a) - rank(b));
+}
 
 /** Names the member and its pod, so that an entry that somebody else wrote is told from a permit. */
 const permitId = ({ network }: Pick<Facts, "network">, member: string, podUID: string) =>

@@ -160,13 +160,16 @@ function join(facts: Facts, newcomer: MemberFacts, input: ScalingInput): Plan {
 
 /** Why the set may not change now; `others`: who signs without the one that joins or leaves, `total`: who votes then. */
 function setChangeWaits(
-  { chain }: Facts,
+  { chain, network }: Facts,
   { quorate }: ScalingInput,
   { others, total }: { readonly others: number; readonly total: number },
 ): Plan | undefined {
   if (quorate.status !== "True") return waits(quorate.message, "FinalityDegraded");
   // Sets below four can spare nobody: there all others must sign.
-  const needed = Math.min(neededBeside(total), Math.max(1, total - 1));
+  const needed = Math.min(
+    neededBeside(total, network.spec.disruption.reserve),
+    Math.max(1, total - 1),
+  );
   if (others < needed) {
     const text = `a set of ${total} needs ${needed} others that sign, and ${others} do`;
     return waits(text, "QuorumReserve");

@@ -24,6 +24,8 @@ export function answerFactsOf(
             lastSignedHeight: status.lastSignedHeight,
             signedAgeMs: signedAtMs === undefined ? undefined : nowMs - signedAtMs,
             isStateLost: status.isStateLost,
+            firstHeight: collected.firstHeight ?? status.height,
+            finality: collected.finality,
           },
     safety: safety === undefined ? undefined : { ageMs, ...safety },
   };

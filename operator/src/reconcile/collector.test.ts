@@ -27,6 +27,7 @@ function bench(probe: Partial<NodeProbe> = {}) {
     probe: {
       status: async () => ANSWER,
       safety: async () => undefined,
+      finality: () => Promise.resolve(undefined),
       rpc: () => {
         throw new Error("no status tells of a list");
       },
@@ -53,6 +54,18 @@ describe("NodeCollector", () => {
     await collector.askRound("n");
     expect(most).toBe(32);
     expect(collector.answerOf("n", "val-49", "uid-49")?.status).toEqual(ANSWER);
+  });
+
+  it("keeps the chain's height at the first answer of a pod that is behind", async () => {
+    const heights = [50, 50, 9_999, 7];
+    const { collector } = bench({
+      status: async ({ address }) => ({ ...ANSWER, height: heights[Number(address.at(-1))] ?? 0 }),
+    });
+    collector.track("n", targets(4));
+    await collector.askRound("n");
+    heights.fill(60);
+    await collector.askRound("n");
+    expect(collector.answerOf("n", "val-3", "uid-3")?.firstHeight).toBe(50);
   });
 
   it("gives no answer of another pod of the member", async () => {

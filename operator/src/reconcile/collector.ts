@@ -9,8 +9,9 @@ import { Agent } from "node:http";
 import { createRpcClient, type RpcClient } from "@timecoin/node/rpc-client";
 import pLimit from "p-limit";
 import { type Clock, sleep } from "../kube/clock.ts";
-import { SIGNING_WINDOW } from "../plan/facts.ts";
+import { type FinalityFacts, SIGNING_WINDOW } from "../plan/facts.ts";
 import {
+  askFinality,
   askSafeToStop,
   askStatus,
   type NodeAnswer,
@@ -37,12 +38,16 @@ export interface CollectedAnswer {
   readonly safety: SafetyAnswer | undefined;
   /** Monotonic: when an answer of this pod last showed it signing one of the last heights. */
   readonly signedAtMs: number | undefined;
+  /** The chain's height when this pod first answered. */
+  readonly firstHeight: number | undefined;
+  readonly finality: FinalityFacts | undefined;
 }
 
 /** How the collector speaks to nodes; tests give their own. */
 export interface NodeProbe {
   status(target: ProbeTarget, budgetMs: number): Promise<NodeAnswer | undefined>;
   safety(target: ProbeTarget, budgetMs: number): Promise<SafetyAnswer | undefined>;
+  finality(target: ProbeTarget, budgetMs: number): Promise<FinalityFacts | undefined>;
   /** Of the node's JSON-RPC. */
   rpc(target: CollectorTarget): RpcClient;
 }
@@ -57,6 +62,8 @@ export interface CollectorOptions {
 interface Tracked {
   targets: readonly CollectorTarget[];
   attention: Attention;
+  /** The member whose finality is read, too. */
+  witness?: string | undefined;
   /** By member, each as soon as it comes. */
   readonly answers: Map<string, CollectedAnswer>;
   /** The chain's list of validators as it was known last. */
@@ -98,6 +105,7 @@ export function httpProbe(): NodeProbe {
   return {
     status: (target, budgetMs) => askStatus(target, { agent, budgetMs }),
     safety: (target, budgetMs) => askSafeToStop(target, { agent, budgetMs }),
+    finality: (target, budgetMs) => askFinality(target, { agent, budgetMs }),
     rpc: ({ address, rpcPort }) => {
       const host = address.includes(":") ? `[${address}]` : address;
       return createRpcClient(`http://${host}:${rpcPort}/`, { fetch, timeoutMs: RPC_MS });
@@ -139,10 +147,12 @@ export class NodeCollector {
     return known !== undefined && (known.hasAsked || known.targets.length === 0);
   }
 
-  /** How often, and whether to ask for the safety of a stop too. */
-  attend(networkKey: string, attention: Attention): void {
+  /** How often, whether to ask for the safety of a stop too, and whom for its finality. */
+  attend(networkKey: string, attention: Attention, witness?: string): void {
     const known = this.#networks.get(networkKey);
-    if (known !== undefined) known.attention = attention;
+    if (known === undefined) return;
+    known.attention = attention;
+    known.witness = witness;
   }
 
   forget(networkKey: string): void {
@@ -196,10 +206,10 @@ export class NodeCollector {
     if (tracked === undefined || tracked.asking) return;
     tracked.asking = true;
     tracked.askedAtMs = this.#options.clock.monotonicMs();
-    const { attention, targets, answers } = tracked;
+    const { attention, witness, targets, answers } = tracked;
     const first = await Promise.all(
       targets.map(async (target) => {
-        const answer = await this.#limited(() => this.#ask(target, attention));
+        const answer = await this.#limited(() => this.#ask(target, attention, witness));
         return keep(answers, target.member, answer);
       }),
     );
@@ -223,15 +233,23 @@ export class NodeCollector {
     tracked.list = (await readList(this.#options.probe.rpc(teller.target), teller)) ?? tracked.list;
   }
 
-  async #ask(target: CollectorTarget, attention: Attention): Promise<Answer> {
+  async #ask(target: CollectorTarget, attention: Attention, witness?: string): Promise<Answer> {
     const { clock, probe } = this.#options;
     const askedAtMs = clock.monotonicMs();
     const budgetMs = BUDGET_MS[attention];
-    const [status, safety] = await Promise.all([
+    const [status, safety, finality] = await Promise.all([
       probe.status(target, budgetMs),
       attention === "Arbiter" ? probe.safety(target, budgetMs) : undefined,
+      target.member === witness ? probe.finality(target, budgetMs) : undefined,
     ]);
-    return { podUID: target.podUID, askedAtMs, receivedAtMs: clock.epochMs(), status, safety };
+    return {
+      podUID: target.podUID,
+      askedAtMs,
+      receivedAtMs: clock.epochMs(),
+      status,
+      safety,
+      finality,
+    };
   }
 }
 
@@ -241,7 +259,7 @@ const tellersIn = ({ targets, answers }: Tracked) =>
     return answer?.podUID === podUID ? answer.status : undefined;
   });
 
-type Answer = Omit<CollectedAnswer, "signedAtMs">;
+type Answer = Omit<CollectedAnswer, "signedAtMs" | "firstHeight">;
 
 /**
  * Puts an answer in the place of the last one; a pod that gave none keeps what it said last. True for the
@@ -253,8 +271,17 @@ function keep(answers: Map<string, CollectedAnswer>, member: string, answer: Ans
   if (answer.status === undefined && known !== undefined) return false;
   const isSigning = answer.status !== undefined && signs(answer.status, answers);
   const signedAtMs = isSigning ? answer.askedAtMs : known?.signedAtMs;
-  answers.set(member, { ...answer, signedAtMs });
+  const firstHeight = known?.firstHeight ?? (answer.status && chainHeight(answer.status, answers));
+  answers.set(member, { ...answer, signedAtMs, firstHeight });
   return answer.status !== undefined && known?.status === undefined;
+}
+
+/** The member's own height, or the middle one of all where it is behind: one that lies moves nothing. */
+function chainHeight(own: NodeAnswer, answers: ReadonlyMap<string, CollectedAnswer>): number {
+  const heights = [...answers.values()]
+    .flatMap(({ status }) => (status?.genesisHash === own.genesisHash ? [status.height] : []))
+    .toSorted((a, b) => a - b);
+  return Math.max(own.height, heights[Math.floor((heights.length - 1) / 2)] ?? 0);
 }
 
 /** How much older than the newest a member's last block may be: a slow machine answers late. */

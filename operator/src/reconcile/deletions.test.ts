@@ -10,7 +10,9 @@ beforeEach(async () => {
 });
 afterEach(() => bench.close());
 
-const image = (tag: string) => ({ spec: { image: { repository: "registry.example/timed", tag } } });
+const image = (tag: string) => ({
+  spec: { image: { repository: "registry.example/timed", tag }, upgrade: { canary: 0 } },
+});
 
 async function passes(count: number): Promise<void> {
   for (let i = 0; i < count; i++) {

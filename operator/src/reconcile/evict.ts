@@ -41,7 +41,7 @@ export async function evictAsDecided(
     services.events.record({ ...event, type: "Warning", reason: "EvictionRefused", note });
     return;
   }
-  const note = `stopped pod ${name} so that it comes back with the current spec`;
+  const note = `stopped pod ${name} so that a current one takes its place`;
   services.events.record({ ...event, type: "Normal", reason: "PodEvicted", note });
 }
 

@@ -36,6 +36,7 @@ import { eachLimited } from "./each-limited.ts";
 import type { GenesisReader } from "./genesis-reader.ts";
 import type { KeyCustody } from "./key-custody.ts";
 import {
+  checkFactsOf,
   claimFactsOf,
   isLeftover,
   podAddressOf,
@@ -110,6 +111,7 @@ export async function gather(
     chain: chainFactsOf(genesis, list, services.collector.signedRecently(key)),
     refusal: undefined,
     members: members.map((member) => memberFacts(read, member)),
+    checks: checkFactsOf(live.pods.values()),
     leftovers: leftoversOf(services.reflectors, network),
   };
   return { key, genesisObject, facts, live, workloads };

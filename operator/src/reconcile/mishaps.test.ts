@@ -24,7 +24,9 @@ const removing =
 const MISHAPS: Readonly<Record<string, Mishap>> = {
   "a new image": (bench) => {
     const tag = `1.${bench.writes}.0`;
-    bench.applyNetwork({ spec: { image: { repository: "registry.example/timed", tag } } });
+    bench.applyNetwork({
+      spec: { image: { repository: "registry.example/timed", tag }, upgrade: { canary: 0 } },
+    });
   },
   "another operator": (bench) => bench.restart(),
   "a claim is deleted under its pod": (bench, member) => {

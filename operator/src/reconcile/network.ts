@@ -15,6 +15,7 @@ import { type Decision, plan, refusedBy, scaleRefusedBy } from "../plan/plan.ts"
 import { isToldRefused } from "../plan/spec-checks.ts";
 import { applyAll } from "./apply.ts";
 import { isRefusal, wordsOf } from "./attempts.ts";
+import { keepCheckPods } from "./check-pods.ts";
 import type { Attention } from "./collector.ts";
 import { createKeys, settleGenesis } from "./create-once.ts";
 import { evictAsDecided } from "./evict.ts";
@@ -48,7 +49,7 @@ async function reconcileNetwork(
   const judged = await judge(services, network);
   if (judged === undefined) return { requeueAfterMs: FIRST_ROUND_MS };
   const { gathered, decision } = judged;
-  services.collector.attend(gathered.key, attentionFor(decision));
+  services.collector.attend(gathered.key, attentionFor(decision), decision.upgrade.witness);
   services.observer.planned(gathered.key, decision);
   const failure = await act(services, gathered, { decision, object });
   const refused = isRefusal(failure?.error) ? failure.error : undefined;
@@ -115,6 +116,7 @@ async function act(
     await applyAll(services, gathered, work);
     await attempt("evict a pod", () => evictAsDecided(services, gathered, work));
     await attempt("prune", () => prune(services, gathered, object));
+    await attempt("check the image", () => keepCheckPods(services, gathered, decision));
     // Last: what the treasury or the chain refuses keeps nothing else from being done.
     await services.attempts.run(
       { what: `${scaleText(decision)} of network ${gathered.key}`, intent, maxPauseMs: PAY_MS },

@@ -1,7 +1,7 @@
 import { Agent, createServer, type RequestListener, type Server } from "node:http";
 import { type NodeStatus, NodeStatusSchema } from "@timecoin/node/status";
 import { afterEach, describe, expect, it } from "vitest";
-import { askSafeToStop, askStatus, type ProbeTarget } from "./node-probe.ts";
+import { askFinality, askSafeToStop, askStatus, type ProbeTarget } from "./node-probe.ts";
 
 const agent = new Agent();
 const options = { agent, budgetMs: 300 };
@@ -108,4 +108,12 @@ describe("/safe-to-stop", () => {
     server?.close();
     expect(await askSafeToStop(await answering(404, {}), options)).toBeUndefined();
   });
+});
+
+it.each([
+  ["1.5", { transactions: 12, waitedMs: 1_500 }],
+  ["NaN", undefined],
+])("reads finality with the sum %s from /metrics", async (sum, counters) => {
+  const text = `timecoin_finality_seconds_sum ${sum}\ntimecoin_finality_seconds_count 12\n`;
+  expect(await askFinality(await answering(200, text), options)).toEqual(counters);
 });

@@ -5,6 +5,7 @@
  */
 import { type Agent, request } from "node:http";
 import { z } from "zod";
+import { type FinalityFacts } from "../plan/facts.ts";
 
 export interface NodeAnswer {
   readonly genesisHash: string;
@@ -85,6 +86,23 @@ export async function askSafeToStop(
   const parsed = SafetySchema.safeParse(parseJson(answer.body));
   return { safe: false, reason: parsed.success ? parsed.data.reason : "no reason given" };
 }
+
+/** The counters of finality in the node's /metrics. */
+export async function askFinality(
+  target: ProbeTarget,
+  options: ProbeOptions,
+): Promise<FinalityFacts | undefined> {
+  const answer = await ask(target, "/metrics", options);
+  if (answer?.status !== 200) return undefined;
+  const valueOf = (part: string) =>
+    Number(
+      new RegExp(`^timecoin_finality_seconds_${part}\\S* (\\S+)`, "m").exec(answer.body)?.[1] ?? 0,
+    );
+  const counters = { transactions: valueOf("count"), waitedMs: Math.round(1_000 * valueOf("sum")) };
+  return FinalitySchema.safeParse(counters).data;
+}
+
+const FinalitySchema = z.object({ transactions: z.int().min(0), waitedMs: z.int().min(0) });
 
 function parseJson(text: string): unknown {
   try {

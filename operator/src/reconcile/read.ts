@@ -5,11 +5,12 @@
 import { DAEMON_EXITS } from "@timecoin/node/exit-codes";
 import { NETWORK_KIND } from "../api/network.ts";
 import { intentOf } from "../desired/intent-hash.ts";
-import { SIGNS_FOR_ANNOTATION, TEMPLATE_ANNOTATION } from "../desired/labels.ts";
+import { CHECK_LABEL, SIGNS_FOR_ANNOTATION, TEMPLATE_ANNOTATION } from "../desired/labels.ts";
 import { type Restarts, restartsIn } from "../desired/restarts.ts";
 import { isJsonObject } from "../kube/errors.ts";
 import type { JsonObject, KubeObject } from "../kube/types.ts";
-import type { ClaimFacts, PodFacts, WorkloadFacts } from "../plan/facts.ts";
+import type { CheckFacts, ClaimFacts, PodFacts, WorkloadFacts } from "../plan/facts.ts";
+import { STARTING } from "../plan/rollout.ts";
 
 const objectIn = (parent: JsonObject | undefined, field: string): JsonObject => {
   const value = parent?.[field];
@@ -45,7 +46,36 @@ export function podFactsOf(pod: KubeObject): PodFacts {
     noNode: schedulerWords(conditions),
     halted: containers.some(isHalted),
     image: textIn(first, "image"),
+    restarts: Number(nodeContainerOf(pod)?.["restartCount"] ?? 0),
+    createdAtMs: Date.parse(pod.metadata.creationTimestamp ?? ""),
   };
+}
+
+/** Others may have been injected beside it. */
+const nodeContainerOf = (pod: KubeObject) =>
+  listIn(pod.status, "containerStatuses").find((each) => textIn(each, "name") === "timed");
+
+/** The pods among these that check an image. */
+export const checkFactsOf = (pods: Iterable<KubeObject>): readonly CheckFacts[] =>
+  [...pods]
+    .filter(({ metadata }) => metadata.labels?.[CHECK_LABEL] !== undefined)
+    .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+    .map((pod) => {
+      const { name = "", uid = "" } = pod.metadata;
+      const state = objectIn(nodeContainerOf(pod), "state");
+      const hasPassed = objectIn(state, "terminated")["exitCode"] === 0;
+      return { name, uid, hasPassed, failure: hasPassed ? "" : checkFailure(pod, state) };
+    });
+
+const MAX_WORDS = 400;
+
+function checkFailure(pod: KubeObject, state: JsonObject): string {
+  const told = [pod.status, objectIn(state, "terminated"), objectIn(state, "waiting")].find(
+    (each) => !STARTING.has(textIn(each, "reason")),
+  );
+  if (told === undefined) return "";
+  const words = textIn(told, "message").replaceAll(/\s+/g, " ").trim().slice(0, MAX_WORDS);
+  return `${textIn(told, "reason")}${words === "" ? "" : ` (${words})`}`;
 }
 
 function isHalted(container: JsonObject): boolean {

@@ -207,7 +207,11 @@ it("replaces the pods of a network that uses all of its quota", async () => {
     kind === "Pod" && bench.names("Pod").length >= 4 ? "exceeded quota" : undefined;
   bench.applyNetwork();
   await bench.converge();
-  bench.applyNetwork({ spec: { image: { repository: "registry.example/timed", tag: "2" } } });
+  const image = { repository: "registry.example/timed", tag: "2" };
+  bench.applyNetwork({ spec: { image } });
+  await bench.converge();
+  expect(bench.condition("Accepted").message).toContain("set spec.upgrade.prepare to false");
+  bench.applyNetwork({ spec: { image, upgrade: { prepare: false, canary: 0 } } });
   await bench.converge();
   expect(new Set(bench.cluster.evicted).size).toBe(4);
   expect(bench.condition("Ready").status).toBe("True");

@@ -3,7 +3,7 @@
  * guarded by the resourceVersion that the decision was made on: a permit is granted on no other state.
  */
 import type { Condition } from "../api/condition.ts";
-import type { ConditionType } from "../api/conditions.ts";
+import { type ConditionType, UPGRADE_FAULTS } from "../api/conditions.ts";
 import { API_VERSION, NETWORK_KIND } from "../api/network.ts";
 import type { Disruption } from "../api/network-status.ts";
 import { NODE_KIND, type NodeStatus } from "../api/node.ts";
@@ -103,7 +103,8 @@ function announce(
   }: { readonly previous: readonly Condition[]; readonly next: readonly Condition[] },
 ): void {
   for (const condition of next) {
-    const bad = ANNOUNCED[condition.type as ConditionType];
+    const isFault = condition.type === "Progressing" && condition.reason in UPGRADE_FAULTS;
+    const bad = isFault ? condition.status : ANNOUNCED[condition.type as ConditionType];
     const before = previous.find(({ type }) => type === condition.type);
     if (bad === undefined || before?.reason === condition.reason) continue;
     // A new network is not Quorate yet and nobody wonders; that it is refused, somebody must know.

@@ -45,6 +45,7 @@ class StarvedNetwork {
       probe: {
         status: (_, budgetMs) => this.#answer(budgetMs),
         safety: async () => undefined,
+        finality: () => Promise.resolve(undefined),
         rpc: () => {
           throw new Error("no status tells of a list");
         },

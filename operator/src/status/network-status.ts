@@ -10,6 +10,7 @@ import { rfc3339 } from "../api/rfc3339.ts";
 import { type Facts, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { quorumFigures } from "../plan/health.ts";
 import type { Decision } from "../plan/plan.ts";
+import { isUpdated } from "../plan/upgrade.ts";
 
 const CONDITION_ORDER: readonly ConditionType[] = [
   "Ready",
@@ -34,19 +35,17 @@ export function networkStatus(facts: Facts, decision: Decision): NetworkStatus {
     validators: {
       active: validators.length,
       ready: validators.filter(isReady).length,
-      updated: validators.filter(isUpdated).length,
+      updated: validators.filter((each) => isUpdated(facts, each)).length,
     },
     groups: groupsOf(facts),
     version: { current: currentVersion(members), target: network.spec.image.tag },
+    ...(decision.upgrade.status === undefined ? {} : { upgrade: decision.upgrade.status }),
     disruptions: [...decision.disruptions],
     conditions: CONDITION_ORDER.map((type) => conditionOf(type, decision.verdicts[type], context)),
   };
 }
 
 const isReady = ({ pod }: MemberFacts) => pod?.ready === true;
-
-export const isUpdated = ({ pod, wanted }: MemberFacts) =>
-  pod !== undefined && pod.templateHash === wanted?.templateHash;
 
 /**
  * The CRD lets spec.chain be corrected until this is written. So it is there before the genesis is, and
@@ -78,7 +77,8 @@ function quorumStatus({ health, verdicts }: Decision): NonNullable<NetworkStatus
   };
 }
 
-function groupsOf({ network, members }: Facts): NonNullable<NetworkStatus["groups"]> {
+function groupsOf(facts: Facts): NonNullable<NetworkStatus["groups"]> {
+  const { network, members } = facts;
   const groups = [
     {
       name: VALIDATOR_GROUP,
@@ -94,7 +94,13 @@ function groupsOf({ network, members }: Facts): NonNullable<NetworkStatus["group
   return groups.map(({ name, role, desired }) => {
     const own = members.filter(({ member }) => member.group === name);
     const ready = own.filter(isReady).length;
-    return { name, role, desired, ready, updated: own.filter(isUpdated).length };
+    return {
+      name,
+      role,
+      desired,
+      ready,
+      updated: own.filter((each) => isUpdated(facts, each)).length,
+    };
   });
 }
 

@@ -29,6 +29,7 @@ export const nodeStatusIsDue = (previous: NodeStatus, next: NodeStatus): boolean
 const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   observedGeneration: rest.observedGeneration,
   version: rest.version,
+  upgrade: rest.upgrade,
   disruptions: rest.disruptions,
   isChainFixed: chain !== undefined,
   genesisHash: chain?.genesisHash,

@@ -1,4 +1,4 @@
-// What docs/operations/recovery.md tells a person to do, run as it stands there: the test of the guide, and the
+// What a page of docs/operations tells a person to do, run as it stands there: the tests of the guides, and the
 // benchmark that needs a way out of a drain.
 
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -9,21 +9,29 @@ import type { KubeAccess } from "./kube-access.ts";
 import { fromRoot } from "./product-images.ts";
 
 /** The commands below a heading of the guide. */
-function commandsOf(heading: string): string {
-  const guide = readFileSync(fromRoot("docs", "operations", "recovery.md"), "utf8");
+function commandsOf(page: string, heading: string): string {
+  const guide = readFileSync(fromRoot("docs", "operations", `${page}.md`), "utf8");
   const section = guide.split(/^## /m).find((text) => text.startsWith(`${heading}\n`));
   const commands = /^```sh\n(.*?)^```$/ms.exec(section ?? "")?.[1];
   if (commands === undefined) throw new Error(`no commands below ${heading}`);
   return commands;
 }
 
+export interface GuideRun {
+  /** "recovery" if absent. */
+  readonly page?: string;
+  readonly member: string;
+  readonly tag?: string;
+  readonly timeoutMs: number;
+}
+
 /** Follows a section for a member of the network `demo`, with kubectl set to the cluster and its namespace. */
 export async function followGuide(
   { cluster, namespace }: KubeAccess,
   heading: string,
-  { member, timeoutMs }: { readonly member: string; readonly timeoutMs: number },
-): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), "timecoin-recovery-"));
+  { page = "recovery", member, tag = "", timeoutMs }: GuideRun,
+): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), "timecoin-guide-"));
   try {
     const { kubectlPath, kubeconfigPath, context } = cluster;
     const flags = `--kubeconfig '${kubeconfigPath}' --context '${context}' -n ${namespace}`;
@@ -32,9 +40,9 @@ export async function followGuide(
     const path = `export PATH='${process.env["PATH"]}'`;
     writeFileSync(script, `#!/bin/sh\n${path}\nexec '${kubectlPath}' ${flags} "$@"\n`);
     chmodSync(script, 0o755);
-    const commands = `set -eu\nNETWORK=demo MEMBER=${member}\n${commandsOf(heading)}`;
+    const commands = `set -eu\nNETWORK=demo MEMBER=${member} TAG=${tag}\n${commandsOf(page, heading)}`;
     const env = { PATH: `${folder}:${process.env["PATH"]}` };
-    await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs });
+    return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs })).stdout;
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -1,0 +1,60 @@
+// The commands of the guides to upgrades and to daily work, run as they stand there on a real network.
+
+import { beforeAll, describe, expect, it } from "vitest";
+import { followGuide } from "../tools/network/guides.ts";
+import { loadVariant } from "../tools/network/image-variants.ts";
+import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { smallNetwork, useCluster } from "./setup.ts";
+
+const WAIT_MS = 120_000;
+
+describe("a network of four validators", () => {
+  const fixture = useCluster("upgrading");
+  const network = () => new NetworkHandle(fixture().kube, "demo");
+  const tags = { next: "", crashing: "" };
+
+  beforeAll(async () => {
+    const { kube, product } = fixture();
+    await kube.apply(smallNetwork("demo", product, { upgrade: { observe: "3s" } }));
+    tags.next = await loadVariant(kube.cluster, "next");
+    tags.crashing = await loadVariant(kube.cluster, "crashing");
+    await network().waitForCondition("Ready", "True", WAIT_MS);
+  });
+
+  /** What a section prints, the pods that it touched, and what the network says then. */
+  async function follow(page: string, heading: string, tag = "") {
+    const before = await network().lives();
+    const run = { page, tag, member: "val-2", timeoutMs: WAIT_MS };
+    const output = await followGuide(fixture().kube, heading, run);
+    const after = await network().lives();
+    const touched = Object.keys(before).filter((name) => before[name] !== after[name]);
+    const { status } = (await network().object()) ?? {};
+    return { output, touched, status, doing: (await network().condition("Progressing"))?.reason };
+  }
+
+  it("loses no member to a tag that does not exist", async () => {
+    const { output, ...rest } = await follow("upgrading", "Upgrade", "no-such-tag");
+    expect(rest).toMatchObject({ touched: [], doing: "PreparationFailed" });
+    expect(output).toContain("ImagePull");
+  });
+
+  it("takes a crashing image back from its canary", async () => {
+    expect(await follow("upgrading", "Upgrade", tags.crashing)).toMatchObject({
+      touched: ["demo-val-0-0"],
+      doing: "RolledBack",
+      status: { version: { current: fixture().product.tag }, quorum: { signing: 4 } },
+    });
+  });
+
+  it("holds a good image at its canary, and gives it to all once it is promoted", async () => {
+    await follow("upgrading", "Stop after the canary");
+    const held = await follow("upgrading", "Upgrade", tags.next);
+    expect(held).toMatchObject({ touched: ["demo-val-0-0"], doing: "Held" });
+    expect(await follow("upgrading", "Promote", tags.next)).toMatchObject({
+      touched: ["demo-val-1-0", "demo-val-2-0", "demo-val-3-0"],
+      doing: "Complete",
+      status: { version: { current: tags.next } },
+    });
+    expect(await fixture().kube.list("pods", "timecoin.dev/check")).toEqual([]);
+  });
+});

@@ -1,0 +1,39 @@
+// Other versions of the node's image, for upgrades. Each passes the check of its configuration.
+
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { scratchFolder } from "../cluster/cache.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import { nodeImage } from "./product-images.ts";
+
+/** What runs before the daemon. */
+const VARIANTS = {
+  next: "",
+  crashing: "process.exit(1);",
+  // The process sleeps most of the time, so the blocks that it leads come late.
+  slow: "setTimeout(() => setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 250), 300), 5000);",
+};
+
+/** Builds the variant and brings it to the cluster; its tag. */
+export async function loadVariant(
+  cluster: Cluster,
+  variant: keyof typeof VARIANTS,
+): Promise<string> {
+  const { spec, tag } = nodeImage();
+  const image = `${spec.image}-${variant}`;
+  const root = scratchFolder("variant");
+  try {
+    const script = `if (process.argv[2] === "run") { ${VARIANTS[variant]} }`;
+    const preload = `--import=data:text/javascript,${encodeURIComponent(script)}`;
+    const entry = ["node", "--max-semi-space-size=8", preload, "/app/dist/timed.js"];
+    writeFileSync(
+      join(root, "Dockerfile"),
+      `FROM ${spec.image}\nENTRYPOINT ${JSON.stringify(entry)}\n`,
+    );
+    await cluster.buildImage({ image, root, dockerfile: "Dockerfile", inputs: [] });
+  } finally {
+    rmSync(root, { recursive: true, force: true });
+  }
+  await cluster.loadImage(image);
+  return `${tag}-${variant}`;
+}

@@ -1,0 +1,49 @@
+/** How members get a new image, and what a planned stop must leave: two parts of a network's spec (docs/adr/0043). */
+import { z } from "zod";
+import { duration } from "./schema-parts.ts";
+
+export const UpgradeSchema = z.object({
+  prepare: z
+    .boolean()
+    .default(true)
+    .describe(
+      "Pull the image on the members' workers and let it check their configuration, before any member stops",
+    ),
+  canary: z
+    .int()
+    .min(0)
+    .max(100)
+    .default(1)
+    .describe("Validators that get the image first. Finality is measured after each of them"),
+  observe: duration("1s", "1h")
+    .default("30s")
+    .describe("How long finality is measured, before the first canary and after each"),
+  hold: z
+    .boolean()
+    .default(false)
+    .describe("Give the image to no further member beyond the canaries"),
+  onDegraded: z
+    .enum(["Hold", "Rollback"])
+    .default("Rollback")
+    .describe(
+      "What happens when an updated member fails or finality degrades: all stay as they are, or all return to the image of before",
+    ),
+  promoted: z
+    .string()
+    .max(128)
+    .optional()
+    .describe(
+      "An image tag that goes on to all members in spite of hold and of an earlier failure. A member that fails afterwards stops it again",
+    ),
+});
+
+export const DisruptionPolicySchema = z.object({
+  reserve: z
+    .int()
+    .min(0)
+    .max(32)
+    .optional()
+    .describe(
+      "Further validators that may fail while one is stopped on purpose, as far as the size of the set allows. Without it: 0 below 7 validators, else 1",
+    ),
+});

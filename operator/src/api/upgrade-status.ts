@@ -1,0 +1,51 @@
+/** Where an upgrade stands. It is written before it is acted on, and a new leader goes on from it (docs/adr/0043). */
+import { z } from "zod";
+import { atomic } from "./schema-parts.ts";
+
+const image = z.string().max(512);
+const whole = z.int().min(0);
+
+const PaceSchema = z.object({
+  intervalMs: whole.describe("Mean time between two blocks"),
+  finalityMs: whole
+    .optional()
+    .describe("Mean time until a transaction was final. Absent where there were too few"),
+});
+
+const ReadingSchema = z.object({
+  podUID: z.string().max(64).describe("UID of the pod that was read"),
+  atMs: whole.describe("When, in milliseconds since the Unix epoch"),
+  height: whole.describe("Its height"),
+  transactions: whole.describe("Transactions that it has seen become final"),
+  waitedMs: whole.describe("Sum of the times that they waited"),
+});
+
+export const UpgradeStatusSchema = z.object({
+  stable: image.describe("The image with which all members last decided blocks"),
+  target: image.optional().describe("The image of the spec, while that is another one"),
+  stage: z
+    .enum(["Preparing", "Rolling", "Degraded", "RollingBack", "RolledBack"])
+    .optional()
+    .describe("How far the target has come"),
+  assigned: z
+    .array(
+      z.object({
+        image: image.describe("The target, or an earlier one"),
+        members: z.array(z.string().max(32)).max(900).describe("Their names").meta(atomic),
+      }),
+    )
+    .max(900)
+    .optional()
+    .describe("Members that are to run another image than the stable one")
+    .meta(atomic),
+  failure: z.string().max(512).optional().describe("Why the upgrade was stopped"),
+  promoted: z.boolean().optional().describe("Whether spec.upgrade.promoted has taken effect"),
+  baseline: PaceSchema.optional().describe("The chain before the first canary"),
+  reading: ReadingSchema.optional().describe("A validator's counters when this period began"),
+  slowPeriods: whole.optional().describe("Periods in a row that were slower than the baseline"),
+  canariesPassed: whole.optional().describe("Canaries with which the chain kept its pace"),
+});
+
+export type UpgradeStatus = z.output<typeof UpgradeStatusSchema>;
+export type Pace = z.output<typeof PaceSchema>;
+export type Reading = z.output<typeof ReadingSchema>;

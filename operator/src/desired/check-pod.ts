@@ -1,0 +1,67 @@
+/**
+ * The pod that pulls the spec's image on one worker and lets it read a member's configuration. It has no key, no
+ * data and no port. It has no role either, so no disruption budget counts it.
+ */
+import type { Manifest } from "../api/manifest.ts";
+import { type BuildContext, ownedUnless } from "./context.ts";
+import { intentHash } from "./intent-hash.ts";
+import { CHECK_LABEL, CONFIG_ANNOTATION, networkLabels } from "./labels.ts";
+import { imageName } from "./member-image.ts";
+import { templateOf } from "./member-template.ts";
+import type { Member } from "./names.ts";
+import { CONFIG_FILE, CONFIG_FOLDER } from "./paths.ts";
+import { CONFIG_SOURCE, CONTAINER_SECURITY, podBasics } from "./pod-template.ts";
+
+export interface Check {
+  /** It stands for the members of its group on that worker. */
+  readonly member: Member;
+  /** "" leaves the choice to the scheduler. */
+  readonly worker: string;
+}
+
+/** Another image, or other credentials, make another check. */
+export function checkName({ name, spec }: BuildContext["network"], check: Check): string {
+  const hash = intentHash([spec.image, check.member.group, check.worker]);
+  return `${name}-check-${hash.slice(0, 10)}`;
+}
+
+/** It must fit on a worker that the members have filled. */
+const REQUESTS = { cpu: "10m", memory: "16Mi" };
+
+export function checkPod(context: BuildContext, check: Check, config: string): Manifest {
+  const { network } = context;
+  const { image } = network.spec;
+  const { metadata, resources, scheduling } = templateOf(network.spec, check.member);
+  const { nodeSelector, tolerations } = scheduling;
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: {
+      name: checkName(network, check),
+      namespace: network.namespace,
+      labels: { ...metadata.labels, ...networkLabels(network.name), [CHECK_LABEL]: "image" },
+      annotations: { ...metadata.annotations, [CONFIG_ANNOTATION]: config },
+      ...ownedUnless(false, context),
+    },
+    spec: {
+      ...podBasics(context),
+      ...(check.worker === "" ? { nodeSelector } : { nodeName: check.worker }),
+      tolerations,
+      restartPolicy: "Never",
+      activeDeadlineSeconds: 600,
+      containers: [
+        {
+          name: "timed",
+          image: imageName(image),
+          imagePullPolicy: image.pullPolicy,
+          args: ["config", "--config", CONFIG_FILE],
+          resources: { requests: REQUESTS, limits: resources.limits },
+          securityContext: CONTAINER_SECURITY,
+          terminationMessagePolicy: "FallbackToLogsOnError",
+          volumeMounts: [{ name: "etc", mountPath: CONFIG_FOLDER, readOnly: true }],
+        },
+      ],
+      volumes: [{ name: "etc", ...CONFIG_SOURCE }],
+    },
+  };
+}

@@ -1,0 +1,16 @@
+/** The image that a member is to run: the spec's, unless an upgrade has not reached the member (docs/adr/0043). */
+import type { TimeCoinNetwork } from "../api/network.ts";
+import type { NetworkSpec } from "../api/network-spec.ts";
+
+/** With a digest the runtime takes that image and ignores the tag, which then is for readers. */
+export const imageName = ({ repository, tag, digest }: NetworkSpec["image"]): string =>
+  digest === undefined ? `${repository}:${tag}` : `${repository}:${tag}@${digest}`;
+
+export function imageOf(
+  { spec, status: { upgrade } }: Pick<TimeCoinNetwork, "spec" | "status">,
+  member: string,
+): string {
+  const wanted = imageName(spec.image);
+  if (upgrade === undefined || upgrade.stable === wanted) return wanted;
+  return upgrade.assigned?.find(({ members }) => members.includes(member))?.image ?? upgrade.stable;
+}

@@ -1,0 +1,86 @@
+/**
+ * What speaks against a new image: a member that fails with it, or a chain that has become slower. The pace is
+ * read from a witness, a validator that does not run the image. Called by upgrade.ts.
+ */
+import { durationMs } from "../api/quantity.ts";
+import type { Pace, Reading } from "../api/upgrade-status.ts";
+import { type Facts, isVoter, type MemberFacts, STALE_MS } from "./facts.ts";
+import { isIdle } from "./failing.ts";
+import { type Health, validAnswer } from "./health.ts";
+
+/** How a member fails whose pod has the new image; undefined where it does not. */
+export function faultOf(facts: Facts, health: Health, subject: MemberFacts): string | undefined {
+  const { member, pod, answer } = subject;
+  const { upgrade, disruptions = [] } = facts.network.status;
+  if (pod === undefined || pod.deleting) return undefined;
+  // Who promotes an image has seen the restarts so far.
+  const isExcused = upgrade?.promoted === true && pod.ready;
+  if (pod.halted || (pod.restarts > 0 && !isExcused)) return `${member.name} has crashed`;
+  if (isVoter(subject) && isIdle(facts, health, subject) && isLeftOut(health, answer)) {
+    return `${member.name} serves and does not sign`;
+  }
+  const permit = disruptions.find((each) => each.member === member.name);
+  if (pod.ready || permit === undefined) return undefined;
+  // The permit may be older than this pod: it stays open while one image follows another.
+  const allowedMs = Date.parse(permit.deadline) - Date.parse(permit.since);
+  const isLate = facts.nowMs - pod.createdAtMs > allowedMs;
+  return isLate ? `${member.name} is not ready after ${allowedMs / 60_000} minutes` : undefined;
+}
+
+/** Half a minute says nothing on a chain with few blocks. */
+const BLOCKS_WITHOUT = 15;
+
+const isLeftOut = ({ height = 0 }: Health, answer: MemberFacts["answer"]) =>
+  answer !== undefined && height - answer.firstHeight >= BLOCKS_WITHOUT;
+
+export interface Period {
+  /** Where the period began that is open now. */
+  readonly reading: Reading | undefined;
+  /** Of the period that has just ended. */
+  readonly pace?: Pace;
+}
+
+/** The mean of fewer says little. */
+const LEAST_TRANSACTIONS = 20;
+
+/** The period that began with `start`. Another witness, or one that has restarted, begins a new one. */
+export function periodOf(
+  facts: Facts,
+  witness: MemberFacts | undefined,
+  start: Reading | undefined,
+): Period {
+  const now = witness && readingOf(facts, witness);
+  if (now === undefined) return { reading: start };
+  if (start?.podUID !== now.podUID || now.waitedMs < start.waitedMs) return { reading: now };
+  const elapsedMs = now.atMs - start.atMs;
+  const blocks = now.height - start.height;
+  if (blocks < 2 || elapsedMs < durationMs(facts.network.spec.upgrade.observe)) {
+    return { reading: start };
+  }
+  const transactions = now.transactions - start.transactions;
+  const finalityMs = Math.round((now.waitedMs - start.waitedMs) / transactions);
+  const intervalMs = Math.round(elapsedMs / blocks);
+  const pace = transactions < LEAST_TRANSACTIONS ? { intervalMs } : { intervalMs, finalityMs };
+  return { reading: undefined, pace };
+}
+
+function readingOf(facts: Facts, witness: MemberFacts): Reading | undefined {
+  const answer = validAnswer(facts, witness, STALE_MS);
+  if (answer?.finality === undefined || witness.pod === undefined) return undefined;
+  const atMs = Math.round(facts.nowMs - answer.ageMs);
+  return { podUID: witness.pod.uid, atMs, height: answer.height, ...answer.finality };
+}
+
+const isSlower = (beforeMs: number, nowMs: number) =>
+  nowMs >= 1.5 * beforeMs && nowMs >= beforeMs + 50;
+
+/** In what the chain is slower than before; undefined where it is not. */
+export function slowdownOf({ network }: Facts, before: Pace, now: Pace): string | undefined {
+  if (before.finalityMs !== undefined && isSlower(before.finalityMs, now.finalityMs ?? 0)) {
+    return `transactions are final after ${now.finalityMs} ms instead of ${before.finalityMs} ms`;
+  }
+  // A chain whose load ends has fewer blocks, and is not slower.
+  const idleMs = durationMs(network.spec.chain.genesis.create.emptyBlockInterval);
+  if (!isSlower(Math.max(idleMs, before.intervalMs), now.intervalMs)) return undefined;
+  return `a block takes ${now.intervalMs} ms instead of ${before.intervalMs} ms`;
+}

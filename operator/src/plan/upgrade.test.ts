@@ -1,0 +1,119 @@
+import { describe, expect, it } from "vitest";
+import { healthyFacts } from "../../test/facts-fixture.ts";
+import { checkHistories } from "../../test/rollout-histories.ts";
+import { RolloutWorld } from "../../test/rollout-world.ts";
+import type { NetworkSpecInput } from "../api/network-spec.ts";
+import { slowdownOf } from "./canary.ts";
+import { plan } from "./plan.ts";
+
+const OLD = "1.4.0";
+const all = (tag: string) => [tag, tag, tag, tag];
+
+function upgraded(tag: string, upgrade: NetworkSpecInput["upgrade"] = {}): RolloutWorld {
+  const world = new RolloutWorld(4);
+  world.change({ upgrade });
+  world.setTag(tag);
+  world.run(200);
+  return world;
+}
+
+describe("a good image", () => {
+  it("stops each member once, also beside another change", () => {
+    const world = new RolloutWorld(4);
+    world.change({ restartedAt: "now" });
+    world.setTag("good");
+    world.run(200);
+    expect(world.tags).toEqual(all("good"));
+    expect(world.stops).toHaveLength(4);
+    expect(world.condition("Progressing")?.reason).toBe("Complete");
+  });
+
+  it.each([0, 1, 2])("is held after %i canaries until its own tag is promoted", (canary) => {
+    const world = upgraded("good", { canary, hold: true, promoted: "other" });
+    world.crash(3, 5_000);
+    world.run(30);
+    expect(world.tags.filter((tag) => tag === "good")).toHaveLength(canary);
+    expect(world.condition("Progressing")).toMatchObject({ status: "False", reason: "Held" });
+    expect(world.condition("Ready")?.status).toBe("True");
+    world.change({ upgrade: { canary, hold: true, promoted: "good" } });
+    world.run(100);
+    expect(world.tags).toEqual(all("good"));
+  });
+
+  it("is taken back when the spec names the old one again", () => {
+    const world = upgraded("good", { hold: true });
+    world.setTag(OLD);
+    world.run(30);
+    expect(world.tags).toEqual(all(OLD));
+  });
+
+  it("reaches all members of a chain that stands", () => {
+    const world = new RolloutWorld(4);
+    for (const index of [0, 1, 2, 3]) world.crash(index, 1e9);
+    world.setTag("good");
+    world.run(100);
+    expect(world.tags).toEqual(all("good"));
+    expect(world.condition("Ready")?.status).toBe("True");
+  });
+});
+
+it("a missing image stops nobody", () => {
+  const world = upgraded("missing");
+  expect(world.stops).toEqual([]);
+  expect(world.condition("Ready")).toMatchObject({ status: "False", reason: "PreparationFailed" });
+});
+
+describe.each([
+  ["crash", "val-0 has crashed"],
+  ["mute", "val-0 serves and does not sign"],
+  ["slow", "final after 200 ms instead of 100 ms"],
+])("the image %s", (tag, why) => {
+  it("reaches one member and is rolled back; other changes go on", () => {
+    const world = upgraded(tag);
+    expect(world.stops.filter((template) => template.includes(tag))).toHaveLength(1);
+    expect(world.condition("Ready")?.reason).toBe("RolledBack");
+    expect(world.condition("Ready")?.message).toContain(why);
+    world.change({ restartedAt: "later" });
+    world.run(100);
+    expect(world.stops.filter((template) => template.includes("later"))).toHaveLength(4);
+    expect(world.tags).toEqual(all(OLD));
+  });
+
+  it("stays at one member with onDegraded Hold, until a fix comes", () => {
+    const world = upgraded(tag, { onDegraded: "Hold" });
+    expect(world.tags).toEqual([tag, OLD, OLD, OLD]);
+    expect(world.condition("Progressing")?.reason).toBe("Degraded");
+    world.setTag("good");
+    world.run(200);
+    expect(world.tags).toEqual(all("good"));
+  });
+
+  it("goes on after a promotion only where its members work", () => {
+    const world = upgraded(tag);
+    world.change({ upgrade: { promoted: tag } });
+    world.run(200);
+    expect(world.tags).toEqual(all(tag === "slow" ? tag : OLD));
+  });
+});
+
+it.each([
+  ["the load has ended", { intervalMs: 1_000 }, false],
+  ["a few milliseconds more", { intervalMs: 50, finalityMs: 60 }, false],
+  ["half as many empty blocks", { intervalMs: 2_000 }, true],
+])("judges the pace: %s", (_, now, isSlow) => {
+  const slowdown = slowdownOf(healthyFacts(), { intervalMs: 50, finalityMs: 30 }, now);
+  expect(slowdown !== undefined).toBe(isSlow);
+});
+
+it.each([
+  [4, 1, 0],
+  [7, 0, 0],
+  [10, 5, 2],
+])("%i validators that want a reserve of %i keep %i", (replicas, reserve, kept) => {
+  const facts = healthyFacts({ spec: { validators: { replicas }, disruption: { reserve } } });
+  expect(plan(facts).health.reserve).toBe(kept);
+});
+
+it("is safe in random histories, and a good image ends each of them", () => {
+  expect(checkHistories({ numRuns: 20, seed: 1 }).stops).toBeGreaterThan(50);
+});

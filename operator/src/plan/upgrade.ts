@@ -1,0 +1,256 @@
+/**
+ * Which members are to run a new image (docs/adr/0043). It stops nobody: it writes `status.upgrade`, the workloads
+ * follow from that in the next pass, and rollout.ts replaces the pods. One step a call. Called by plan.ts.
+ */
+import type { Verdict } from "../api/condition.ts";
+import type { UpgradeStatus } from "../api/upgrade-status.ts";
+import type { Check } from "../desired/check-pod.ts";
+import { imageName, imageOf } from "../desired/member-image.ts";
+import { isAtRisk } from "./at-risk.ts";
+import { faultOf, periodOf, slowdownOf } from "./canary.ts";
+import { type Facts, isVoter, type MemberFacts } from "./facts.ts";
+import { isFailing, takesPart } from "./failing.ts";
+import { type Health, standsStill } from "./health.ts";
+import { preparationOf } from "./preparation.ts";
+import { canEverStopOne } from "./quorum.ts";
+import { outdatedMembers } from "./rollout.ts";
+
+export interface UpgradeDecision {
+  readonly status: UpgradeStatus | undefined;
+  /** For the condition Progressing; absent where there is no upgrade. */
+  readonly progress?: Verdict;
+  /** The check pods that should exist. */
+  readonly checks?: readonly Check[];
+  /** The member whose finality is to be read. */
+  readonly witness?: string | undefined;
+  /** Members whose other changes wait for the image, so that they stop once and not twice. */
+  readonly waiting?: readonly string[];
+}
+
+interface Scene {
+  readonly facts: Facts;
+  readonly health: Health;
+  /** As it is told, with patience. */
+  readonly quorate: Verdict;
+  readonly state: UpgradeStatus & { readonly target: string };
+  /** Members that have been given the target, and the others in the order in which they get it. */
+  readonly given: readonly MemberFacts[];
+  readonly rest: readonly MemberFacts[];
+}
+
+const nameOf = ({ member }: MemberFacts) => member.name;
+const isCurrent = ({ pod, wanted }: MemberFacts) =>
+  pod !== undefined && pod.templateHash === wanted?.templateHash;
+
+export function planUpgrade(facts: Facts, health: Health, quorate: Verdict): UpgradeDecision {
+  const { network } = facts;
+  const before = network.status.upgrade;
+  const target = imageName(network.spec.image);
+  if (before === undefined) {
+    const isProven = quorate.status === "True" && outdatedMembers(facts).length === 0;
+    return { status: isProven ? { stable: target } : undefined };
+  }
+  if (before.stable === target) return { status: { stable: target } };
+  const subjects = upgradeOrder(facts, health);
+  const given = subjects.filter((each) => imageOf(network, nameOf(each)) === target);
+  const rest = subjects.filter((each) => !given.includes(each));
+  const scene = { facts, health, quorate, state: stateFor(facts, before, target), given, rest };
+  if (scene.state.stage === "Preparing") return preparing(scene);
+  if (scene.state.stage !== "Rolling") return stopped(scene);
+  return before.stage === "Rolling" ? rolling(scene) : goesOn(scene, "it was promoted");
+}
+
+/** Those that help nobody, then those with an abandoned image, then validators: only they bear on finality. */
+export function upgradeOrder(facts: Facts, health: Health): readonly MemberFacts[] {
+  const { network } = facts;
+  const rank = (each: MemberFacts) => {
+    if (!takesPart(health, each)) return 0;
+    return hasAbandonedImage(network, each) ? 1 : 2;
+  };
+  return facts.members
+    .filter(({ standing }) => standing !== "Left" && standing !== "Ejected")
+    .filter((each) => !isAtRisk(facts, each))
+    .toSorted((a, b) => rank(a) - rank(b));
+}
+
+/** It was given an earlier target, or has not returned from one yet. */
+function hasAbandonedImage(network: Facts["network"], subject: MemberFacts): boolean {
+  const stable = network.status.upgrade?.stable;
+  if (imageOf(network, nameOf(subject)) !== stable) return true;
+  return !isCurrent(subject) && subject.pod?.image !== stable;
+}
+
+/** The state as the spec leaves it: another image begins anew, and a promotion takes back one verdict. */
+function stateFor({ network }: Facts, before: UpgradeStatus, target: string): Scene["state"] {
+  const { stable, assigned = [], baseline, failure } = before;
+  const promoted = network.spec.upgrade.promoted === network.spec.image.tag;
+  // Beside an abandoned image the chain may be slow already.
+  const kept = { stable, target, assigned, promoted, ...(assigned.length > 0 ? { baseline } : {}) };
+  if (before.target !== target) return { ...kept, stage: "Preparing" };
+  const isOverruled = promoted && before.promoted !== true && failure !== undefined;
+  return isOverruled ? { ...kept, stage: "Rolling" } : { ...before, target, promoted };
+}
+
+function preparing(scene: Scene): UpgradeDecision {
+  const { state } = scene;
+  const { checks, passed, failure } = preparationOf(scene.facts);
+  if (failure !== undefined) {
+    const message = `no member was stopped for ${state.target}: ${failure}`;
+    return { ...rests(state, "PreparationFailed", message), checks, waiting: waitingOf(scene) };
+  }
+  if (passed === checks.length) return goesOn(scene, "it is prepared", { stage: "Rolling" });
+  const message = `${state.target} is pulled and checked; ${passed} of ${checks.length} checks have passed`;
+  const progress = { status: "True", reason: "Preparing", message } as const;
+  return { status: state, progress, checks, waiting: waitingOf(scene) };
+}
+
+function rolling(scene: Scene): UpgradeDecision {
+  const { facts, health, state, given, rest } = scene;
+  const { hold, canary } = facts.network.spec.upgrade;
+  const isHeld = hold && state.promoted !== true;
+  if (!isHeld && cannotJudge(scene)) {
+    return { ...goesOn(scene, "no canary can be judged, so all get it"), status: undefined };
+  }
+  const failure = failureOf(scene);
+  if (failure !== undefined) return failed(scene, failure);
+  const canaries = given.filter(isVoter).length;
+  const mayGive = !isHeld || canaries < canary;
+  const failing = rest.find((each) => isFailing(facts, health, each));
+  if (failing !== undefined && mayGive) return gives(scene, failing);
+  const away = given.find((each) => !isBack(scene, each));
+  if (away !== undefined) {
+    return goesOn(scene, `it waits until ${nameOf(away)} takes part`, { reading: undefined });
+  }
+  const isUnmeasured =
+    state.baseline === undefined || (state.canariesPassed ?? 0) < Math.min(canary, canaries);
+  if (canary > 0 && state.promoted !== true && isUnmeasured) return measuring(scene, canaries);
+  const [next] = rest;
+  if (next === undefined) return { status: { stable: state.target } };
+  if (mayGive) return gives(scene, next);
+  const message = `${countOf(scene)}; spec.upgrade.hold keeps it from the others. Promote it, or set the image back`;
+  return rests(state, "Held", message);
+}
+
+/** No validator can be spared, or the chain stands and the image is not to blame. */
+function cannotJudge({ facts, health, state, given }: Scene): boolean {
+  if (!canEverStopOne(health.total)) return true;
+  const hasStopped = given.some(isCurrent) && state.baseline !== undefined;
+  return standsStill(facts, health) && (!hasStopped || state.promoted === true);
+}
+
+function isBack({ facts, health }: Scene, subject: MemberFacts): boolean {
+  const { disruptions = [] } = facts.network.status;
+  if (disruptions.some(({ member }) => member === nameOf(subject))) return false;
+  return isCurrent(subject) && takesPart(health, subject);
+}
+
+function failureOf({ facts, health, quorate, state, given }: Scene): string | undefined {
+  const running = given.filter(isCurrent);
+  const [fault] = running.flatMap((each) => faultOf(facts, health, each) ?? []);
+  const wasDeciding = state.baseline !== undefined && state.promoted !== true;
+  const hasStopped = running.length > 0 && wasDeciding && quorate.reason === "NoRecentCommit";
+  return fault ?? (hasStopped ? "no blocks are decided" : undefined);
+}
+
+const SLOW_PERIODS = 2;
+
+function measuring(scene: Scene, canaries: number): UpgradeDecision {
+  const { facts, health, state, given, rest } = scene;
+  const { baseline } = state;
+  const witness = [...given, ...rest].findLast((each) => isVoter(each) && takesPart(health, each));
+  const { reading, pace } = periodOf(facts, witness, state.reading);
+  const text = `finality is measured ${baseline === undefined ? "before" : "with"} the canary`;
+  const measured = (change: Partial<UpgradeStatus>) => ({
+    ...goesOn(scene, text, { reading, ...change }),
+    witness: witness?.member.name,
+  });
+  if (pace === undefined) return measured({});
+  if (baseline === undefined) return measured({ baseline: pace });
+  const slowdown = slowdownOf(facts, baseline, pace);
+  if (slowdown === undefined) return measured({ canariesPassed: canaries, slowPeriods: 0 });
+  // A fix is not to blame for the image that it replaces.
+  const suspect = rest.find((each) => hasAbandonedImage(facts.network, each));
+  if (suspect !== undefined) return gives(scene, suspect);
+  const slowPeriods = (state.slowPeriods ?? 0) + 1;
+  return slowPeriods < SLOW_PERIODS ? measured({ slowPeriods }) : failed(scene, slowdown);
+}
+
+function gives(scene: Scene, subject: MemberFacts): UpgradeDecision {
+  const { state } = scene;
+  const name = nameOf(subject);
+  const members = [
+    ...(state.assigned?.find(({ image }) => image === state.target)?.members ?? []),
+    name,
+  ];
+  const assigned = [...assignedWithout(state, members), { image: state.target, members }];
+  return goesOn(scene, `it is ${name}'s turn`, { assigned, reading: undefined });
+}
+
+const assignedWithout = ({ assigned = [] }: UpgradeStatus, names: readonly string[]) =>
+  assigned
+    .map(({ image, members }) => ({
+      image,
+      members: members.filter((each) => !names.includes(each)),
+    }))
+    .filter(({ members }) => members.length > 0);
+
+/** A member whose pod has not been replaced yet is spared. */
+function failed(scene: Scene, failure: string): UpgradeDecision {
+  const { state, given } = scene;
+  const spared = given.filter((each) => !isCurrent(each) && each.pod?.image !== state.target);
+  const assigned = assignedWithout(state, spared.map(nameOf));
+  const stage = "Degraded";
+  return stopped({ ...scene, state: { ...state, stage, failure, assigned, reading: undefined } });
+}
+
+function stopped({ facts, state }: Scene): UpgradeDecision {
+  const { spec, status } = facts.network;
+  const why = `${state.target} has failed: ${state.failure}`;
+  const next = "Correct spec.image, or promote it";
+  if (state.stage === "Degraded" && spec.upgrade.onDegraded === "Hold") {
+    return rests(state, "Degraded", `${why}. No further member gets it. ${next}`);
+  }
+  const isOpen = outdatedMembers(facts).length > 0 || (status.disruptions ?? []).length > 0;
+  const isWritten = facts.members.every(
+    ({ workload, wanted }) => workload?.intent === wanted?.intent,
+  );
+  if (state.stage === "RolledBack" || (state.stage === "RollingBack" && isWritten && !isOpen)) {
+    const message = `${why}. All members run ${state.stable} again. ${next}`;
+    return rests({ ...state, stage: "RolledBack" }, "RolledBack", message);
+  }
+  const message = `${why}. The members return to ${state.stable}`;
+  return {
+    status: { ...state, stage: "RollingBack", assigned: [] },
+    progress: { status: "True", reason: "RollingBack", message },
+  };
+}
+
+const countOf = ({ state, given, rest }: Scene) =>
+  `${given.filter(isCurrent).length} of ${given.length + rest.length} members have ${state.target}`;
+
+const waitingOf = ({ health, rest }: Scene) =>
+  rest.filter((each) => takesPart(health, each)).map(nameOf);
+
+const goesOn = (
+  scene: Scene,
+  text: string,
+  change: Partial<UpgradeStatus> = {},
+): UpgradeDecision => ({
+  status: { ...scene.state, ...change },
+  progress: { status: "True", reason: "RollingOut", message: `${countOf(scene)}; ${text}` },
+  waiting: waitingOf(scene),
+});
+
+/** Nothing goes on until a person decides. */
+const rests = (
+  status: UpgradeStatus,
+  reason: Verdict["reason"],
+  message: string,
+): UpgradeDecision => ({
+  status,
+  progress: { status: "False", reason, message },
+});
+
+/** Whether its pod is as the spec wants it, with the image of the spec. */
+export const isUpdated = ({ network }: Facts, subject: MemberFacts): boolean =>
+  isCurrent(subject) && imageOf(network, nameOf(subject)) === imageName(network.spec.image);

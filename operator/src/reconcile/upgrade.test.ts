@@ -1,0 +1,47 @@
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { OperatorBench } from "../../test/operator-bench.ts";
+
+let bench: OperatorBench;
+
+beforeEach(async () => {
+  bench = await OperatorBench.start();
+  bench.applyNetwork();
+  await bench.converge();
+  bench.cluster.brokenTags.add("missing");
+  bench.cluster.crashingTags.add("crashing");
+});
+afterEach(() => bench.close());
+
+async function upgradeTo(tag: string): Promise<void> {
+  const image = { repository: "registry.example/timed", tag };
+  bench.applyNetwork({ spec: { image, upgrade: { canary: 0 } } });
+  await bench.settle();
+}
+
+const checks = () => bench.names("Pod").filter((name) => name.includes("-check-"));
+const status = () => bench.object("TimeCoinNetwork", "demo")?.status;
+
+it("checks an image on every worker, without keys or data, and removes the checks after a fix", async () => {
+  await upgradeTo("missing");
+  expect(bench.cluster.evicted).toEqual([]);
+  expect(bench.condition("Ready").message).toContain("ImagePullBackOff (not found)");
+  expect(status()).toMatchObject({ validators: { updated: 0 } });
+  const specs = checks().map((name) => bench.object("Pod", name)?.spec);
+  expect(new Set(specs.map((spec) => spec?.["nodeName"])).size).toBe(4);
+  expect(JSON.stringify(specs)).not.toMatch(/secret|persistentVolumeClaim/);
+  expect(await bench.pass()).toBe(0);
+  await upgradeTo("1.4.1");
+  expect(status()).toMatchObject({ version: { current: "1.4.1" } });
+  expect(checks()).toEqual([]);
+});
+
+it("rolls a crashing image back, says so, and a new operator leaves it at that", async () => {
+  await upgradeTo("crashing");
+  bench.restart();
+  await bench.converge();
+  expect(bench.cluster.evicted).toEqual(["demo-val-0-0", "demo-val-0-0"]);
+  expect(status()).toMatchObject({ version: { current: "1.4.0", target: "crashing" } });
+  expect(bench.events).toContainEqual(
+    expect.objectContaining({ type: "Warning", reason: "RolledBack" }),
+  );
+});
