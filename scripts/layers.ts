@@ -244,7 +244,11 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/src/crypto/address.ts",
     GENESIS,
   ],
-  "operator/src/status": ["operator/src/api", "operator/src/plan"],
+  "operator/src/status": [
+    "operator/src/api",
+    "operator/src/desired/endpoints.ts",
+    "operator/src/plan",
+  ],
   "operator/src/kube": ["node/src/types"],
   "operator/src/reconcile": [
     "node/src/daemon/exit-codes.ts",

@@ -57,4 +57,31 @@ describe("a network of four validators", () => {
     });
     expect(await fixture().kube.list("pods", "timecoin.dev/check")).toEqual([]);
   });
+
+  it("goes on without a fenced validator, which comes back", async () => {
+    expect(await follow("lifecycle", "Fence a validator")).toMatchObject({
+      touched: ["demo-val-2-0"],
+      status: { quorum: { margin: 0 }, validators: { ready: 3 } },
+    });
+    expect((await follow("lifecycle", "Lift the fence")).touched).toEqual(["demo-val-2-0"]);
+  });
+
+  it("is suspended, and goes on with its blocks", async () => {
+    const { height, blockHash } = await network().nodeStatus("demo-val-0-0");
+    expect((await follow("lifecycle", "Suspend")).doing).toBe("Suspended");
+    expect(await network().pods()).toEqual([]);
+    expect((await follow("lifecycle", "Start again")).output).toContain("demo-rpc.upgrading.svc");
+    expect(await network().rpc("getblockhash", [height])).toBe(blockHash);
+  });
+
+  it("outlives its ttl while it is paused, and no longer", async () => {
+    const { kube } = fixture();
+    const patch = (spec: object) =>
+      kube.run(["patch", "tcn/demo", "--type=merge", "-p", JSON.stringify({ spec })]);
+    await follow("lifecycle", "Pause the operator");
+    await patch({ ttl: "1m" });
+    expect((await network().waitForRest(WAIT_MS)).reason).toBe("Paused");
+    await patch({ paused: false });
+    await kube.run(["wait", "tcn/demo", "--for=delete", "--timeout=2m"], { timeoutMs: WAIT_MS });
+  });
 });

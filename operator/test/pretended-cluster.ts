@@ -155,7 +155,8 @@ export class PretendedCluster implements NodeProbe {
     const spec = isJsonObject(template["spec"]) ? template["spec"] : {};
     const crashes = this.crashingTags.has(imageTag(spec));
     const waiting = { reason: crashes ? "CrashLoopBackOff" : "ImagePullBackOff" };
-    const works = !crashes && !this.brokenTags.has(imageTag(spec));
+    const works =
+      spec["schedulingGates"] === undefined && !crashes && !this.brokenTags.has(imageTag(spec));
     this.#addresses += 1;
     const status: JsonObject = works
       ? {

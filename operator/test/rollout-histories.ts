@@ -30,6 +30,8 @@ const EVENTS = {
   },
   crash: (world, dice, member) => world.crash(member, (dice % 19) * 1_000),
   sicken: (world, _, member) => world.sicken(member),
+  fence: (world, dice, member) => world.fence(...[...new Set([member, 0])].slice(0, dice % 3)),
+  suspend: (world, dice) => world.change({ suspend: dice % 4 === 0 }),
   drain: (world, _, member) => world.drain(member),
 } satisfies Record<string, (world: RolloutWorld, dice: number, member: number) => void>;
 
@@ -45,6 +47,8 @@ const history = fc.record({
 
 function settle(world: RolloutWorld): void {
   world.change({ upgrade: { observe: "3s" } });
+  world.change({ suspend: false });
+  world.fence();
   world.setTag("fix");
   for (let i = 0; i < 100; i++) {
     world.run(10);

@@ -41,6 +41,7 @@ interface Budget {
   readonly selector: { readonly matchExpressions?: readonly { readonly values: string[] }[] };
 }
 
+const NO_REPLICAS = " suspended";
 const OPERATOR = { namespace: undefined, clusterDomain: "" };
 /** What no operator can know yet: answers of two seconds ago about the last three blocks. */
 const BLIND_BLOCKS = 5;
@@ -94,6 +95,11 @@ export class RolloutWorld {
     this.#facts = { ...this.#facts, network };
   }
 
+  fence(...indices: readonly number[]): void {
+    const members = indices.map((index) => ({ name: `val-${index}`, state: "Stop" as const }));
+    this.change({ validators: { replicas: this.#seats.length, members } });
+  }
+
   setTag(tag: string): void {
     this.change({ image: { repository: "registry.example/timed", tag } });
   }
@@ -133,7 +139,10 @@ export class RolloutWorld {
   /** A second: missing pods are made, and a quorum decides a block. */
   tick(): void {
     this.#nowMs += 1_000;
-    for (const seat of this.#seats) seat.pod ??= this.#podOf(seat.seen);
+    for (const seat of this.#seats) {
+      seat.pod = seat.seen.endsWith(NO_REPLICAS) ? undefined : (seat.pod ?? this.#podOf(seat.seen));
+      if (seat.seen.includes(":fenced")) seat.isAwayByPlan = false;
+    }
     const signing = this.#seats.filter(({ pod }) => this.#signs(pod));
     if (signing.length < this.#quorum) {
       // No running member of a chain that stands is ever stopped, so here sickness ends by itself.
@@ -236,17 +245,23 @@ export class RolloutWorld {
 
   #wanted({ member }: MemberFacts): string {
     const { network } = this.#facts;
-    return `${imageOf(network, member.name)} ${network.spec.restartedAt}`;
+    const isFenced = network.spec.validators.members.some(({ name }) => name === member.name);
+    const stops = `${isFenced ? " :fenced" : ""}${network.spec.suspend ? NO_REPLICAS : ""}`;
+    return `${imageOf(network, member.name)} ${network.spec.restartedAt}${stops}`;
   }
 
   #podOf(template: string): Pod {
-    const restarts = Number(template.includes(":crash"));
+    const restarts = Number(template.includes(":crash") && !template.includes(":fenced"));
     const times = { createdAtMs: this.#nowMs, upAtMs: this.#nowMs + this.startMs };
     return { uid: `${this.#pods++}`, template, restarts, isSick: false, ...times };
   }
 
   #isUp(pod: Pod | undefined): boolean {
-    return pod !== undefined && pod.upAtMs <= this.#nowMs && !/:(missing|crash)/.test(pod.template);
+    return (
+      pod !== undefined &&
+      pod.upAtMs <= this.#nowMs &&
+      !/:(missing|crash|fenced)/.test(pod.template)
+    );
   }
 
   /** A node signs two seconds after it serves. */
@@ -262,7 +277,7 @@ export class RolloutWorld {
     const signedAgeMs = pod?.signedAtMs && this.#nowMs - pod.signedAtMs;
     return {
       ...base,
-      wanted: { intent: wanted, templateHash: wanted },
+      wanted: { intent: wanted, templateHash: wanted.replace(NO_REPLICAS, "") },
       workload: { intent: written, observed: written === seen },
       pod:
         pod &&

@@ -78,6 +78,25 @@ spec:
                   type: string
                   minLength: 1
                   maxLength: 63
+                suspend:
+                  default: false
+                  description: Stop all members at once, and with them the chain. Keys and data stay
+                  type: boolean
+                paused:
+                  default: false
+                  description: The operator changes nothing of this network, and goes on reporting its status
+                  type: boolean
+                ttl:
+                  description: The operator deletes the network so long after its creation. Keys and claims follow
+                    their deletion policies
+                  type: string
+                  maxLength: 10
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^[1-9][0-9]{0,6}(ms|s|m|h)$')
+                      message: must be a whole number with the unit ms, s, m or h, e.g. 500ms
+                    - rule: "!self.matches(r'^[1-9][0-9]{0,6}(ms|s|m|h)$') || (duration(self) >= duration('1m') &&
+                        duration(self) <= duration('8760h'))"
+                      message: must be between 1m and 8760h
                 image:
                   type: object
                   properties:
@@ -159,9 +178,9 @@ spec:
                       type: string
                       maxLength: 10
                       x-kubernetes-validations:
-                        - rule: self.matches(r'^[1-9][0-9]{0,6}(ms|s|m)$')
-                          message: must be a whole number with the unit ms, s or m, e.g. 500ms
-                        - rule: "!self.matches(r'^[1-9][0-9]{0,6}(ms|s|m)$') || (duration(self) >= duration('1s') &&
+                        - rule: self.matches(r'^[1-9][0-9]{0,6}(ms|s|m|h)$')
+                          message: must be a whole number with the unit ms, s, m or h, e.g. 500ms
+                        - rule: "!self.matches(r'^[1-9][0-9]{0,6}(ms|s|m|h)$') || (duration(self) >= duration('1s') &&
                             duration(self) <= duration('1h'))"
                           message: must be between 1s and 1h
                     hold:
@@ -231,9 +250,9 @@ spec:
                               type: string
                               maxLength: 10
                               x-kubernetes-validations:
-                                - rule: self.matches(r'^[1-9][0-9]{0,6}(ms|s|m)$')
-                                  message: must be a whole number with the unit ms, s or m, e.g. 500ms
-                                - rule: "!self.matches(r'^[1-9][0-9]{0,6}(ms|s|m)$') || (duration(self) >= duration('1ms') &&
+                                - rule: self.matches(r'^[1-9][0-9]{0,6}(ms|s|m|h)$')
+                                  message: must be a whole number with the unit ms, s, m or h, e.g. 500ms
+                                - rule: "!self.matches(r'^[1-9][0-9]{0,6}(ms|s|m|h)$') || (duration(self) >= duration('1ms') &&
                                     duration(self) <= duration('1h'))"
                                   message: must be between 1ms and 1h
                             emptyBlockInterval:
@@ -242,9 +261,9 @@ spec:
                               type: string
                               maxLength: 10
                               x-kubernetes-validations:
-                                - rule: self.matches(r'^[1-9][0-9]{0,6}(ms|s|m)$')
-                                  message: must be a whole number with the unit ms, s or m, e.g. 500ms
-                                - rule: "!self.matches(r'^[1-9][0-9]{0,6}(ms|s|m)$') || (duration(self) >= duration('100ms') &&
+                                - rule: self.matches(r'^[1-9][0-9]{0,6}(ms|s|m|h)$')
+                                  message: must be a whole number with the unit ms, s, m or h, e.g. 500ms
+                                - rule: "!self.matches(r'^[1-9][0-9]{0,6}(ms|s|m|h)$') || (duration(self) >= duration('100ms') &&
                                     duration(self) <= duration('1h'))"
                                   message: must be between 100ms and 1h
                             allocations:
@@ -306,6 +325,33 @@ spec:
                       default: false
                       description: Accept fewer than 4 validators. Any one of them that stops then stops the chain
                       type: boolean
+                    members:
+                      default: []
+                      description: Exceptions for single validators
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 16
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^val-(0|[1-9][0-9]*)$')
+                                message: must be the name of a validator, e.g. val-2
+                            description: Name of the validator
+                          state:
+                            type: string
+                            enum:
+                              - Run
+                              - Stop
+                            description: Stop fences it, once the chain can spare it. It keeps its key, data and vote
+                        required:
+                          - name
+                          - state
                     membership:
                       description: How validators join and leave a running chain
                       default: {}
@@ -2501,6 +2547,25 @@ spec:
                       type: string
                       maxLength: 40
                       format: date-time
+                endpoints:
+                  description: Where clients call. Ready says whether somebody answers
+                  type: object
+                  properties:
+                    rpc:
+                      type: string
+                      maxLength: 200
+                      description: URL of JSON-RPC within the cluster
+                    ingress:
+                      description: URL of JSON-RPC through the Ingress
+                      type: string
+                      maxLength: 300
+                  required:
+                    - rpc
+                expiresAt:
+                  description: When spec.ttl is over, and the network is deleted
+                  type: string
+                  maxLength: 40
+                  format: date-time
                 quorum:
                   description: Whether blocks can be decided, and how many validators may still fail
                   type: object
@@ -2807,6 +2872,9 @@ spec:
               message: "spec.chain must stay as it is once the network has its genesis: another chain is another
                 network"
               fieldPath: .spec.chain
+            - rule: "!has(self.spec.ttl) || self.spec.chain.profile != 'Mainnet'"
+              message: a Mainnet must not have a ttl
+              fieldPath: .spec.ttl
             - rule: self.spec.template.storage.className == oldSelf.spec.template.storage.className ||
                 !has(oldSelf.status) || !has(oldSelf.status.chain)
               message: "spec.template.storage.className must stay as it is once the network has its genesis: a

@@ -20,7 +20,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- define "timecoin-operator.rules" -}}
 - apiGroups: [timecoin.dev]
   resources: [timecoinnetworks]
-  verbs: [get, list, watch]
+  verbs: [get, list, watch, delete]
 - apiGroups: [timecoin.dev]
   resources: [timecoinnetworks/status, timecoinnodes/status]
   verbs: [get, patch]

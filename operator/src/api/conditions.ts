@@ -28,6 +28,14 @@ export const UPGRADE_FAULTS = {
   RolledBack: "The new image has failed. All members run the one of before.",
 } as const;
 
+const SUSPENSION = {
+  Suspending: "spec.suspend is set, and pods are still there.",
+  Suspended: "spec.suspend has stopped all members.",
+  Resuming: "The members start again after a suspension.",
+} as const;
+
+const PAUSED = { Paused: "spec.paused keeps the operator from every change." } as const;
+
 const NOT_APPLICABLE = { NotApplicable: "The question does not arise." } as const;
 
 export const NETWORK_CONDITIONS = {
@@ -37,6 +45,7 @@ export const NETWORK_CONDITIONS = {
     reasons: {
       Ready: "It is.",
       Creating: "Members start for the first time.",
+      ...SUSPENSION,
       MemberFailing:
         "A member does not serve, or a validator does not sign, for half a minute. The others go on.",
       ...UPGRADE_FAULTS,
@@ -62,6 +71,7 @@ export const NETWORK_CONDITIONS = {
     reasons: {
       CommitsFresh: "So many members report a fresh block that one of them must be honest.",
       NotStarted: "There is no genesis or no first block yet.",
+      Suspended: SUSPENSION.Suspended,
       NoRecentCommit: "No block was decided for too long.",
       ProbesUnanswered: "Fewer validators answer than are needed to judge.",
     },
@@ -88,6 +98,8 @@ export const NETWORK_CONDITIONS = {
       RollingOut: "Members are replaced, one at a time.",
       Held: "spec.upgrade.hold keeps the new image from further members.",
       ...UPGRADE_FAULTS,
+      ...SUSPENSION,
+      ...PAUSED,
       Scaling:
         "Validators join or leave the chain, one at a time. The message says who, and what it waits for.",
       ...SPEC_FAULTS,
@@ -100,6 +112,7 @@ export const NETWORK_CONDITIONS = {
       None: "Nothing waits, or not for long.",
       QuorumReserve: "Too few others sign.",
       ProbeUnanswered: "A member did not answer in time.",
+      ...PAUSED,
       DataAtRisk:
         "A claim, key or genesis was deleted under its pod. Save it first: docs/operations/recovery.md.",
       FinalityDegraded: "No blocks are decided.",
@@ -133,6 +146,8 @@ export const NODE_CONDITIONS = {
     reasons: {
       Ready: "It does.",
       NoPod: "It has no pod.",
+      Fenced: "spec.validators.members has stopped it.",
+      Suspended: SUSPENSION.Suspended,
       Stopping: "Its pod is being stopped.",
       Waiting: "Its pod cannot start. The message has the kubelet's reason.",
       NotReady: "Its pod runs and is not ready.",

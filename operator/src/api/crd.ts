@@ -3,6 +3,7 @@
  * in and drift-tested; nobody edits them by hand. Called by operator/generate.ts and by tests.
  */
 import { stringify } from "yaml";
+import { NO_TTL_ON_MAINNET } from "./lifecycle-spec.ts";
 import { MAX_NETWORK_NAME, NetworkSpecSchema } from "./network-spec.ts";
 import { NetworkStatusSchema } from "./network-status.ts";
 import { NodeSpecSchema, NodeStatusSchema } from "./node.ts";
@@ -55,6 +56,7 @@ export const DEFINITIONS: readonly Definition[] = [
     status: structuralSchemaOf(NetworkStatusSchema),
     rules: [
       fixedWithGenesis("chain", "another chain is another network"),
+      NO_TTL_ON_MAINNET,
       fixedWithGenesis("template.storage.className", "a claim cannot change its class"),
       {
         rule: `self.metadata.name.size() <= ${MAX_NETWORK_NAME} && self.metadata.name.matches('^[a-z]([a-z0-9-]*[a-z0-9])?$')`,

@@ -6,6 +6,7 @@
  */
 import { z } from "zod";
 import { ExposeSchema } from "./access-spec.ts";
+import { LIFECYCLE_FIELDS, MemberStatesSchema } from "./lifecycle-spec.ts";
 import { duration, mapByName, rules, text } from "./schema-parts.ts";
 import { FIXED_CLASS, GroupTemplateSchema, TemplateSchema } from "./template-spec.ts";
 import { DisruptionPolicySchema, UpgradeSchema } from "./upgrade-spec.ts";
@@ -135,6 +136,7 @@ const ValidatorsSchema = z
       .boolean()
       .default(false)
       .describe("Accept fewer than 4 validators. Any one of them that stops then stops the chain"),
+    members: MemberStatesSchema,
     membership: z
       .object({
         treasurySecretRef: z
@@ -206,6 +208,7 @@ export const NetworkSpecSchema = z
       .default("default")
       .describe("Which operator serves this network: the one started with this class")
       .meta(rules({ rule: "self == oldSelf", message: "operatorClass must stay as it is" })),
+    ...LIFECYCLE_FIELDS,
     image: ImageSchema.describe("The image that all members run"),
     upgrade: UpgradeSchema.prefault({}).describe("How the members get a new image"),
     disruption: DisruptionPolicySchema.prefault({}).describe("What a planned stop must leave"),

@@ -47,6 +47,14 @@ export const NetworkStatusSchema = z.object({
     .describe(
       "The chain, as its members report it. Once this is there, spec.chain cannot be changed",
     ),
+  endpoints: z
+    .object({
+      rpc: z.string().max(200).describe("URL of JSON-RPC within the cluster"),
+      ingress: z.string().max(300).optional().describe("URL of JSON-RPC through the Ingress"),
+    })
+    .optional()
+    .describe("Where clients call. Ready says whether somebody answers"),
+  expiresAt: dateTime.optional().describe("When spec.ttl is over, and the network is deleted"),
   quorum: z
     .object({
       total: count("Voting power of all validators of the chain"),

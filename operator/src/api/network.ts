@@ -17,6 +17,7 @@ export interface TimeCoinNetwork {
   readonly uid: string;
   readonly resourceVersion: string;
   readonly generation: number;
+  readonly createdAtMs: number;
   readonly deleting: boolean;
   readonly spec: NetworkSpec;
   readonly status: NetworkStatus;
@@ -32,6 +33,7 @@ const ObjectSchema = z.object({
     uid: z.string(),
     resourceVersion: z.string(),
     generation: z.int(),
+    creationTimestamp: z.string(),
     deletionTimestamp: z.string().optional(),
   }),
   spec: NetworkSpecSchema,
@@ -58,6 +60,7 @@ export function parseNetwork(object: unknown): ParsedNetwork {
       uid: metadata.uid,
       resourceVersion: metadata.resourceVersion,
       generation: metadata.generation,
+      createdAtMs: Date.parse(metadata.creationTimestamp),
       deleting: metadata.deletionTimestamp !== undefined,
       spec,
       status,

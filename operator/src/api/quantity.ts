@@ -6,7 +6,7 @@
 /** resource.Quantity: a decimal with a decimal unit, a binary unit or an exponent, e.g. 2, 0.5Gi, 1e9. */
 export const QUANTITY_PATTERN =
   /^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$/;
-export const DURATION_PATTERN = /^[1-9][0-9]{0,6}(ms|s|m)$/;
+export const DURATION_PATTERN = /^[1-9][0-9]{0,6}(ms|s|m|h)$/;
 
 const FACTORS: Readonly<Record<string, number>> = {
   n: 1e-9,
@@ -26,7 +26,7 @@ const FACTORS: Readonly<Record<string, number>> = {
   Ei: 2 ** 60,
 };
 
-const MILLISECONDS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 };
+const MILLISECONDS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 
 /** Bytes of a quantity, rounded up as Kubernetes does; throws RangeError for any other text. */
 export function quantityBytes(text: string): number {

@@ -37,7 +37,7 @@ export function text(
 }
 
 export const duration = (minimum: string, maximum: string) =>
-  text(10, DURATION_PATTERN, "must be a whole number with the unit ms, s or m, e.g. 500ms", {
+  text(10, DURATION_PATTERN, "must be a whole number with the unit ms, s, m or h, e.g. 500ms", {
     rule: `!self.matches(r'${DURATION_PATTERN.source}') || (duration(self) >= duration('${minimum}') && duration(self) <= duration('${maximum}'))`,
     message: `must be between ${minimum} and ${maximum}`,
   });

@@ -4,6 +4,8 @@
  * configuration is an annotation of the pod, so that none starts with another one than its template says
  * (docs/adr/0033). Probes ask the node about itself only; none of them fails because the chain lacks a quorum.
  */
+
+import { isFenced } from "../api/lifecycle-spec.ts";
 import type { JsonMap } from "../api/manifest.ts";
 import { quantityBytes } from "../api/quantity.ts";
 import type { BuildContext, GenesisFacts, Identity } from "./context.ts";
@@ -25,6 +27,9 @@ import { CONFIG_FILE, CONFIG_FOLDER, CONFIG_NAME, DATA_FOLDER } from "./paths.ts
 import { portsOf } from "./ports.ts";
 import { type Restarts, restartAnnotations } from "./restarts.ts";
 import { schedulingOf } from "./scheduling.ts";
+
+/** The scheduler gives such a pod no node (docs/adr/0044). */
+const FENCE = { schedulingGates: [{ name: "timecoin.dev/fenced" }] };
 
 const USER = 1000;
 const HEAP_SHARE = 0.7;
@@ -111,6 +116,7 @@ function podSpec(context: BuildContext, member: Member, isFirstStart: boolean): 
   const template = templateOf(network.spec, member);
   return {
     ...podBasics(context),
+    ...(isFenced(network.spec, member) ? FENCE : {}),
     ...schedulingOf(network.name, member, template),
     containers: [container(context, member, isFirstStart)],
     volumes: volumes(network.name, member),

@@ -19,7 +19,7 @@ export function statefulSet(context: BuildContext, member: Member, template: Jso
       ...ownedUnless(false, context),
     },
     spec: {
-      replicas: 1,
+      replicas: network.spec.suspend ? 0 : 1,
       serviceName: p2pServiceName(network.name),
       podManagementPolicy: "Parallel",
       revisionHistoryLimit: 1,

@@ -18,7 +18,7 @@ const KEEP = [...WATCH, "create", "patch"] as const;
 const OWN = [...KEEP, "delete"] as const;
 
 export const RIGHTS: readonly Right[] = [
-  { kind: KINDS.TimeCoinNetwork, verbs: WATCH },
+  { kind: KINDS.TimeCoinNetwork, verbs: [...WATCH, "delete"] },
   { kind: KINDS.TimeCoinNetwork, subresource: "status", verbs: ["get", "patch"] },
   { kind: KINDS.TimeCoinNetwork, subresource: "finalizers", verbs: ["update"] },
   { kind: KINDS.TimeCoinNode, verbs: OWN },

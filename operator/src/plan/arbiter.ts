@@ -5,7 +5,7 @@
  */
 import type { Verdict } from "../api/condition.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
-import { type Facts, FRESH_MS, isVoter, type MemberFacts } from "./facts.ts";
+import { type Facts, FRESH_MS, isStopped, isVoter, type MemberFacts } from "./facts.ts";
 import { healthOf, signingMembers, validAnswer } from "./health.ts";
 import { neededBeside, reserveOf } from "./quorum.ts";
 
@@ -35,7 +35,7 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   const othersSigning =
     others.filter((other) => signing.has(other.member.name)).length + elsewhereSigning;
   if (othersSigning < needed) {
-    const silent = others.length - fresh.length;
+    const silent = others.filter((other) => !isStopped(facts, other)).length - fresh.length;
     return silent > 0 && othersSigning + silent >= needed
       ? blocked("ProbeUnanswered", `${silent} of ${others.length} other validators did not answer`)
       : blocked(

@@ -5,7 +5,7 @@
  */
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import { isAtRisk } from "./at-risk.ts";
-import { type Facts, isValidator, isVoter, type MemberFacts } from "./facts.ts";
+import { type Facts, isStopped, isValidator, isVoter, type MemberFacts } from "./facts.ts";
 import { isIdle } from "./failing.ts";
 import { type Health, signersOf } from "./health.ts";
 import { neededBeside } from "./quorum.ts";
@@ -19,7 +19,9 @@ export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInpu
   const kept = validators.filter((each) => isAtRisk(facts, each)).map(nameOf);
   const others = validators.filter((each) => !kept.includes(nameOf(each)));
   const isDeciding = signersOf(health) >= needed;
-  const idle = others.filter((each) => isDeciding && isIdle(facts, health, each)).map(nameOf);
+  const idle = others
+    .filter((each) => isStopped(facts, each) || (isDeciding && isIdle(facts, health, each)))
+    .map(nameOf);
   const readyNotSigning = others.filter(
     (each) =>
       each.pod?.ready === true && !signing.has(nameOf(each)) && !idle.includes(nameOf(each)),

@@ -3,6 +3,8 @@
  * plan says what follows from that. Ages are in milliseconds at the time `now` that the facts carry.
  * Made by reconcile/gather.ts.
  */
+
+import { isFenced } from "../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import type { NodeStatus } from "../api/node.ts";
 import type { GenesisFacts, Identity } from "../desired/context.ts";
@@ -172,3 +174,7 @@ const WITH_VOTE: ReadonlySet<Standing> = new Set(["Unknown", "Voting", "Leaving"
 /** Whether its vote counts. While nobody has told, that of every validator does: so none is missed. */
 export const isVoter = (subject: MemberFacts) =>
   isValidator(subject) && WITH_VOTE.has(subject.standing);
+
+/** Its fence has taken effect: the pod that it has is the one that never starts. */
+export const isStopped = ({ network }: Facts, { member, pod, wanted }: MemberFacts) =>
+  isFenced(network.spec, member) && pod !== undefined && pod.templateHash === wanted?.templateHash;

@@ -4,6 +4,7 @@
  */
 import {
   type Facts,
+  isStopped,
   isValidator,
   isVoter,
   type MemberFacts,
@@ -26,6 +27,7 @@ export function failures(facts: Facts, health: Health): readonly string[] {
 }
 
 export function isFailing(facts: Facts, health: Health, subject: MemberFacts): boolean {
+  if (isStopped(facts, subject)) return false;
   if (COMING_OR_GOING.has(subject.standing) || isTakingItsTurn(facts, subject)) return false;
   return facts.nowMs - failingSinceMs(facts, health, subject) >= PATIENCE_MS;
 }

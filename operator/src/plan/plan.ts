@@ -5,6 +5,7 @@
  */
 import type { Verdict } from "../api/condition.ts";
 import { type ConditionType, UPGRADE_FAULTS } from "../api/conditions.ts";
+import { isFenced } from "../api/lifecycle-spec.ts";
 import type { Disruption } from "../api/network-status.ts";
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import { budgetFigures } from "./budget.ts";
@@ -16,7 +17,7 @@ import {
   genesisDecision,
   keysToCreate,
 } from "./custody.ts";
-import { type Facts, isVoter, type MemberFacts } from "./facts.ts";
+import { type Facts, isStopped, isVoter, type MemberFacts } from "./facts.ts";
 import { failures } from "./failing.ts";
 import {
   faultTolerantVerdict,
@@ -25,6 +26,7 @@ import {
   quorateVerdict,
   toldQuorate,
 } from "./health.ts";
+import { expiryMsOf, withLifecycle } from "./lifecycle.ts";
 import { canEverStopOne } from "./quorum.ts";
 import { type Eviction, outdatedMembers, planRollout, type RolloutDecision } from "./rollout.ts";
 import { planScaling, type ScaleStep, type ScalingDecision } from "./scaling.ts";
@@ -34,6 +36,8 @@ import { planUpgrade, type UpgradeDecision } from "./upgrade.ts";
 export interface Decision {
   /** The spec is refused and nothing exists yet: nothing is made for it. */
   readonly isHeld: boolean;
+  /** Its ttl is over: it is deleted, and nothing else is done. */
+  readonly isExpired: boolean;
   /** Names of members, each list in member order. */
   readonly createKeys: readonly string[];
   readonly applyClaims: readonly string[];
@@ -60,7 +64,9 @@ const BUSY_MS = 1_000;
 /** Nothing is made for a spec that is refused. A corrected one comes at once, and a mended quota is seen by then. */
 const HELD_MS = 30_000;
 
-export function plan(all: Facts): Decision {
+export const plan = (facts: Facts): Decision => withLifecycle(facts, planRunning(facts));
+
+function planRunning(all: Facts): Decision {
   const health = healthOf(all);
   const accepted = acceptedVerdict(all);
   const quorate = toldQuorate(all, health);
@@ -83,6 +89,7 @@ export function plan(all: Facts): Decision {
   const isHeld = fault !== undefined && isUnbegun(facts);
   return {
     isHeld,
+    isExpired: facts.nowMs >= (expiryMsOf(facts.network) ?? Number.POSITIVE_INFINITY),
     createKeys: namesOf(keysToCreate(facts)),
     applyClaims: namesOf(claimsToApply(facts)),
     markClaims: namesOf(claimsToMark(facts)),
@@ -181,7 +188,8 @@ function progressingVerdict(
   const missing = facts.members.filter(
     (each) =>
       (isVoter(each) || each.member.role === "FullNode") &&
-      (each.workload === undefined || (isNew && each.pod?.ready !== true)),
+      (each.workload === undefined ||
+        (isNew && each.pod?.ready !== true && !isStopped(facts, each))),
   );
   const outdated = outdatedMembers(facts).length;
   if (disruptions.length > 0 || (outdated > 0 && canRoll(facts))) {
@@ -198,7 +206,18 @@ function progressingVerdict(
     return { status: "True", reason: "Creating", message };
   }
   if (progress !== undefined) return { status: "True", reason: "Scaling", message: progress };
-  return { status: "False", reason: "Complete", message: "all members run the current spec" };
+  return { status: "False", reason: "Complete", message: completeText(facts) };
+}
+
+function completeText({ network: { spec }, members }: Facts): string {
+  const fences = spec.validators.members
+    .filter((each) => isFenced(spec, each))
+    .map(({ name }) => {
+      const subject = members.find(({ member }) => member.name === name);
+      if (subject === undefined) return `${name} is no member, so its fence does nothing`;
+      return `${name} ${subject.pod?.running === true ? "waits for its fence" : "is fenced"}`;
+    });
+  return ["all members run the current spec", ...fences].join("; ");
 }
 
 /** Beside an upgrade that is held or rolled back other changes go on, and they are told. */

@@ -9,7 +9,14 @@ import type { Disruption } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { mayStop } from "./arbiter.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
-import { type Facts, FRESH_MS, isValidator, isVoter, type MemberFacts } from "./facts.ts";
+import {
+  type Facts,
+  FRESH_MS,
+  isStopped,
+  isValidator,
+  isVoter,
+  type MemberFacts,
+} from "./facts.ts";
 import { takesPart } from "./failing.ts";
 import { healthOf, signingMembers } from "./health.ts";
 import { canEverStopOne, neededBeside } from "./quorum.ts";
@@ -32,7 +39,11 @@ export interface RolloutDecision {
 
 const DEADLINE_MS = 600_000;
 
-const NONE: Verdict = { status: "False", reason: "None", message: "no disruption waits" };
+export const NOT_BLOCKED: Verdict = {
+  status: "False",
+  reason: "None",
+  message: "no disruption waits",
+};
 
 const waits = (reason: Verdict["reason"], message: string): Verdict => ({
   status: "True",
@@ -40,7 +51,7 @@ const waits = (reason: Verdict["reason"], message: string): Verdict => ({
   message,
 });
 
-const patchPending = ({ workload, wanted }: MemberFacts) =>
+export const patchPending = ({ workload, wanted }: MemberFacts) =>
   workload !== undefined && wanted !== undefined && workload.intent !== wanted.intent;
 
 const podOutdated = ({ pod, wanted }: MemberFacts) =>
@@ -65,7 +76,7 @@ export function planRollout(
 function nextStep(facts: Facts, quorate: Verdict, waiting: readonly string[]): RolloutDecision {
   const open = (facts.network.status.disruptions ?? []).filter(isPermit);
   const free = freeSteps(facts);
-  const base = { ...free, disruptions: open, blocked: NONE, needsFreshAnswers: false };
+  const base = { ...free, disruptions: open, blocked: NOT_BLOCKED, needsFreshAnswers: false };
   const [permit] = open;
   if (permit !== undefined) return withPermit(facts, { permit, quorate, base });
   if (free.evict !== undefined) return base;
@@ -153,6 +164,7 @@ function evictNow(facts: Facts, step: Step & { readonly subject: MemberFacts }):
 
 function hasReturned(facts: Facts, subject: MemberFacts): boolean {
   const { pod, member } = subject;
+  if (isStopped(facts, subject)) return true;
   if (pod === undefined || pod.deleting || !pod.ready || podOutdated(subject)) return false;
   if (!isVoter(subject)) return true;
   const { lastSignedHeight = 0, firstHeight = 0 } = subject.answer ?? {};

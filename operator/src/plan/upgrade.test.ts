@@ -117,3 +117,12 @@ it.each([
 it("is safe in random histories, and a good image ends each of them", () => {
   expect(checkHistories({ numRuns: 20, seed: 1 }).stops).toBeGreaterThan(50);
 });
+
+it("passes a fenced member over, where the reserve allows it", () => {
+  const world = new RolloutWorld(7, 0);
+  world.fence(0);
+  world.setTag("good");
+  world.run(200);
+  expect(new Set(world.tags)).toEqual(new Set(["good"]));
+  expect(world.signers).toBe(6);
+});

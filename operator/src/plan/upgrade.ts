@@ -3,6 +3,7 @@
  * follow from that in the next pass, and rollout.ts replaces the pods. One step a call. Called by plan.ts.
  */
 import type { Verdict } from "../api/condition.ts";
+import { isFenced } from "../api/lifecycle-spec.ts";
 import type { UpgradeStatus } from "../api/upgrade-status.ts";
 import type { Check } from "../desired/check-pod.ts";
 import { imageName, imageOf } from "../desired/member-image.ts";
@@ -69,7 +70,7 @@ export function upgradeOrder(facts: Facts, health: Health): readonly MemberFacts
   };
   return facts.members
     .filter(({ standing }) => standing !== "Left" && standing !== "Ejected")
-    .filter((each) => !isAtRisk(facts, each))
+    .filter((each) => !isAtRisk(facts, each) && !isFenced(network.spec, each.member))
     .toSorted((a, b) => rank(a) - rank(b));
 }
 
@@ -133,7 +134,7 @@ function rolling(scene: Scene): UpgradeDecision {
 
 /** No validator can be spared, or the chain stands and the image is not to blame. */
 function cannotJudge({ facts, health, state, given }: Scene): boolean {
-  if (!canEverStopOne(health.total)) return true;
+  if (!canEverStopOne(health.total) || facts.network.spec.suspend) return true;
   const hasStopped = given.some(isCurrent) && state.baseline !== undefined;
   return standsStill(facts, health) && (!hasStopped || state.promoted === true);
 }

@@ -19,6 +19,7 @@ import type { KubeObject, ResourceKind } from "../kube/types.ts";
 import type { Decision } from "../plan/plan.ts";
 import { type Drift, driftOf, FIELD_MANAGER, isApplied } from "./drift.ts";
 import { eachLimited } from "./each-limited.ts";
+import { wouldComeBack } from "./evict.ts";
 import { contextOf, type Gathered } from "./gather.ts";
 import { readIfThere } from "./read-if-there.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
@@ -52,6 +53,11 @@ export async function applyAll(
     if (decision.applyClaims.includes(member.name)) await apply(claim);
   });
   await eachLimited(decision.applyWorkloads, PARALLEL_WRITES, async (name) => {
+    const hasPod = facts.members.some(
+      ({ member, pod }) => member.name === name && pod !== undefined,
+    );
+    const stopsPod = facts.network.spec.suspend && hasPod;
+    if (stopsPod && !(await wouldComeBack(services, gathered, name))) return;
     const workload = gathered.workloads.get(name);
     if (workload !== undefined) await apply(workload.statefulSet);
   });

@@ -46,7 +46,7 @@ export async function evictAsDecided(
 }
 
 /** Whether claim, key and genesis are there to stay. Where not, the next pass says so (plan/at-risk.ts). */
-async function wouldComeBack(
+export async function wouldComeBack(
   services: ReconcileServices,
   { facts }: Gathered,
   member: string,

@@ -19,6 +19,7 @@ import { keepCheckPods } from "./check-pods.ts";
 import type { Attention } from "./collector.ts";
 import { createKeys, settleGenesis } from "./create-once.ts";
 import { evictAsDecided } from "./evict.ts";
+import { expire } from "./expire.ts";
 import { type Gathered, gather, targetsOf } from "./gather.ts";
 import { prune } from "./prune.ts";
 import { writeStatuses } from "./report.ts";
@@ -49,6 +50,10 @@ async function reconcileNetwork(
   const judged = await judge(services, network);
   if (judged === undefined) return { requeueAfterMs: FIRST_ROUND_MS };
   const { gathered, decision } = judged;
+  if (decision.isExpired) {
+    await expire(services, gathered, object);
+    return {};
+  }
   services.collector.attend(gathered.key, attentionFor(decision), decision.upgrade.witness);
   services.observer.planned(gathered.key, decision);
   const failure = await act(services, gathered, { decision, object });
@@ -103,11 +108,11 @@ async function act(
   work: { readonly decision: Decision; readonly object: NetworkObject },
 ): Promise<{ readonly error: unknown } | undefined> {
   const { decision, object } = work;
-  const { uid, generation } = gathered.facts.network;
+  const { uid, generation, spec } = gathered.facts.network;
   const intent = `${uid}/${generation}`;
   const attempt = (what: string, step: () => Promise<void>) =>
     services.attempts.run({ what: `${what} of network ${gathered.key}`, intent }, step);
-  if (decision.isHeld || gathered.facts.leftovers.length > 0) return undefined;
+  if (decision.isHeld || spec.paused || gathered.facts.leftovers.length > 0) return undefined;
   try {
     await attempt("make keys", () => createKeys(services, gathered, decision));
     if (isChainFixed(gathered, decision)) {

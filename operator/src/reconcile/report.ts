@@ -113,7 +113,7 @@ function announce(
     }
     events.record({
       regarding: object,
-      type: condition.status === bad ? "Warning" : "Normal",
+      type: condition.status === bad && condition.reason !== "Suspended" ? "Warning" : "Normal",
       reason: condition.reason === "None" ? `${condition.type}Cleared` : condition.reason,
       action: "Observe",
       note: `${condition.type} is ${condition.status}: ${condition.message}`,

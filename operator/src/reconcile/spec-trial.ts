@@ -131,6 +131,8 @@ function manifestsToTry(
     const members = facts.members.map(({ member }) => member);
     return specimensOf(contextOf(services, gathered), members);
   }
+  // No pod is made, so no rule about pods may keep the members from stopping.
+  if (facts.network.spec.suspend) return [];
   const workloadOf = (subject: MemberFacts | undefined) =>
     workloads.get(subject?.member.name ?? "");
   const next = workloadOf(

@@ -7,8 +7,10 @@ import type { ConditionType } from "../api/conditions.ts";
 import { VALIDATOR_GROUP } from "../api/network-spec.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
-import { type Facts, isVoter, type MemberFacts } from "../plan/facts.ts";
+import { endpointsOf } from "../desired/endpoints.ts";
+import { type Facts, isStopped, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { quorumFigures } from "../plan/health.ts";
+import { expiryMsOf } from "../plan/lifecycle.ts";
 import type { Decision } from "../plan/plan.ts";
 import { isUpdated } from "../plan/upgrade.ts";
 
@@ -26,11 +28,14 @@ export function networkStatus(facts: Facts, decision: Decision): NetworkStatus {
   const { network, members, nowMs } = facts;
   const previous = network.status.conditions ?? [];
   const context = { previous, generation: network.generation, now: rfc3339(nowMs) };
+  const expiryMs = expiryMsOf(network);
   const validators = members.filter(isVoter);
   return {
     observedGeneration: network.generation,
     observedAt: rfc3339(nowMs),
     ...chainStatus(facts, decision),
+    ...(facts.genesis.state === "Present" ? { endpoints: endpointsOf(network) } : {}),
+    ...(expiryMs === undefined ? {} : { expiresAt: rfc3339(expiryMs) }),
     quorum: quorumStatus(decision),
     validators: {
       active: validators.length,
@@ -38,7 +43,10 @@ export function networkStatus(facts: Facts, decision: Decision): NetworkStatus {
       updated: validators.filter((each) => isUpdated(facts, each)).length,
     },
     groups: groupsOf(facts),
-    version: { current: currentVersion(members), target: network.spec.image.tag },
+    version: {
+      current: currentVersion(members.filter((each) => !isStopped(facts, each))),
+      target: network.spec.image.tag,
+    },
     ...(decision.upgrade.status === undefined ? {} : { upgrade: decision.upgrade.status }),
     disruptions: [...decision.disruptions],
     conditions: CONDITION_ORDER.map((type) => conditionOf(type, decision.verdicts[type], context)),

@@ -4,6 +4,7 @@ import type { NodeStatus } from "../api/node.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import {
   type Facts,
+  isStopped,
   isValidator,
   isVoter,
   type MemberFacts,
@@ -35,8 +36,19 @@ export function nodeStatus(facts: Facts, subject: MemberFacts, health: Health): 
   };
 }
 
+/** Where it does not run because the spec says so. */
+function stoppedVerdict(facts: Facts, subject: MemberFacts): Verdict | undefined {
+  if (isStopped(facts, subject)) {
+    return { status: "False", reason: "Fenced", message: "spec.validators.members has stopped it" };
+  }
+  if (!facts.network.spec.suspend || subject.pod !== undefined) return undefined;
+  return { status: "False", reason: "Suspended", message: "spec.suspend has stopped it" };
+}
+
 function readyVerdict(facts: Facts, subject: MemberFacts): Verdict {
   const { pod, member } = subject;
+  const stopped = stoppedVerdict(facts, subject);
+  if (stopped !== undefined) return stopped;
   if (pod === undefined) {
     return { status: "False", reason: "NoPod", message: `${member.name} has no pod` };
   }
@@ -81,6 +93,8 @@ function signingVerdict(facts: Facts, subject: MemberFacts, health: Health): Ver
     const message = NO_VOTE[subject.standing] ?? "it has no vote";
     return { status: "False", reason: "NotVoting", message };
   }
+  const stopped = stoppedVerdict(facts, subject);
+  if (stopped !== undefined) return { ...stopped, reason: "NotSigning" };
   const answer = validAnswer(facts, subject, STALE_MS);
   if (answer === undefined) {
     return { status: "Unknown", reason: "Unanswered", message: "the member does not answer" };

@@ -1,0 +1,52 @@
+/** The fields of a network's spec that stop a member, the network, or the operator's work on it (docs/adr/0044). */
+import { z } from "zod";
+import { duration, mapByName, type Rule, text } from "./schema-parts.ts";
+
+export const LIFECYCLE_FIELDS = {
+  suspend: z
+    .boolean()
+    .default(false)
+    .describe("Stop all members at once, and with them the chain. Keys and data stay"),
+  paused: z
+    .boolean()
+    .default(false)
+    .describe("The operator changes nothing of this network, and goes on reporting its status"),
+  ttl: duration("1m", "8760h")
+    .optional()
+    .describe(
+      "The operator deletes the network so long after its creation. Keys and claims follow their deletion policies",
+    ),
+};
+
+export const NO_TTL_ON_MAINNET: Required<Rule> = {
+  rule: "!has(self.spec.ttl) || self.spec.chain.profile != 'Mainnet'",
+  message: "a Mainnet must not have a ttl",
+  fieldPath: ".spec.ttl",
+};
+
+export const MemberStatesSchema = z
+  .array(
+    z.object({
+      name: text(
+        16,
+        /^val-(0|[1-9][0-9]*)$/,
+        "must be the name of a validator, e.g. val-2",
+      ).describe("Name of the validator"),
+      state: z
+        .enum(["Run", "Stop"])
+        .describe("Stop fences it, once the chain can spare it. It keeps its key, data and vote"),
+    }),
+  )
+  .max(100)
+  .default([])
+  .describe("Exceptions for single validators")
+  .meta(mapByName);
+
+/** Whether the spec wants this member stopped. */
+export const isFenced = (
+  {
+    validators,
+  }: { readonly validators: { readonly members: z.output<typeof MemberStatesSchema> } },
+  member: { readonly name: string },
+): boolean =>
+  validators.members.some(({ name, state }) => name === member.name && state === "Stop");

@@ -1,0 +1,106 @@
+/** What a pause, a suspension and the start after it leave of a decision (docs/adr/0044). Called by plan.ts. */
+import type { Verdict } from "../api/condition.ts";
+import { durationMs } from "../api/quantity.ts";
+import { riskVerdict } from "./at-risk.ts";
+import { type Facts, isStopped } from "./facts.ts";
+import type { Decision } from "./plan.ts";
+import { NOT_BLOCKED, patchPending } from "./rollout.ts";
+import { NOT_REFUSED } from "./scaling.ts";
+import type { UpgradeDecision } from "./upgrade.ts";
+
+export function withLifecycle(facts: Facts, decision: Decision): Decision {
+  const { spec } = facts.network;
+  if (spec.paused) return paused(facts, decision);
+  return spec.suspend ? suspended(facts, decision) : resuming(facts, decision);
+}
+
+/** When the network is deleted (epoch); undefined for never. */
+export const expiryMsOf = ({ createdAtMs, spec: { ttl } }: Facts["network"]) =>
+  ttl === undefined ? undefined : createdAtMs + durationMs(ttl);
+
+const REST_MS = 10_000;
+/** After this, a member that is still not back has failed, and upgrades go on. */
+const RESUME_MS = 300_000;
+
+const NO_STEP = { evict: undefined, scale: undefined, needsFreshAnswers: false };
+
+/** A period that was interrupted says nothing about a canary. */
+function frozenUpgrade({ network: { status } }: Facts): UpgradeDecision {
+  return { status: status.upgrade && { ...status.upgrade, reading: undefined } };
+}
+
+function paused(facts: Facts, decision: Decision): Decision {
+  const { verdicts } = decision;
+  const isDue = verdicts.Progressing.status === "True";
+  const message = `spec.paused keeps the operator from every change${isDue ? ", and one is due" : ""}`;
+  const pause = { status: "False", reason: "Paused", message } as const;
+  const blocked = riskVerdict(facts) ?? (isDue ? { ...pause, status: "True" } : NOT_BLOCKED);
+  return {
+    ...decision,
+    ...NO_STEP,
+    isExpired: false,
+    genesis: { kind: "Keep" },
+    upgrade: frozenUpgrade(facts),
+    disruptions: facts.network.status.disruptions ?? [],
+    verdicts: { ...verdicts, Progressing: pause, DisruptionBlocked: blocked },
+    requeueAfterMs: REST_MS,
+  };
+}
+
+const SUSPENDED: Verdict = {
+  status: "False",
+  reason: "Suspended",
+  message: "spec.suspend has stopped all members; their keys and data are kept",
+};
+
+function suspended(facts: Facts, decision: Decision): Decision {
+  if (decision.isHeld) return decision;
+  const { members, network } = facts;
+  const risk = riskVerdict(facts);
+  const pods = members.filter(({ pod }) => pod !== undefined).length;
+  const pending = members.filter(patchPending).map(({ member }) => member.name);
+  const isPromoted = network.spec.upgrade.promoted === network.spec.image.tag;
+  const upgrade = isPromoted && pods === 0 ? decision.upgrade : frozenUpgrade(facts);
+  const message = risk?.message ?? `${pods} pods are still there`;
+  const stopping = { status: "True", reason: "Suspending", message } as const;
+  const told: Partial<Decision["verdicts"]> =
+    pods > 0
+      ? { Ready: { ...stopping, status: "False" }, Progressing: stopping }
+      : {
+          Ready: SUSPENDED,
+          Quorate: SUSPENDED,
+          FaultTolerant: { ...SUSPENDED, status: "Unknown", reason: "NotApplicable" },
+          Progressing: upgrade.progress ?? SUSPENDED,
+        };
+  const nothingWaits = { DisruptionBlocked: risk ?? NOT_BLOCKED, ScaleRefused: NOT_REFUSED };
+  return {
+    ...decision,
+    ...NO_STEP,
+    upgrade,
+    applyWorkloads: risk === undefined ? pending : [],
+    // A suspension that is called off at once must not lose a member that is still away.
+    disruptions: pods > 0 ? (network.status.disruptions ?? []) : [],
+    verdicts: { ...decision.verdicts, ...nothingWaits, ...told },
+    requeueAfterMs: REST_MS,
+  };
+}
+
+function resuming(facts: Facts, decision: Decision): Decision {
+  const { verdicts } = decision;
+  const { conditions = [] } = facts.network.status;
+  const wasAway = conditions.some(({ type, reason, lastTransitionTime }) => {
+    if (reason === "Suspended" || reason === "Suspending") return true;
+    const isYoung = facts.nowMs - Date.parse(lastTransitionTime) < RESUME_MS;
+    return type === "Progressing" && reason === "Resuming" && isYoung;
+  });
+  if (!wasAway || verdicts.Accepted.status !== "True") return decision;
+  const away = facts.members.filter((each) => each.pod?.ready !== true && !isStopped(facts, each));
+  if (away.length === 0 && verdicts.Quorate.status === "True") return decision;
+  const message = `${away.length} of ${facts.members.length} members are not ready yet; ${verdicts.Quorate.message}`;
+  const progress = { status: "True", reason: "Resuming", message } as const;
+  return {
+    ...decision,
+    upgrade: frozenUpgrade(facts),
+    verdicts: { ...verdicts, Progressing: progress, Ready: { ...progress, status: "False" } },
+  };
+}

@@ -1,0 +1,22 @@
+/** Deletes a network whose ttl is over: the very version that was looked at, so that a ttl that was raised wins. */
+import { isNotFound } from "../kube/errors.ts";
+import { KINDS } from "../kube/kinds.ts";
+import type { Gathered } from "./gather.ts";
+import type { NetworkObject, ReconcileServices } from "./services.ts";
+
+export async function expire(
+  { http, events }: ReconcileServices,
+  { facts }: Gathered,
+  object: NetworkObject,
+): Promise<void> {
+  const { name, namespace, uid, resourceVersion, spec } = facts.network;
+  const ref = { kind: KINDS.TimeCoinNetwork, namespace, name };
+  try {
+    await http.delete(ref, { uid, resourceVersion, propagation: "Background" });
+  } catch (error) {
+    if (isNotFound(error)) return;
+    throw error;
+  }
+  const note = `deleted the network: its ttl of ${spec.ttl} is over`;
+  events.record({ regarding: object, type: "Normal", reason: "Expired", action: "Delete", note });
+}
