@@ -2722,6 +2722,9 @@ spec:
                     promoted:
                       description: Whether spec.upgrade.promoted has taken effect
                       type: boolean
+                    wasDeciding:
+                      description: Whether blocks were decided since the spec named the target
+                      type: boolean
                     baseline:
                       description: The chain before the first canary
                       type: object

@@ -50,7 +50,7 @@ function settle(world: RolloutWorld): void {
   world.change({ suspend: false });
   world.fence();
   world.setTag("fix");
-  for (let i = 0; i < 100; i++) {
+  for (let i = 0; i < 50 && (i === 0 || world.condition("Ready")?.reason !== "RolledBack"); i++) {
     world.run(10);
     const isDone = world.condition("Progressing")?.reason === "Complete";
     if (isDone && world.tags.every((tag) => tag === "fix")) return;

@@ -40,6 +40,10 @@ export const UpgradeStatusSchema = z.object({
     .meta(atomic),
   failure: z.string().max(512).optional().describe("Why the upgrade was stopped"),
   promoted: z.boolean().optional().describe("Whether spec.upgrade.promoted has taken effect"),
+  wasDeciding: z
+    .boolean()
+    .optional()
+    .describe("Whether blocks were decided since the spec named the target"),
   baseline: PaceSchema.optional().describe("The chain before the first canary"),
   reading: ReadingSchema.optional().describe("A validator's counters when this period began"),
   slowPeriods: whole.optional().describe("Periods in a row that were slower than the baseline"),

@@ -76,7 +76,7 @@ function planRunning(all: Facts): Decision {
   const scale = accepted.status === "True" ? scaling.step : undefined;
   // Nothing is made any more for a member that is being removed.
   const facts = scale?.kind === "Remove" ? without(all, scale.member) : all;
-  const upgrade = planUpgrade(facts, health, quorate);
+  const upgrade = planUpgrade(facts, health, judged.quorate);
   const rollout =
     fault === undefined
       ? rolloutBeside(facts, scaling, judged.quorate, upgrade)

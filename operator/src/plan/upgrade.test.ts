@@ -126,3 +126,11 @@ it("passes a fenced member over, where the reserve allows it", () => {
   expect(new Set(world.tags)).toEqual(new Set(["good"]));
   expect(world.signers).toBe(6);
 });
+
+it("gives the image to nobody else where the chain stops beside its canary", () => {
+  const world = upgraded("good", { hold: true });
+  for (const index of [1, 2]) world.crash(index, 100_000);
+  world.run(200);
+  expect(world.condition("Ready")?.message).toContain("no blocks are decided");
+  expect(world.tags).toEqual(all(OLD));
+});

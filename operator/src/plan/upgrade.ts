@@ -31,8 +31,6 @@ export interface UpgradeDecision {
 interface Scene {
   readonly facts: Facts;
   readonly health: Health;
-  /** As it is told, with patience. */
-  readonly quorate: Verdict;
   readonly state: UpgradeStatus & { readonly target: string };
   /** Members that have been given the target, and the others in the order in which they get it. */
   readonly given: readonly MemberFacts[];
@@ -55,7 +53,9 @@ export function planUpgrade(facts: Facts, health: Health, quorate: Verdict): Upg
   const subjects = upgradeOrder(facts, health);
   const given = subjects.filter((each) => imageOf(network, nameOf(each)) === target);
   const rest = subjects.filter((each) => !given.includes(each));
-  const scene = { facts, health, quorate, state: stateFor(facts, before, target), given, rest };
+  const known = stateFor(facts, before, target);
+  const state = quorate.status === "True" ? { ...known, wasDeciding: true } : known;
+  const scene = { facts, health, state, given, rest };
   if (scene.state.stage === "Preparing") return preparing(scene);
   if (scene.state.stage !== "Rolling") return stopped(scene);
   return before.stage === "Rolling" ? rolling(scene) : goesOn(scene, "it was promoted");
@@ -133,11 +133,14 @@ function rolling(scene: Scene): UpgradeDecision {
 }
 
 /** No validator can be spared, or the chain stands and the image is not to blame. */
-function cannotJudge({ facts, health, state, given }: Scene): boolean {
+function cannotJudge(scene: Scene): boolean {
+  const { facts, health } = scene;
   if (!canEverStopOne(health.total) || facts.network.spec.suspend) return true;
-  const hasStopped = given.some(isCurrent) && state.baseline !== undefined;
-  return standsStill(facts, health) && (!hasStopped || state.promoted === true);
+  return standsStill(facts, health) && !mayBeToBlame(scene);
 }
+
+const mayBeToBlame = ({ state, given }: Scene) =>
+  state.wasDeciding === true && state.promoted !== true && given.some(isCurrent);
 
 function isBack({ facts, health }: Scene, subject: MemberFacts): boolean {
   const { disruptions = [] } = facts.network.status;
@@ -145,12 +148,13 @@ function isBack({ facts, health }: Scene, subject: MemberFacts): boolean {
   return isCurrent(subject) && takesPart(health, subject);
 }
 
-function failureOf({ facts, health, quorate, state, given }: Scene): string | undefined {
-  const running = given.filter(isCurrent);
-  const [fault] = running.flatMap((each) => faultOf(facts, health, each) ?? []);
-  const wasDeciding = state.baseline !== undefined && state.promoted !== true;
-  const hasStopped = running.length > 0 && wasDeciding && quorate.reason === "NoRecentCommit";
-  return fault ?? (hasStopped ? "no blocks are decided" : undefined);
+function failureOf(scene: Scene): string | undefined {
+  const { facts, health, given } = scene;
+  const [fault] = given.filter(isCurrent).flatMap((each) => faultOf(facts, health, each) ?? []);
+  return (
+    fault ??
+    (standsStill(facts, health) && mayBeToBlame(scene) ? "no blocks are decided" : undefined)
+  );
 }
 
 const SLOW_PERIODS = 2;
