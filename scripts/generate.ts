@@ -10,6 +10,7 @@ import { cliReference } from "./generators/cli-reference.ts";
 import { configReference } from "./generators/config-reference.ts";
 import { errorsReference } from "./generators/errors-reference.ts";
 import { metricsReference } from "./generators/metrics-reference.ts";
+import { pluginReference } from "./generators/plugin-reference.ts";
 import { rpcReference } from "./generators/rpc-reference.ts";
 import { statusReference } from "./generators/status-reference.ts";
 
@@ -24,6 +25,7 @@ export const GENERATED_FILES: readonly GeneratedFile[] = [
   { path: "docs/reference/cli.md", render: cliReference },
   { path: "docs/reference/config.md", render: configReference },
   { path: "docs/reference/errors.md", render: errorsReference },
+  { path: "docs/reference/kubectl-timecoin.md", render: pluginReference },
   { path: "docs/reference/metrics.md", render: metricsReference },
   { path: "docs/reference/rpc.md", render: rpcReference },
   { path: "docs/reference/status.md", render: statusReference },

@@ -271,6 +271,14 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "operator/src/kube",
     "node/src/adapters/log-format.ts",
   ],
+  "operator/src/plugin": [
+    "operator/src/api",
+    "operator/src/desired",
+    "operator/src/plan",
+    "operator/src/reconcile",
+    "operator/src/kube",
+    ...INNER,
+  ],
   "operator/generate.ts": ["operator/src/api"],
   "operator/build.ts": [],
 
@@ -317,5 +325,11 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   "e2e/cluster": [...TOOLING, "e2e/tools/cluster", "e2e/tools/network"],
 
   // what generates the pages reads the tables of every room
-  scripts: ["node/src", "operator/generate.ts", "operator/src/kube", "e2e/tools/tooling-errors.ts"],
+  scripts: [
+    "node/src",
+    "operator/generate.ts",
+    "operator/src/plugin",
+    "operator/src/kube",
+    "e2e/tools/tooling-errors.ts",
+  ],
 };

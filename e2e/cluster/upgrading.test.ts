@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { followGuide } from "../tools/network/guides.ts";
 import { loadVariant } from "../tools/network/image-variants.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
 const WAIT_MS = 120_000;
@@ -31,6 +32,19 @@ describe("a network of four validators", () => {
     const { status } = (await network().object()) ?? {};
     return { output, touched, status, doing: (await network().condition("Progressing"))?.reason };
   }
+
+  it("is shown by the plugin, which plans without a change", async () => {
+    const { output } = await follow("plugin", "Look at a network");
+    expect(output).toContain("└─ val: 4 of 4 ready");
+    expect(output).toMatch(/^val-3 +\d+ +[1-9]\d+ +[1-9]/m);
+    expect(output).toContain("[pod/demo-val-3-0/timed]");
+    const planned = await follow("plugin", "Before a change", tags.next);
+    expect(planned.output).toMatch(/replace +val-0 .*as a canary/);
+    expect(planned.status).toMatchObject({ observedGeneration: 1 });
+    const same = await follow("plugin", "Before a change", fixture().product.tag);
+    expect(same.output).toContain("no member is started or stopped");
+    expect((await follow("plugin", "For a bug report")).output).toContain("wrote diagnosis.json");
+  });
 
   it("loses no member to a tag that does not exist", async () => {
     const { output, ...rest } = await follow("upgrading", "Upgrade", "no-such-tag");
@@ -64,6 +78,16 @@ describe("a network of four validators", () => {
       status: { quorum: { margin: 0 }, validators: { ready: 3 } },
     });
     expect((await follow("lifecycle", "Lift the fence")).touched).toEqual(["demo-val-2-0"]);
+  });
+
+  it("restarts the member that the plugin names", async () => {
+    const life = async () => (await network().lives())["demo-val-2-0"];
+    const before = await life();
+    await follow("plugin", "Ask for a change");
+    await waitFor("val-2 is replaced", WAIT_MS, async () =>
+      (await life()) === before ? { waiting: "it has its old pod" } : { done: undefined },
+    );
+    expect((await network().waitForRest(WAIT_MS)).reason).toBe("Complete");
   });
 
   it("is suspended, and goes on with its blocks", async () => {

@@ -86,7 +86,7 @@ function usageOf(command: Command, parents: string): string {
   return [parents, command.name(), ...args].join(" ");
 }
 
-function sections(
+export function sections(
   command: Command,
   parents: string,
   isShown: (long: string | undefined) => boolean = () => true,

@@ -37,8 +37,14 @@ export async function followGuide(
     const flags = `--kubeconfig '${kubeconfigPath}' --context '${context}' -n ${namespace}`;
     const script = join(folder, "kubectl");
     // The kubectl behind it may be found by PATH: not by the one that leads here.
-    const path = `export PATH='${process.env["PATH"]}'`;
-    writeFileSync(script, `#!/bin/sh\n${path}\nexec '${kubectlPath}' ${flags} "$@"\n`);
+    const lines = [
+      "#!/bin/sh",
+      `export PATH='${fromRoot("operator/bin")}:${process.env["PATH"]}' KUBECTL='${kubectlPath}'`,
+      // kubectl takes no option before the name of a plugin.
+      `[ "$1" = timecoin ] && exec "$KUBECTL" "$@" ${flags}`,
+      `exec "$KUBECTL" ${flags} "$@"`,
+    ];
+    writeFileSync(script, `${lines.join("\n")}\n`);
     chmodSync(script, 0o755);
     const commands = `set -eu\nNETWORK=demo MEMBER=${member} TAG=${tag}\n${commandsOf(page, heading)}`;
     const env = { PATH: `${folder}:${process.env["PATH"]}` };

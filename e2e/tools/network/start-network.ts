@@ -92,10 +92,12 @@ async function untilQuorate(network: NetworkHandle): Promise<void> {
 }
 
 function nextSteps(cluster: Cluster, name: string): string {
-  const kubectl = `${cluster.kubectlPath} --kubeconfig ${cluster.kubeconfigPath} --context ${cluster.context} -n ${QUICKSTART_NAMESPACE}`;
+  const flags = `--kubeconfig ${cluster.kubeconfigPath} --context ${cluster.context} -n ${QUICKSTART_NAMESPACE}`;
   return [
-    "What to do next (k is short for the cluster's own kubectl):",
-    `  alias k='${kubectl}'`,
+    "What to do next (k is short for the cluster's own kubectl, kt for kubectl timecoin):",
+    `  alias k='${cluster.kubectlPath} ${flags}'`,
+    `  alias kt='KUBECTL=${cluster.kubectlPath} ${fromRoot("operator/bin/kubectl-timecoin")} ${flags}'`,
+    `  kt status ${name}                         members and margin; kt --help has more`,
     "  k get tcn,tcnode,pods                        the network, its members, their pods",
     `  k describe tcn ${name}                   conditions and events: what it does and why it waits`,
     `  k port-forward svc/${name}-rpc ${RPC_PORT}       then: npm run -s time-cli -- get-blockchain-info`,

@@ -83,7 +83,6 @@ export async function gather(
   network: TimeCoinNetwork,
   from: "Stores" | "Everything",
 ): Promise<Gathered> {
-  const key = `${network.namespace}/${network.name}`;
   const stored = liveObjects(services.reflectors, network);
   const genesisObject =
     from === "Stores"
@@ -97,6 +96,25 @@ export async function gather(
     from === "Stores"
       ? new Map<string, IdentityFacts>()
       : await identitiesOf(services, network, members);
+  const leftovers = leftoversOf(services.reflectors, network);
+  return {
+    genesisObject,
+    ...factsFrom(services, { network, genesis, live, identities, leftovers }),
+  };
+}
+
+interface FactSources extends Pick<GatherServices, "clock" | "operator"> {
+  readonly collector: Pick<NodeCollector, "answerOf" | "listOf" | "signedRecently">;
+}
+
+type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
+  Pick<ReadContext, "live" | "identities">;
+
+/** What follows from the objects that were read. The plugin calls it, too. */
+export function factsFrom(services: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
+  const { network, genesis, live, identities, leftovers } = found;
+  const key = `${network.namespace}/${network.name}`;
+  const members = membersOf(network, genesis);
   const workloads = wantedWorkloads(
     { network, operator: services.operator },
     { members, identities, genesis, live },
@@ -112,9 +130,9 @@ export async function gather(
     refusal: undefined,
     members: members.map((member) => memberFacts(read, member)),
     checks: checkFactsOf(live.pods.values()),
-    leftovers: leftoversOf(services.reflectors, network),
+    leftovers,
   };
-  return { key, genesisObject, facts, live, workloads };
+  return { key, facts, live, workloads };
 }
 
 function leftoversOf(reflectors: Reflectors, network: TimeCoinNetwork): readonly string[] {
@@ -209,7 +227,7 @@ export function targetsOf({ facts: { network, members }, live }: Gathered): Coll
 }
 
 interface ReadContext {
-  readonly services: GatherServices;
+  readonly services: FactSources;
   readonly network: TimeCoinNetwork;
   readonly key: string;
   readonly live: LiveObjects;

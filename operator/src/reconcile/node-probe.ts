@@ -94,13 +94,14 @@ export async function askFinality(
 ): Promise<FinalityFacts | undefined> {
   const answer = await ask(target, "/metrics", options);
   if (answer?.status !== 200) return undefined;
-  const valueOf = (part: string) =>
-    Number(
-      new RegExp(`^timecoin_finality_seconds_${part}\\S* (\\S+)`, "m").exec(answer.body)?.[1] ?? 0,
-    );
+  const valueOf = (part: string) => metricIn(answer.body, `timecoin_finality_seconds_${part}`);
   const counters = { transactions: valueOf("count"), waitedMs: Math.round(1_000 * valueOf("sum")) };
   return FinalitySchema.safeParse(counters).data;
 }
+
+/** The first sample of a metric in the text of /metrics; 0 where there is none yet. */
+export const metricIn = (text: string, name: string): number =>
+  Number(new RegExp(`^${name}(?:\\{.*\\})? (\\S+)`, "m").exec(text)?.[1] ?? 0);
 
 const FinalitySchema = z.object({ transactions: z.int().min(0), waitedMs: z.int().min(0) });
 

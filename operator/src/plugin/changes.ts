@@ -1,0 +1,84 @@
+/** The commands that ask the operator for something. Each is one patch; the arbiter decides when a pod stops. */
+import { rfc3339 } from "../api/rfc3339.ts";
+import { imageName } from "../desired/member-image.ts";
+import { workloadName } from "../desired/names.ts";
+import { PluginError } from "./errors.ts";
+import type { Output } from "./output.ts";
+import { memberNamed, NETWORKS, type View } from "./view.ts";
+
+export const patchArgs = (name: string, patch: string) => [
+  "patch",
+  NETWORKS,
+  name,
+  "--type=merge",
+  `--patch=${patch}`,
+];
+
+async function change(view: View, patch: object, message: string): Promise<Output> {
+  await view.kubectl.run(patchArgs(view.network.name, JSON.stringify(patch)));
+  return asked(view, message);
+}
+
+function asked({ network: { name, spec } }: View, text: string): Output {
+  const stopped = spec.suspend ? "; the network is suspended" : "";
+  const message = `${text}${spec.paused ? "; nothing happens while it is paused" : stopped}`;
+  return { value: { network: name, message }, lines: [`${name}: ${message}`] };
+}
+
+export const hold = (view: View) =>
+  change(
+    view,
+    { spec: { upgrade: { hold: true, promoted: null } } },
+    "a new image goes no further than its canaries",
+  );
+
+export function resume(view: View): Promise<Output> {
+  const failure = view.network.status.upgrade?.failure;
+  const more = failure === undefined ? "" : `; this image stays stopped, because ${failure}`;
+  return change(view, { spec: { upgrade: { hold: false } } }, `upgrades are not held${more}`);
+}
+
+export function promote(view: View): Promise<Output> {
+  const { name, spec, status } = view.network;
+  const { tag } = spec.image;
+  if (status.upgrade === undefined || status.upgrade.stable === imageName(spec.image)) {
+    throw new PluginError("PLUGIN_USAGE", `network ${name} has no upgrade to promote`);
+  }
+  if (spec.upgrade.promoted === tag && status.upgrade.failure !== undefined) {
+    const message = `${tag} has failed in network ${name} after its promotion. To try once more, hold it and promote it again`;
+    throw new PluginError("PLUGIN_USAGE", message);
+  }
+  return change(
+    view,
+    { spec: { upgrade: { promoted: tag } } },
+    `${tag} goes to all members once it has passed its check`,
+  );
+}
+
+export async function restart(view: View, member: string | undefined): Promise<Output> {
+  if (member === undefined) {
+    const spec = { restartedAt: rfc3339(Date.now()) };
+    return await change(view, { spec }, "all members restart, one at a time");
+  }
+  const workload = workloadName(view.network.name, memberNamed(view, member).name);
+  await view.kubectl.run(["rollout", "restart", `statefulset/${workload}`]);
+  return asked(view, `${member} restarts once the chain can spare it`);
+}
+
+export function fence(view: View, name: string, isLifted: boolean): Promise<Output> {
+  const { spec, resourceVersion } = view.network;
+  const others = spec.validators.members.filter((each) => each.name !== name);
+  // The fence of a validator that has left can still be lifted.
+  const isListed = others.length < spec.validators.members.length;
+  if (!isListed && memberNamed(view, name).role !== "Validator") {
+    throw new PluginError("PLUGIN_USAGE", `${name} is a full node; only validators are fenced`);
+  }
+  const members = isLifted ? others : [...others, { name, state: "Stop" }];
+  // The patch replaces the whole list, so it must not go over somebody else's fence.
+  const patch = { metadata: { resourceVersion }, spec: { validators: { members } } };
+  return change(
+    view,
+    patch,
+    `${name} ${isLifted ? "may run" : "stops once the chain can spare it"}`,
+  );
+}

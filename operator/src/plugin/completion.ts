@@ -1,0 +1,30 @@
+/** What may follow on a command line, for kubectl's completion of plugins: commands, options, networks, members. */
+import type { Command } from "commander";
+import type { Kubectl, Target } from "./kubectl.ts";
+import { listBy, NETWORKS, viewOf } from "./view.ts";
+
+/** The last of `words` is the one that is being typed. */
+export async function completionsOf(
+  program: Command,
+  words: readonly string[],
+  connect: (target: Target) => Kubectl,
+): Promise<readonly string[]> {
+  const typed = words.at(-1) ?? "";
+  const matching = (all: readonly string[]) => all.filter((each) => each.startsWith(typed));
+  const { operands, unknown } = program.parseOptions(words.slice(0, -1));
+  const [name, ...rest] = operands;
+  const command = program.commands.find((each) => each.name() === name);
+  if (typed.startsWith("-")) {
+    return matching([...(command?.options ?? []), ...program.options].map(({ long = "" }) => long));
+  }
+  if (command === undefined) return matching(program.commands.map((each) => each.name()));
+  const given = command.parseOptions([...rest, ...unknown]).operands;
+  if (given.length >= command.registeredArguments.length) return [];
+  const kubectl = connect(program.opts());
+  const [network] = given;
+  const found =
+    network === undefined
+      ? (await listBy(kubectl, [NETWORKS])).map(({ metadata }) => metadata)
+      : (await viewOf(kubectl, network)).members;
+  return matching(found.map((each) => each.name ?? ""));
+}

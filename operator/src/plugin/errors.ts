@@ -1,0 +1,31 @@
+/** What `kubectl timecoin` fails with; docs/reference/errors.md is generated from it. */
+import { entry } from "@timecoin/node/types/errors/error-entry";
+
+export const PLUGIN_ERRORS = {
+  PLUGIN_KUBECTL: entry(
+    "kubectl did not start, or failed. The message has its words.",
+    "Check the name, --namespace, --context and your rights. KUBECTL names a kubectl that is not on PATH.",
+  ),
+  PLUGIN_UNREADABLE: entry(
+    "The object is no TimeCoinNetwork that this plugin can read.",
+    "Name one network, and use the plugin of the operator's version.",
+  ),
+  PLUGIN_USAGE: entry(
+    "The command does not fit this network.",
+    "`kubectl timecoin status NETWORK` shows its members and what it does; --help shows the options.",
+  ),
+  PLUGIN_FILE: entry(
+    "The output file cannot be made. An existing one is never overwritten.",
+    "Name a new file in a directory that you may write to.",
+  ),
+} as const;
+
+export class PluginError extends Error {
+  override readonly name = "PluginError";
+  readonly code: keyof typeof PLUGIN_ERRORS;
+
+  constructor(code: keyof typeof PLUGIN_ERRORS, message: string) {
+    super(message);
+    this.code = code;
+  }
+}

@@ -1,0 +1,36 @@
+/** `keys`: the public halves from the members' status. A Secret is read for an export only, and never printed. */
+import { fromHex, toHex } from "@timecoin/node/codec/hex";
+import { keyHashOf } from "@timecoin/node/keys";
+import { NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "../desired/keys-secret.ts";
+import { keysName } from "../desired/names.ts";
+import type { KubeObject } from "../kube/types.ts";
+import { PluginError } from "./errors.ts";
+import { columns, type Output, writePrivate } from "./output.ts";
+import { memberNamed, type View } from "./view.ts";
+
+export function showKeys(view: View, member: string | undefined): Output {
+  const members = member === undefined ? view.members : [memberNamed(view, member)];
+  const value = members.map(({ name, publicKey, nodeID }) => ({
+    name,
+    fingerprint: publicKey && toHex(keyHashOf(fromHex(publicKey))),
+    publicKey,
+    nodeID,
+  }));
+  const rows = value.map(({ name, fingerprint, nodeID }) => [name, fingerprint, nodeID]);
+  return { value, lines: columns([["MEMBER", "VALIDATOR KEY", "NODE ID"], ...rows]) };
+}
+
+export async function exportKey(
+  view: View,
+  member: string | undefined,
+  { file, isNodeKey }: { readonly file: string; readonly isNodeKey: boolean },
+): Promise<Output> {
+  if (member === undefined) throw new PluginError("PLUGIN_USAGE", "--export needs a member");
+  const name = keysName(view.network.name, memberNamed(view, member).name);
+  const secret = await view.kubectl.run(["get", "secrets", name, "--output=json"]);
+  const key = isNodeKey ? NODE_KEY_FILE : VALIDATOR_KEY_FILE;
+  const encoded = (JSON.parse(secret) as KubeObject).data?.[key];
+  if (encoded === undefined) throw new PluginError("PLUGIN_USAGE", `Secret ${name} has no ${key}`);
+  const { value, lines } = writePrivate(file, Buffer.from(encoded, "base64"));
+  return { value, lines: [...lines, "It is a private key. Never run a second node with it."] };
+}

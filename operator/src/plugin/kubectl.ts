@@ -1,0 +1,70 @@
+/** The cluster as the plugin reaches it: by running kubectl. Errors: PLUGIN_KUBECTL. */
+import { spawn } from "node:child_process";
+import { createInterface } from "node:readline";
+import { text } from "node:stream/consumers";
+import { PluginError } from "./errors.ts";
+
+export interface Kubectl {
+  /** What it prints. */
+  run(args: readonly string[]): Promise<string>;
+  /** Lets it print to the terminal until it ends. */
+  show(args: readonly string[]): Promise<void>;
+  /** Lends `work` a local URL of a pod's port. No NetworkPolicy stands in the way of a forwarded port. */
+  forward<T>(pod: string, port: number, work: (url: string) => Promise<T>): Promise<T>;
+}
+
+export interface Target {
+  readonly kubeconfig?: string;
+  readonly context?: string;
+  readonly namespace?: string;
+}
+
+const FORWARD_MS = 20_000;
+
+export function kubectlOf({ kubeconfig, context, namespace }: Target): Kubectl {
+  const flags = Object.entries({ kubeconfig, context, namespace }).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}=${value}`],
+  );
+  const start = (args: readonly string[], timeout?: number) => {
+    const child = spawn(process.env["KUBECTL"] ?? "kubectl", [...flags, ...args], {
+      stdio: ["inherit", "pipe", "pipe"],
+      timeout,
+    });
+    const words = text(child.stderr);
+    const failure = new Promise<string | undefined>((resolve) => {
+      child.once("error", ({ message }) => resolve(message));
+      child.once("close", (code) => resolve(code === 0 ? undefined : words));
+    });
+    const ended = async (): Promise<void> => {
+      const reason = await failure;
+      if (reason === undefined) return;
+      throw new PluginError(
+        "PLUGIN_KUBECTL",
+        `kubectl ${args[0]}: ${reason.trim() || "no answer"}`,
+      );
+    };
+    return { child, ended };
+  };
+  return {
+    async run(args) {
+      const { child, ended } = start(args);
+      return (await Promise.all([text(child.stdout), ended()]))[0];
+    },
+    async show(args) {
+      const { child, ended } = start(args);
+      child.stdout.pipe(process.stdout);
+      await ended();
+    },
+    async forward(pod, port, work) {
+      const args = ["port-forward", "--address=127.0.0.1", `pod/${pod}`, `:${port}`];
+      const { child, ended } = start(args, FORWARD_MS);
+      for await (const line of createInterface({ input: child.stdout })) {
+        const [address] = /127\.0\.0\.1:\d+/.exec(line) ?? [];
+        if (address !== undefined)
+          return await work(`http://${address}`).finally(() => child.kill());
+      }
+      await ended();
+      throw new PluginError("PLUGIN_KUBECTL", `kubectl port-forward: no port of ${pod}`);
+    },
+  };
+}

@@ -1,0 +1,132 @@
+import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { OperatorBench } from "../../test/operator-bench.ts";
+import { KINDS } from "../kube/kinds.ts";
+import type { JsonObject } from "../kube/types.ts";
+import { runPlugin } from "./program.ts";
+
+const SPEC = { fullNodes: [{ name: "rpc", replicas: 1 }], upgrade: { canary: 0 } };
+let bench: OperatorBench;
+let folder: string;
+let calls: string[];
+
+beforeEach(async () => {
+  folder = mkdtempSync(join(tmpdir(), "timecoin-plugin-"));
+  calls = [];
+  bench = await OperatorBench.start();
+  bench.applyNetwork({ spec: SPEC });
+  await bench.converge();
+});
+afterEach(async () => {
+  rmSync(folder, { recursive: true });
+  await bench.close();
+});
+
+/** kubectl on the fake API server, which has one network. */
+async function run(args: readonly string[]): Promise<string> {
+  const [verb, plurals = "", name = "", , patch = ""] = args;
+  calls.push(`${verb} ${plurals}`);
+  if (verb === "patch") {
+    await bench.patchForeign(
+      "TimeCoinNetwork",
+      name,
+      JSON.parse(patch.replace("--patch=", "")) as JsonObject,
+    );
+  }
+  const items = Object.values(KINDS)
+    .filter(({ plural }) => plurals.split(",").includes(plural))
+    .flatMap((kind) => bench.fake.table.all(kind));
+  return JSON.stringify(items.find(({ metadata }) => metadata.name === name) ?? { items });
+}
+
+async function plugin(...args: readonly string[]) {
+  let text = "";
+  const out = (more: string) => {
+    text += more;
+  };
+  const refuse = () => Promise.reject(new Error("no pod answers"));
+  const connect = () => ({ run, show: refuse, forward: refuse });
+  const code = await runPlugin({ connect, out, err: out }, args);
+  return { code, text };
+}
+
+it("shows a tree with the margin, and warns of a status that nobody keeps", async () => {
+  const { text } = await plugin("status", "demo");
+  expect(text).toContain("│  └─ val-3  Ready  SignedRecently  registry.example/timed:1.4.0");
+  expect(text).toMatch(/margin +1 \(4 of 4 sign, 3 are needed/);
+  expect(text).not.toContain("warning");
+  bench.change("TimeCoinNetwork", "demo", (network) => ({
+    ...network,
+    status: { ...network.status, observedAt: "2020-01-01T00:00:00Z" },
+  }));
+  expect((await plugin("status", "demo")).text).toContain("warning: no operator");
+});
+
+it.each([
+  [{}, 0],
+  [{ logLevel: "debug" }, 5],
+  [{ image: { repository: "registry.example/timed", tag: "2" } }, 5],
+] as const)("plans for %j what the operator then does", async (change, count) => {
+  bench.applyNetwork({ spec: { ...SPEC, ...change } });
+  const { text } = await plugin("plan", "demo", "--json");
+  const { steps } = JSON.parse(text) as { steps: { action: string; subject: string }[] };
+  const replaced = steps.filter(({ action }) => action === "replace");
+  await bench.settle();
+  expect(replaced.map(({ subject }) => `demo-${subject}-0`)).toEqual(bench.cluster.evicted);
+  expect(replaced).toHaveLength(count);
+  expect(calls.filter((call) => !call.startsWith("get"))).toEqual([]);
+});
+
+it("keeps other fences, and says why a second one waits", async () => {
+  await plugin("fence", "demo", "val-1");
+  await bench.converge();
+  await plugin("fence", "demo", "val-2");
+  expect((await plugin("plan", "demo")).text).toContain("needs 3 others that sign; 2 do");
+  await plugin("fence", "demo", "val-1", "--lift");
+  const validators = { members: [{ name: "val-2", state: "Stop" }] };
+  expect(bench.object("TimeCoinNetwork", "demo")?.spec).toMatchObject({ validators });
+});
+
+it("refuses what does not fit the network", async () => {
+  for (const line of [
+    "fence demo val-9",
+    "fence demo rpc-0",
+    "promote demo",
+    "keys demo --export x",
+  ]) {
+    const { code, text } = await plugin(...line.split(" "), "--json");
+    expect([code, JSON.parse(text)]).toMatchObject([1, { error: { code: "PLUGIN_USAGE" } }]);
+  }
+});
+
+it("reads a Secret for an export only, and overwrites no file", async () => {
+  const [bundle, key] = [join(folder, "bundle"), join(folder, "key")];
+  const secret = bench.object("Secret", "demo-val-0-keys");
+  expect((await plugin("keys", "demo")).text).toContain(
+    secret?.metadata.labels?.["timecoin.dev/public-key"],
+  );
+  await plugin("plan", "demo");
+  await plugin("diagnose", "demo", "--out", bundle);
+  expect(readFileSync(bundle, "utf8")).toContain("no pod answers");
+  expect(readFileSync(bundle, "utf8")).not.toContain("NODE_OPTIONS");
+  expect(calls.join()).not.toContain("secrets");
+  const exporting = ["keys", "demo", "val-0", "--export", key, "--json"];
+  expect(JSON.parse((await plugin(...exporting)).text)).toEqual({ file: key });
+  expect(readFileSync(key, "base64")).toBe(secret?.data?.["validator.json"]);
+  expect(statSync(key).mode & 0o777).toBe(0o600);
+  expect((await plugin(...exporting)).text).toContain("PLUGIN_FILE");
+});
+
+it("completes commands, options, networks and members", async () => {
+  const lines = {
+    res: "resume\nrestart",
+    "fence --l": "--lift",
+    "-n x top ": "demo",
+    "logs -f demo r": "rpc-0",
+  };
+  for (const [line, offered] of Object.entries(lines)) {
+    expect((await plugin("__complete", ...line.split(" "))).text).toBe(`${offered}\n:4\n`);
+  }
+});

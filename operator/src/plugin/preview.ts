@@ -1,0 +1,140 @@
+/**
+ * `plan`: which members a spec would stop, in which order, and whether the first may stop now. A change is given to
+ * the API server as a dry run. Order and ruling come from the functions of plan/ that the operator decides with.
+ */
+import type { Verdict } from "../api/condition.ts";
+import { isFenced } from "../api/lifecycle-spec.ts";
+import type { TimeCoinNetwork } from "../api/network.ts";
+import { imageName } from "../desired/member-image.ts";
+import { mayStop } from "../plan/arbiter.ts";
+import { riskVerdict } from "../plan/at-risk.ts";
+import { type Facts, isVoter, type MemberFacts } from "../plan/facts.ts";
+import { healthOf } from "../plan/health.ts";
+import { expiryMsOf } from "../plan/lifecycle.ts";
+import { preparationOf } from "../plan/preparation.ts";
+import { outdatedMembers, rolloutOrder } from "../plan/rollout.ts";
+import { planUpgrade, upgradeOrder } from "../plan/upgrade.ts";
+import { patchArgs } from "./changes.ts";
+import { PluginError } from "./errors.ts";
+import { columns, type Output } from "./output.ts";
+import { FACT_KINDS, reportedFacts } from "./reported-facts.ts";
+import { childrenBy, conditionIn, networkBy, type View, warningsOf } from "./view.ts";
+
+export interface Proposal {
+  readonly tag?: string;
+  readonly patch?: string;
+  readonly filename?: string;
+}
+
+interface Step {
+  readonly action: string;
+  readonly subject: string;
+  readonly why: string;
+}
+
+export async function showPlan(view: View, proposal: Proposal): Promise<Output> {
+  const network = await proposed(view, proposal);
+  const objects = await childrenBy(view, FACT_KINDS);
+  const now = reportedFacts(network, view.members, objects);
+  // Without the record of an upgrade, every member is wanted with the image of the spec.
+  const done = { ...network, status: { ...network.status, upgrade: undefined } };
+  const steps = stepsOf(now, reportedFacts(done, view.members, objects));
+  const notes = [...warningsOf(view.network), ...obstaclesOf(now, steps)];
+  const rows = steps.map(({ action, subject, why }, i) => [`${i + 1}.`, action, subject, why]);
+  const lines = steps.length === 0 ? ["no member is started or stopped"] : columns(rows);
+  return { value: { steps, notes }, lines: [...lines, ...notes] };
+}
+
+async function proposed({ kubectl, network }: View, proposal: Proposal): Promise<TimeCoinNetwork> {
+  const { tag, filename, patch = tag && JSON.stringify({ spec: { image: { tag } } }) } = proposal;
+  if (patch === undefined && filename === undefined) return network;
+  const args =
+    patch === undefined ? ["apply", `--filename=${filename}`] : patchArgs(network.name, patch);
+  const next = await networkBy(kubectl, [...args, "--dry-run=server"]);
+  if (next.uid === network.uid) return next;
+  throw new PluginError(
+    "PLUGIN_USAGE",
+    `${filename} has network ${next.name}, not ${network.name}`,
+  );
+}
+
+function stepsOf(now: Facts, end: Facts): readonly Step[] {
+  const { name, spec, status } = now.network;
+  if (now.nowMs >= (expiryMsOf(now.network) ?? Number.POSITIVE_INFINITY)) {
+    return [{ action: "delete", subject: name, why: "its ttl is over" }];
+  }
+  const hasPods = now.members.some(({ pod }) => pod !== undefined);
+  if (spec.suspend) return hasPods ? [{ action: "stop", subject: "all", why: "spec.suspend" }] : [];
+  if (!hasPods) return [{ action: "start", subject: "all", why: "none has a pod" }];
+  const isUpgrade = status.upgrade !== undefined && status.upgrade.stable !== imageName(spec.image);
+  const upgrade = isUpgrade ? upgradeSteps(now, end) : [];
+  const idle = outdatedMembers(end).filter(({ pod }) => pod?.running !== true);
+  const others = [...idle, ...rolloutOrder(end)]
+    .filter(({ member }) => !upgrade.some(({ subject }) => subject === member.name))
+    .map(({ member }) =>
+      isFenced(spec, member)
+        ? { action: "stop", subject: member.name, why: "it is fenced" }
+        : { action: "replace", subject: member.name, why: "its pod differs from the spec" },
+    );
+  return [...others, ...upgrade, ...scaleSteps(now)];
+}
+
+function upgradeSteps(now: Facts, end: Facts): readonly Step[] {
+  const { spec, status } = now.network;
+  const image = imageName(spec.image);
+  const isPrepared = status.upgrade?.target === image && status.upgrade.stage !== "Preparing";
+  const workers = new Set(isPrepared ? [] : preparationOf(now).checks.map(({ worker }) => worker));
+  const order = upgradeOrder(now, healthOf(now));
+  const canaries = order.filter(isVoter).slice(0, spec.upgrade.canary);
+  const isHeld = spec.upgrade.hold && spec.upgrade.promoted !== spec.image.tag;
+  const outdated = new Set(outdatedMembers(end).map(({ member }) => member.name));
+  const whyOf = (each: MemberFacts) => {
+    if (canaries.includes(each)) return `${image}, as a canary`;
+    return isHeld ? `${image}, once it is promoted` : image;
+  };
+  return [
+    ...[...workers].map((worker) => ({
+      action: "check",
+      subject: worker || "a worker",
+      why: image,
+    })),
+    ...order
+      .filter(({ member }) => outdated.has(member.name))
+      .map((each) => ({ action: "replace", subject: each.member.name, why: whyOf(each) })),
+  ];
+}
+
+function scaleSteps({ network: { spec, status }, members }: Facts): readonly Step[] {
+  const groups = status.groups ?? [];
+  const names = new Set([...groups, ...spec.fullNodes].map(({ name }) => name));
+  return [...names].flatMap((subject) => {
+    const group = groups.find(({ name }) => name === subject);
+    const [from = 0, to = 0] =
+      group?.role === "Validator"
+        ? [members.filter(isVoter).length, spec.validators.replicas]
+        : [group?.desired, spec.fullNodes.find(({ name }) => name === subject)?.replicas];
+    return from === to ? [] : [{ action: "scale", subject, why: `from ${from} to ${to} members` }];
+  });
+}
+
+function obstaclesOf(facts: Facts, steps: readonly Step[]): readonly string[] {
+  const { spec, status } = facts.network;
+  if (spec.paused) return ["nothing happens while spec.paused is set"];
+  const risk = riskVerdict(facts);
+  if (risk !== undefined) return [risk.message];
+  const quorate = conditionIn(status, "Quorate") as Verdict | undefined;
+  const [first] = steps.flatMap(({ subject }) =>
+    facts.members.filter(({ member, pod }) => member.name === subject && pod?.running === true),
+  );
+  if (quorate === undefined || first === undefined) return [];
+  const { progress } = planUpgrade(facts, healthOf(facts), quorate);
+  if (progress?.status === "False" || progress?.reason === "RollingBack") return [progress.message];
+  // Which of the validators outside of the cluster sign is known to the operator alone.
+  if (status.quorum?.total !== status.validators?.active)
+    return [`margin ${status.quorum?.margin}`];
+  const ruling = mayStop(facts, first, quorate);
+  const { name } = first.member;
+  return [
+    ruling.allowed ? `the chain can spare ${name}` : `${name} waits: ${ruling.verdict.message}`,
+  ];
+}

@@ -1,0 +1,184 @@
+/** The commands of `kubectl timecoin`, one row each. docs/reference/kubectl-timecoin.md is generated from them. */
+import { Command, CommanderError, Option } from "commander";
+import { MEMBER_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
+import { podName } from "../desired/names.ts";
+import { fence, hold, promote, restart, resume } from "./changes.ts";
+import { completionsOf } from "./completion.ts";
+import { diagnose } from "./diagnose.ts";
+import { PLUGIN_ERRORS, PluginError } from "./errors.ts";
+import { exportKey, showKeys } from "./keys.ts";
+import type { Kubectl, Target } from "./kubectl.ts";
+import type { Output } from "./output.ts";
+import { type Proposal, showPlan } from "./preview.ts";
+import { showStatus } from "./status.ts";
+import { showTop } from "./top.ts";
+import { memberNamed, type View, viewOf } from "./view.ts";
+
+export interface PluginIo {
+  readonly connect: (target: Target) => Kubectl;
+  readonly out: (text: string) => void;
+  readonly err: (text: string) => void;
+}
+
+/** The options of all commands, and the member where one is named. */
+interface Given extends Proposal, Target {
+  readonly member: string | undefined;
+  readonly json?: true;
+  readonly lift?: true;
+  readonly export?: string;
+  readonly nodeKey?: true;
+  readonly out?: string;
+  readonly tail?: string;
+  readonly follow?: true;
+  readonly previous?: true;
+}
+
+interface Row {
+  readonly usage: string;
+  readonly what: string;
+  readonly options?: readonly Option[];
+  readonly run: (view: View, given: Given) => Output | Promise<Output | undefined>;
+}
+
+const COMMANDS: readonly Row[] = [
+  {
+    usage: "status <network>",
+    what: "show the members as a tree, the margin, and what the network waits for",
+    run: showStatus,
+  },
+  {
+    usage: "plan <network>",
+    what: "show which members the spec or a change of it would stop, and in which order; changes nothing",
+    options: [
+      new Option("--tag <tag>", "with this image tag").conflicts(["patch", "filename"]),
+      new Option("-p, --patch <json>", "with this merge patch").conflicts("filename"),
+      new Option("-f, --filename <file>", "with the network of this file"),
+    ],
+    run: showPlan,
+  },
+  { usage: "hold <network>", what: "let a new image go no further than its canaries", run: hold },
+  {
+    usage: "promote <network>",
+    what: "give the image of the spec to all members, in spite of a hold or a failure",
+    run: promote,
+  },
+  { usage: "resume <network>", what: "end the hold, for this image and later ones", run: resume },
+  {
+    usage: "restart <network> [member]",
+    what: "restart one member or all, each once the chain can spare it",
+    run: (view, { member }) => restart(view, member),
+  },
+  {
+    usage: "fence <network> <member>",
+    what: "stop a validator once the chain can spare it, and keep it stopped",
+    options: [new Option("--lift", "let it run again")],
+    run: (view, { member = "", lift }) => fence(view, member, lift === true),
+  },
+  {
+    usage: "keys <network> [member]",
+    what: "show the fingerprints of the members' keys",
+    options: [
+      new Option(
+        "--export <file>",
+        "write the member's private validator key to a new file of mode 0600",
+      ),
+      new Option("--node-key", "export its node key instead"),
+    ],
+    run: (view, { member, export: file, nodeKey }) =>
+      file === undefined
+        ? showKeys(view, member)
+        : exportKey(view, member, { file, isNodeKey: nodeKey === true }),
+  },
+  {
+    usage: "logs <network> [member]",
+    what: "print the log of one member or of all",
+    options: [
+      new Option("--tail <lines>", "so many last lines of each").default("20"),
+      new Option("-f, --follow", "go on printing"),
+      new Option("--previous", "of the container before the last restart"),
+    ],
+    run: showLogs,
+  },
+  {
+    usage: "diagnose <network>",
+    what: "write objects, events, logs and each node's status to one file; reads no Secret",
+    options: [new Option("--out <file>", "a new file; without it NETWORK-diagnosis.json")],
+    run: (view, { out = `${view.network.name}-diagnosis.json` }) => diagnose(view, out),
+  },
+  {
+    usage: "top <network>",
+    what: "show CPU, memory, height, peers and transactions of each member",
+    run: showTop,
+  },
+];
+
+/** The lines of a node are JSON already: --json only leaves out the name of the pod before each. */
+async function showLogs(
+  view: View,
+  { member, tail, json, follow, previous }: Given,
+): Promise<undefined> {
+  const { name } = view.network;
+  const pods =
+    member === undefined
+      ? [
+          `--selector=${NETWORK_LABEL}=${name},${MEMBER_LABEL}`,
+          `--prefix=${json !== true}`,
+          "--max-log-requests=1000",
+          "--ignore-errors",
+        ]
+      : [podName(name, memberNamed(view, member).name)];
+  const how = [`--tail=${tail}`, `--follow=${follow === true}`, `--previous=${previous === true}`];
+  await view.kubectl.show(["logs", ...pods, "--container=timed", ...how]);
+}
+
+/** Messages may quote what an image printed, and that must not steer the terminal. */
+const textOf = (lines: readonly string[]) =>
+  lines.map((line) => `${line.replaceAll(/\p{Cc}/gu, " ")}\n`).join("");
+
+export function createPlugin(io: PluginIo): Command {
+  const program = new Command("kubectl timecoin")
+    .description("look at TimeCoin networks, and ask their operator for changes")
+    .option("-n, --namespace <name>", "as for kubectl")
+    .option("--context <name>", "as for kubectl")
+    .option("--kubeconfig <file>", "as for kubectl")
+    .option("--json", "print the result, or the error, as one line of JSON")
+    .configureOutput({ writeOut: io.out, writeErr: io.err })
+    .configureHelp({ showGlobalOptions: true })
+    .exitOverride();
+  for (const { usage, what, options = [], run } of COMMANDS) {
+    const command = program.command(usage).description(what);
+    for (const option of options) command.addOption(option);
+    command.action(async () => {
+      const [network = "", member] = command.args;
+      const given: Given = { ...command.optsWithGlobals(), member };
+      const output = await run(await viewOf(io.connect(given), network), given);
+      if (output === undefined) return;
+      io.out(textOf(given.json ? [JSON.stringify(output.value)] : output.lines));
+    });
+  }
+  return program;
+}
+
+/** Runs a command line; its exit code. */
+export async function runPlugin(io: PluginIo, args: readonly string[]): Promise<number> {
+  const program = createPlugin(io);
+  try {
+    if (args[0] === "__complete") {
+      // The last line tells the shell to offer no file names.
+      io.out(textOf([...(await completionsOf(program, args.slice(1), io.connect)), ":4"]));
+    } else await program.parseAsync(args, { from: "user" });
+    return 0;
+  } catch (error) {
+    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
+    if (!(error instanceof PluginError)) throw error;
+    const { code, message } = error;
+    const { action } = PLUGIN_ERRORS[code];
+    const json = JSON.stringify({ error: { code, message, action } });
+    io.err(
+      textOf(
+        program.opts<Given>().json ? [json] : [`error ${code}: ${message}`, `next: ${action}`],
+      ),
+    );
+    return 1;
+  }
+}

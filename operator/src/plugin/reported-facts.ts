@@ -1,0 +1,91 @@
+/**
+ * The facts of the operator's plan, gathered by the operator's own code from the objects that kubectl lists. What the
+ * operator reads from Secrets and asks the nodes comes from the statuses that it has written.
+ */
+import type { TimeCoinNetwork } from "../api/network.ts";
+import { KEY_LABEL } from "../desired/labels.ts";
+import { genesisName, workloadName } from "../desired/names.ts";
+import { systemClock } from "../kube/clock.ts";
+import type { KubeObject } from "../kube/types.ts";
+import type { Facts, IdentityFacts, MemberFacts } from "../plan/facts.ts";
+import { factsFrom } from "../reconcile/gather.ts";
+import { GenesisReader } from "../reconcile/genesis-reader.ts";
+import { conditionIn, type MemberView } from "./view.ts";
+
+export const FACT_KINDS = [
+  "ConfigMap",
+  "StatefulSet",
+  "PersistentVolumeClaim",
+  "Pod",
+  "TimeCoinNode",
+] as const;
+
+const NO_ANSWERS = { answerOf: () => undefined, listOf: () => undefined, signedRecently: () => [] };
+
+export function reportedFacts(
+  network: TimeCoinNetwork,
+  members: readonly MemberView[],
+  objects: readonly KubeObject[],
+): Facts {
+  const named = (kind: (typeof FACT_KINDS)[number]) =>
+    new Map(
+      objects.filter((each) => each.kind === kind).map((each) => [each.metadata.name ?? "", each]),
+    );
+  const live = {
+    configMaps: named("ConfigMap"),
+    statefulSets: named("StatefulSet"),
+    claims: named("PersistentVolumeClaim"),
+    pods: named("Pod"),
+    nodes: named("TimeCoinNode"),
+  };
+  const identities = new Map(
+    members.map((each) => [
+      each.name,
+      identityOf(each, live.statefulSets.get(workloadName(network.name, each.name))),
+    ]),
+  );
+  // The operator's setting shows in the host names that it has given.
+  const [first] = live.statefulSets.values();
+  const [, clusterDomain = ""] =
+    /\.svc\.([\w.-]+)\.:/.exec(JSON.stringify(first?.spec ?? {})) ?? [];
+  const genesis = new GenesisReader().read(network, live.configMaps.get(genesisName(network.name)));
+  const { facts } = factsFrom(
+    {
+      collector: NO_ANSWERS,
+      clock: systemClock,
+      operator: { namespace: undefined, clusterDomain },
+    },
+    { network, genesis, live, identities, leftovers: [] },
+  );
+  return { ...facts, members: facts.members.map((each) => asReported(network, each)) };
+}
+
+function identityOf(
+  { publicKey, nodeID }: MemberView,
+  statefulSet: KubeObject | undefined,
+): IdentityFacts {
+  const template = statefulSet?.spec?.["template"] as Pick<KubeObject, "metadata"> | undefined;
+  const keyHash = template?.metadata.labels?.[KEY_LABEL];
+  if (keyHash === undefined) return { state: "Unknown" };
+  if (nodeID === undefined) return { state: "Missing" };
+  return { state: "Present", identity: { publicKey, nodeID, keyHash } };
+}
+
+function asReported({ status }: TimeCoinNetwork, subject: MemberFacts): MemberFacts {
+  const signing = conditionIn(subject.node?.status, "Signing");
+  if (signing?.reason === "NotVoting") return { ...subject, standing: "Registered" };
+  if (subject.pod?.running !== true || signing?.reason === "Unanswered") return subject;
+  const { genesisHash = "", height = 0 } = status.chain ?? {};
+  const signs = signing?.status === "True";
+  const answer = {
+    ageMs: 0,
+    genesisHash,
+    height,
+    firstHeight: 0,
+    commitAgeMs: undefined,
+    lastSignedHeight: signs ? height : undefined,
+    signedAgeMs: signs ? 0 : undefined,
+    isStateLost: signing?.reason === "StateLost",
+  };
+  return { ...subject, answer, safety: { ageMs: 0, safe: true, reason: "" } };
+}

@@ -1,0 +1,60 @@
+/** `top`: what each member uses and does, from its own metrics. It needs no metrics server. */
+import { setTimeout as delay } from "node:timers/promises";
+import pLimit from "p-limit";
+import { podName } from "../desired/names.ts";
+import { portsOf } from "../desired/ports.ts";
+import { metricIn } from "../reconcile/node-probe.ts";
+import { columns, type Output } from "./output.ts";
+import type { View } from "./view.ts";
+
+const PARALLEL = 8;
+const SAMPLE_MS = 1_000;
+
+type Get = (path: string) => Promise<string>;
+
+/** Asks each member's operations port. One that does not answer has an error in its place. */
+export function askMembers<T>({ kubectl, network, members }: View, ask: (get: Get) => Promise<T>) {
+  const { ops } = portsOf(network.spec.chain.profile);
+  return pLimit(PARALLEL).map(members, async ({ name }) => {
+    try {
+      const answer = await kubectl.forward(podName(network.name, name), ops, (url) =>
+        ask(async (path) => await (await fetch(`${url}${path}`)).text()),
+      );
+      return { name, answer };
+    } catch (error) {
+      return { name, error: (error as Error).message };
+    }
+  });
+}
+
+async function usageOf(get: Get) {
+  const before = await get("/metrics");
+  const startedMs = performance.now();
+  await delay(SAMPLE_MS);
+  const after = await get("/metrics");
+  const seconds = (performance.now() - startedMs) / 1_000;
+  const rate = (name: string) => (metricIn(after, name) - metricIn(before, name)) / seconds;
+  const { height, peers } = JSON.parse(await get("/status")) as {
+    height: number;
+    peers: { connected: number };
+  };
+  return {
+    cpuMillicores: Math.round(1_000 * rate("process_cpu_seconds_total")),
+    memoryMiB: Math.round(metricIn(after, "process_resident_memory_bytes") / 2 ** 20),
+    height,
+    peers: peers.connected,
+    waitingTxs: metricIn(after, "timecoin_mempool_txs"),
+    finalTxsPerSec: Math.round(rate("timecoin_finality_seconds_count")),
+  };
+}
+
+export async function showTop(view: View): Promise<Output> {
+  const found = await askMembers(view, usageOf);
+  const head = ["MEMBER", "CPU(m)", "MEMORY(Mi)", "HEIGHT", "PEERS", "WAITING", "TX/S"];
+  const rows = found.map(({ name, answer = {} }) => [name, ...Object.values<number>(answer)]);
+  const errors = found.flatMap(({ name, error }) =>
+    error === undefined ? [] : `${name}: ${error}`,
+  );
+  const value = found.map(({ answer, ...rest }) => ({ ...rest, ...answer }));
+  return { value, lines: [...columns([head, ...rows]), ...errors] };
+}

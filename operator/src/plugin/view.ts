@@ -1,0 +1,81 @@
+/** A network and its members as the operator has reported them: what every command starts from. */
+import type { Condition } from "../api/condition.ts";
+import { NETWORK_KIND, parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
+import { type NodeRole, NodeSpecSchema, type NodeStatus, parseNode } from "../api/node.ts";
+import { NETWORK_LABEL } from "../desired/labels.ts";
+import { KINDS } from "../kube/kinds.ts";
+import type { KubeObject } from "../kube/types.ts";
+import { PluginError } from "./errors.ts";
+import type { Kubectl } from "./kubectl.ts";
+
+export interface MemberView extends NodeStatus {
+  readonly name: string;
+  readonly role: NodeRole;
+}
+
+export interface View {
+  readonly kubectl: Kubectl;
+  readonly network: TimeCoinNetwork;
+  readonly members: readonly MemberView[];
+}
+
+export const NETWORKS = KINDS[NETWORK_KIND].plural;
+
+export async function viewOf(kubectl: Kubectl, name: string): Promise<View> {
+  const network = await networkBy(kubectl, ["get", NETWORKS, name]);
+  const members = (await childrenBy({ kubectl, network }, ["TimeCoinNode"]))
+    .map((object) => {
+      const { member, role } = NodeSpecSchema.parse(object.spec);
+      return { name: member, role, ...parseNode(object).status };
+    })
+    .toSorted((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
+  return { kubectl, network, members };
+}
+
+/** The network that a command of kubectl answers with. */
+export async function networkBy(
+  kubectl: Kubectl,
+  args: readonly string[],
+): Promise<TimeCoinNetwork> {
+  const parsed = parseNetwork(JSON.parse(await kubectl.run([...args, "--output=json"])));
+  if (parsed.ok) return parsed.network;
+  throw new PluginError("PLUGIN_UNREADABLE", `kubectl ${args.join(" ")}: ${parsed.reason}`);
+}
+
+export async function listBy(kubectl: Kubectl, args: readonly string[]): Promise<KubeObject[]> {
+  const list = await kubectl.run(["get", ...args, "--output=json"]);
+  return (JSON.parse(list) as { items: KubeObject[] }).items;
+}
+
+export function childrenBy(
+  { kubectl, network }: Omit<View, "members">,
+  kinds: readonly Exclude<keyof typeof KINDS, "Secret">[],
+): Promise<KubeObject[]> {
+  const plurals = kinds.map((kind) => KINDS[kind].plural).join();
+  const selector = `--selector=${NETWORK_LABEL}=${network.name}`;
+  return listBy(kubectl, [plurals, selector, "--show-managed-fields"]);
+}
+
+export function memberNamed({ network, members }: View, name: string): MemberView {
+  const found = members.find((each) => each.name === name);
+  if (found !== undefined) return found;
+  throw new PluginError("PLUGIN_USAGE", `network ${network.name} has no member ${name}`);
+}
+
+export const conditionIn = (
+  status: Pick<NodeStatus, "conditions"> | undefined,
+  type: string,
+): Condition | undefined => status?.conditions?.find((each) => each.type === type);
+
+/** The operator writes the status once a minute. */
+const STALE_MS = 150_000;
+
+/** Why the status may not be believed. */
+export function warningsOf({ status, generation }: TimeCoinNetwork): readonly string[] {
+  const { observedAt, observedGeneration } = status;
+  if (observedAt === undefined) return ["warning: no operator has looked at this network yet"];
+  if (Date.now() - Date.parse(observedAt) > STALE_MS) {
+    return [`warning: no operator has looked at this network since ${observedAt}`];
+  }
+  return observedGeneration === generation ? [] : ["warning: the status is of an earlier spec"];
+}
