@@ -12,7 +12,7 @@ const GUARDS = {
   "the reserve": ["arbiter.ts", "neededBeside(total, reserve)", "neededBeside(total, 0)"],
   "a silent member needs no reserve": ["arbiter.ts", "isKnownSilent(facts, subject) ?", "false ?"],
   "answers are fresh": ["health.ts", "answer.ageMs > maxAgeMs", "false"],
-  "a second ruling before the eviction": ["rollout.ts", "if (ruling.allowed)", "if (true)"],
+  "a second ruling before the eviction": ["rollout.ts", "if (!ruling.allowed)", "if (false)"],
   "the controller has seen the template": [
     "rollout.ts",
     "subject.workload?.observed !== true",
@@ -20,7 +20,8 @@ const GUARDS = {
   ],
   "the member is back": ["rollout.ts", "if (hasReturned(facts, subject))", "if (true)"],
   "its signature is new": ["rollout.ts", "lastSignedHeight > firstHeight", "true"],
-  "a permit gives way": ["rollout.ts", "givesWay ?", "false ?"],
+  "a permit gives way": ["rollout.ts", "if (givesWay(facts, subject, quorate))", "if (false)"],
+  "a pod that does not run goes first": ["rollout.ts", "base.evict !== undefined", "false"],
   "the image is checked": ["preparation.ts", "network.spec.upgrade.prepare", "false"],
   "a failing member goes first": ["upgrade.ts", "failing !== undefined && mayGive", "false"],
 } as const;

@@ -18,7 +18,7 @@ import {
   type MemberFacts,
 } from "./facts.ts";
 import { takesPart } from "./failing.ts";
-import { healthOf, signingMembers } from "./health.ts";
+import { type Health, healthOf, signingMembers } from "./health.ts";
 import { canEverStopOne, neededBeside } from "./quorum.ts";
 
 export interface Eviction {
@@ -151,16 +151,26 @@ function evictNow(facts: Facts, step: Step & { readonly subject: MemberFacts }):
   const { base, subject, quorate } = step;
   if (subject.workload?.observed !== true) return base;
   if (subject.pod?.running !== true) return { ...base, evict: evictionOf(subject) };
+  // The arbiter or the budget may wait for the very member that needs the change to come back.
+  if (base.evict !== undefined) return base;
+  if (givesWay(facts, subject, quorate))
+    return { ...base, disruptions: [], needsFreshAnswers: true };
   const ruling = mayStop(facts, subject, quorate);
-  if (ruling.allowed) return { ...base, evict: evictionOf(subject), needsFreshAnswers: true };
-  // It may wait for the very member that needs the change to sign again.
-  const health = healthOf(facts);
-  const givesWay = rolloutOrder(facts).some(
-    (other) => !takesPart(health, other) && mayStop(facts, other, quorate).allowed,
-  );
-  const disruptions = givesWay ? [] : base.disruptions;
-  return { ...base, disruptions, blocked: ruling.verdict, needsFreshAnswers: true };
+  if (!ruling.allowed) return { ...base, blocked: ruling.verdict, needsFreshAnswers: true };
+  return { ...base, evict: evictionOf(subject), needsFreshAnswers: true };
 }
+
+/** Whether a member that helps nobody could be replaced instead. */
+function givesWay(facts: Facts, subject: MemberFacts, quorate: Verdict): boolean {
+  const health = healthOf(facts);
+  const [first] = rolloutOrder(facts);
+  if (first === undefined || helps(health, first) || !helps(health, subject)) return false;
+  return mayStop(facts, first, quorate).allowed;
+}
+
+/** One that is ready and does not answer may sign. */
+const helps = (health: Health, subject: MemberFacts) =>
+  subject.answer === undefined ? subject.pod?.ready === true : takesPart(health, subject);
 
 function hasReturned(facts: Facts, subject: MemberFacts): boolean {
   const { pod, member } = subject;
@@ -201,10 +211,7 @@ function withoutPermit(
 /** The running members that need a permit: those that help nobody first, then full nodes, then validators. */
 export function rolloutOrder(facts: Facts): readonly MemberFacts[] {
   const health = healthOf(facts);
-  // One that is ready and does not answer may sign.
-  const helps = (each: MemberFacts) =>
-    each.answer === undefined ? each.pod?.ready === true : takesPart(health, each);
-  const rank = (each: MemberFacts) => (helps(each) ? 2 : 0) + (isValidator(each) ? 1 : 0);
+  const rank = (each: MemberFacts) => (helps(health, each) ? 2 : 0) + (isValidator(each) ? 1 : 0);
   return outdatedMembers(facts)
     .filter(({ pod }) => pod?.running === true && !pod.deleting)
     .filter((member) => !isAtRisk(facts, member))

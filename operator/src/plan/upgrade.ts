@@ -61,13 +61,11 @@ export function planUpgrade(facts: Facts, health: Health, quorate: Verdict): Upg
   return before.stage === "Rolling" ? rolling(scene) : goesOn(scene, "it was promoted");
 }
 
-/** Those that help nobody, then those with an abandoned image, then validators: only they bear on finality. */
+/** Those with an abandoned image, then those that help nobody, then validators: only they bear on finality. */
 export function upgradeOrder(facts: Facts, health: Health): readonly MemberFacts[] {
   const { network } = facts;
-  const rank = (each: MemberFacts) => {
-    if (!takesPart(health, each)) return 0;
-    return hasAbandonedImage(network, each) ? 1 : 2;
-  };
+  const rank = (each: MemberFacts) =>
+    (hasAbandonedImage(network, each) ? 0 : 2) + Number(takesPart(health, each));
   return facts.members
     .filter(({ standing }) => standing !== "Left" && standing !== "Ejected")
     .filter((each) => !isAtRisk(facts, each) && !isFenced(network.spec, each.member))
@@ -183,11 +181,11 @@ function measuring(scene: Scene, canaries: number): UpgradeDecision {
 function gives(scene: Scene, subject: MemberFacts): UpgradeDecision {
   const { state } = scene;
   const name = nameOf(subject);
-  const members = [
-    ...(state.assigned?.find(({ image }) => image === state.target)?.members ?? []),
-    name,
-  ];
-  const assigned = [...assignedWithout(state, members), { image: state.target, members }];
+  const before = state.assigned?.find(({ image }) => image === state.target)?.members ?? [];
+  // The last one may have been fenced before it proved the image. It must not start with it beside the next.
+  const isSkipped = isFenced(scene.facts.network.spec, { name: before.at(-1) ?? "" });
+  const members = [...(isSkipped ? before.slice(0, -1) : before), name];
+  const assigned = [...assignedWithout(state, [...before, name]), { image: state.target, members }];
   return goesOn(scene, `it is ${name}'s turn`, { assigned, reading: undefined });
 }
 

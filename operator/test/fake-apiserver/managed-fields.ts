@@ -138,5 +138,9 @@ function erase(object: JsonObject, path: string): void {
     (at, part) => (isJsonObject(at) ? at[part] : undefined),
     object,
   );
-  if (typeof parent === "object" && parent !== null) Reflect.deleteProperty(parent, last);
+  if (!isJsonObject(parent)) return;
+  Reflect.deleteProperty(parent, last);
+  // An object goes with its last field.
+  if (segments.length > 1 && Object.keys(parent).length === 0)
+    erase(object, JSON.stringify(segments));
 }
