@@ -703,6 +703,30 @@ describe("validator", () => {
     }
   });
 
+  it.each([
+    ["rich", "n"],
+    ["v", "rich"],
+  ])("does not register the payer's key: %s and %s", async (vote, link) => {
+    const keys = `--validator-key ${path(`${vote}.json`)} --node-key ${path(`${link}.json`)}`;
+    const { err } = await run(`validator register --key ${path("rich.json")} ${keys}`);
+    expect(err).toContain("must be neither --validator-key nor --node-key");
+    expect(node.pending.size).toBe(0);
+  });
+
+  it.each([
+    ["the asked one", undefined, 4, /^$/],
+    ["a peer", "ab".repeat(20), 4, /^$/],
+    ["a peer that is behind", "ab".repeat(20), 99, /VALIDATOR_NODE_ABSENT.*95 blocks behind/],
+    ["nowhere", "cd".repeat(20), 4, /VALIDATOR_NODE_ABSENT.*nor one of its peers/],
+  ])("looks for the validator's node before ready: it is %s", async (_, id, height, said) => {
+    const list = await json("validator status");
+    const members = [{ ...(list["members"] as object[])[0], nodeId: id ?? node.facts.nodeId }];
+    const answer = JSON.stringify({ jsonrpc: "2.0", id: 1, result: { ...list, height, members } });
+    intercept = (method) => (method === "getvalidators" ? answer : undefined);
+    const keys = `--key ${path("rich.json")} --validator-key ${path("v.json")}`;
+    expect((await run(`--json validator ready ${keys} --dry-run`)).err).toMatch(said);
+  });
+
   it("shows who votes, and says of a key that it is not registered", async () => {
     const all = await run("validator status");
     expect(all.out).toContain("0 of 1; the next epoch begins at height 61\n");
@@ -711,4 +735,12 @@ describe("validator", () => {
     const one = await run(`validator status --validator-key ${path("v.json")}`);
     expect(one.out).toContain("this key is not registered");
   });
+});
+
+it("verify blames the node, and not the trusted block, for a height that it cannot show", async () => {
+  writeFileSync(path("genesis.json"), formatGenesis(node.genesis));
+  intercept = (method) =>
+    method === "getblockcount" ? '{"jsonrpc":"2.0","id":1,"result":999999999}' : undefined;
+  const { err } = await run(`verify --genesis ${path("genesis.json")}`);
+  expect(err).toMatch(/CHAIN_UNPROVEN.*claims block 999999999/);
 });

@@ -7,7 +7,7 @@ import { decodeLightBlock } from "../codec/light-block.ts";
 import { judgeLightBlock, type LightRules, type TrustedHeader } from "../ledger/light-client.ts";
 import type { Height, LightBlock } from "../types/chain.ts";
 import { CodedError, orThrow } from "../types/errors.ts";
-import { ask, type RpcClient } from "./rpc-client.ts";
+import { ask, RemoteError, type RpcClient } from "./rpc-client.ts";
 
 const Answer = z.object({ hex: z.string() });
 
@@ -50,7 +50,14 @@ export async function followChain(
   rules: LightRules,
 ): Promise<Followed> {
   let trusted = start;
-  const last = await lightBlockAt(client, target);
+  const last = await lightBlockAt(client, target).catch((cause: unknown) => {
+    if (!(cause instanceof RemoteError)) throw cause;
+    throw new CodedError(
+      "CHAIN_UNPROVEN",
+      `${client.url} claims block ${target} and does not show it: ${cause.message}`,
+      { cause },
+    );
+  });
   let next = last;
   for (let steps = 1; ; steps++) {
     const verdict = orThrow(judgeLightBlock(trusted, next, rules), `${client.url}: `);

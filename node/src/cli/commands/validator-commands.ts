@@ -113,6 +113,11 @@ async function register(io: CliIo, options: RegisterOptions, command: Command): 
   const ownerText = options.owner ?? addressOf(payer.publicKey, network);
   const owner = orThrow(decodeAddress(ownerText, network), `address ${ownerText} `);
   const [validator, node] = [signerIn(options.validatorKey), signerIn(options.nodeKey)];
+  if ([validator, node].some(({ publicKey }) => equalBytes(publicKey, payer.publicKey)))
+    throw new CodedError(
+      "CLI_USAGE",
+      `${options.key} pays, so it must be neither --validator-key nor --node-key: whoever breaks into the node would have its coins. Make another key with time-cli keys generate`,
+    );
   const asking: Asking = {
     locked: BigInt(validatorBond.satoshi),
     payloadFor: (place) => registerPayload(validator, node, { ...place, owner, admission }),
@@ -139,8 +144,36 @@ function admit(
   show(io, command, toHex(admissionOf(holder, genesisHashOf(network), keys)));
 }
 
+const Peers = z.array(z.object({ id: z.string(), height: z.int().optional() }));
+/** As far back as the block of a `ready` may be. */
+const MOST_BLOCKS_BEHIND = 20;
+
+/** A validator without a running node uses up a fault of the chain. The asked node must be its own, or a peer of it. */
+async function requireItsNode(client: RpcClient, publicKey: string): Promise<void> {
+  const { height, members } = await ask(client, "getvalidators", { publicKey }, Validators);
+  const own = members[0]?.nodeId;
+  // The chain refuses a key that is not registered, in its own words.
+  if (own === undefined) return;
+  const absent = (why: string) =>
+    new CodedError("VALIDATOR_NODE_ABSENT", `the validator's node ${printable(own)} ${why}`);
+  const { caughtUp } = await ask(
+    client,
+    "getblockchaininfo",
+    {},
+    z.object({ caughtUp: z.boolean() }),
+  );
+  if (!caughtUp) throw absent(`cannot be checked: ${client.url} has not caught up`);
+  const { nodeId } = await ask(client, "getnetworkinfo", {}, z.object({ nodeId: z.string() }));
+  if (nodeId === own) return;
+  const peer = (await ask(client, "getpeerinfo", {}, Peers)).find(({ id }) => id === own);
+  if (peer === undefined) throw absent(`is neither ${client.url} nor one of its peers`);
+  const behind = height - (peer.height ?? 0);
+  if (behind > MOST_BLOCKS_BEHIND) throw absent(`is ${behind} blocks behind ${client.url}`);
+}
+
 async function ready(io: CliIo, options: RequestOptions, command: Command): Promise<void> {
   const validator = signerIn(options.validatorKey);
+  await requireItsNode(clientOf(io, command), toHex(validator.publicKey));
   const payloadFor: Asking["payloadFor"] = ({ headHash, ...place }) =>
     readyPayload(validator, { ...place, blockHash: headHash });
   await request(io, { locked: 0n, payloadFor }, options, command);
@@ -217,7 +250,7 @@ export function addValidatorCommands(program: Command, io: CliIo): void {
   addPayOptions(
     validator
       .command("ready")
-      .description("let a registered validator vote; ask its own node, which must have caught up")
+      .description("let a registered validator vote; ask its own node, or a peer of that node")
       .requiredOption(...VALIDATOR_KEY),
   ).action((options: RequestOptions, command: Command) => ready(io, options, command));
   addPayOptions(

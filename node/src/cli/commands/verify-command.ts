@@ -102,7 +102,6 @@ async function verify(
   const genesis = readGenesisFile(options.genesis);
   const start = await startOf(client, genesis, options.trust);
   const height = await targetOf(client, txid);
-  if (!options.oldTrust) refuseOld(start, genesis, { height, timeMs: io.nowMs() });
   if (height <= start.header.height)
     throw new CodedError(
       "CLI_USAGE",
@@ -110,6 +109,8 @@ async function verify(
     );
   const rules = { genesisHash: genesisHashOf(genesis), verify: verifyPure };
   const { block, steps } = await followChain(client, start, height, rules);
+  // Only now: a height that the node merely claims says nothing about the trusted block.
+  if (!options.oldTrust) refuseOld(start, genesis, { height, timeMs: io.nowMs() });
   if (txid !== undefined) await findIn(client, block.header, txid);
   const signers = block.certificate.signatures.length;
   show(io, command, {

@@ -113,6 +113,10 @@ export const FACE_ERRORS = {
     "A file cannot be read or written.",
     "Check the path, the directory and the permissions.",
   ),
+  VALIDATOR_NODE_ABSENT: entry(
+    "The validator's own node was not seen running and caught up. Nothing was sent.",
+    "Start it with the registered node key, let it catch up, and name it with --rpc-url.",
+  ),
   CLI_CHAIN_MISMATCH: entry(
     "The node serves another chain than the one that was asked for.",
     "Check --rpc-url and --genesis.",
