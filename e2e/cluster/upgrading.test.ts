@@ -44,6 +44,7 @@ describe("a network of four validators", () => {
     const same = await follow("plugin", "Before a change", fixture().product.tag);
     expect(same.output).toContain("no member is started or stopped");
     expect((await follow("plugin", "For a bug report")).output).toContain("wrote diagnosis.json");
+    expect((await follow("keys", "Save a key")).output).toContain("wrote node.json");
   });
 
   it("loses no member to a tag that does not exist", async () => {
