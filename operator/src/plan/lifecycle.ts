@@ -10,8 +10,8 @@ import type { UpgradeDecision } from "./upgrade.ts";
 
 export function withLifecycle(facts: Facts, decision: Decision): Decision {
   const { spec } = facts.network;
-  if (spec.paused) return paused(facts, decision);
-  return spec.suspend ? suspended(facts, decision) : resuming(facts, decision);
+  const unpaused = spec.suspend ? suspended(facts, decision) : resuming(facts, decision);
+  return spec.paused ? paused(facts, unpaused) : unpaused;
 }
 
 /** When the network is deleted (epoch); undefined for never. */
@@ -34,6 +34,11 @@ function paused(facts: Facts, decision: Decision): Decision {
   const isDue = verdicts.Progressing.status === "True";
   const message = `spec.paused keeps the operator from every change${isDue ? ", and one is due" : ""}`;
   const pause = { status: "False", reason: "Paused", message } as const;
+  const failed = `the new image has failed: ${decision.upgrade.status?.failure}; ${message}`;
+  const ready: Verdict =
+    verdicts.Ready.reason === "RollingBack"
+      ? { status: "False", reason: "Degraded", message: failed }
+      : verdicts.Ready;
   const blocked = riskVerdict(facts) ?? (isDue ? { ...pause, status: "True" } : NOT_BLOCKED);
   return {
     ...decision,
@@ -42,7 +47,7 @@ function paused(facts: Facts, decision: Decision): Decision {
     genesis: { kind: "Keep" },
     upgrade: frozenUpgrade(facts),
     disruptions: facts.network.status.disruptions ?? [],
-    verdicts: { ...verdicts, Progressing: pause, DisruptionBlocked: blocked },
+    verdicts: { ...verdicts, Ready: ready, Progressing: pause, DisruptionBlocked: blocked },
     requeueAfterMs: REST_MS,
   };
 }

@@ -206,10 +206,10 @@ function progressingVerdict(
     return { status: "True", reason: "Creating", message };
   }
   if (progress !== undefined) return { status: "True", reason: "Scaling", message: progress };
-  return { status: "False", reason: "Complete", message: completeText(facts) };
+  return { status: "False", reason: "Complete", message: completeText(facts, outdated) };
 }
 
-function completeText({ network: { spec }, members }: Facts): string {
+function completeText({ network: { spec }, members }: Facts, outdated: number): string {
   const fences = spec.validators.members
     .filter((each) => isFenced(spec, each))
     .map(({ name }) => {
@@ -217,7 +217,11 @@ function completeText({ network: { spec }, members }: Facts): string {
       if (subject === undefined) return `${name} is no member, so its fence does nothing`;
       return `${name} ${subject.pod?.running === true ? "waits for its fence" : "is fenced"}`;
     });
-  return ["all members run the current spec", ...fences].join("; ");
+  const pods =
+    outdated === 0
+      ? "all members run the current spec"
+      : `${outdated} members wait until you delete their pods`;
+  return [pods, ...fences].join("; ");
 }
 
 /** Beside an upgrade that is held or rolled back other changes go on, and they are told. */

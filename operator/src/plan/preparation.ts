@@ -29,6 +29,6 @@ function checksOf({ network, members }: Facts): ReadonlyMap<string, Check> {
   const placed = known.flatMap(({ member, pod }) =>
     pod?.ready === true ? [{ member, worker: pod.nodeName }] : [],
   );
-  const checks = placed.length > 0 ? placed : known.map(({ member }) => ({ member, worker: "" }));
+  const checks = placed.length > 0 ? placed : members.map(({ member }) => ({ member, worker: "" }));
   return new Map(checks.map((check) => [checkName(network, check), check]));
 }

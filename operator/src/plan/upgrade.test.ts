@@ -134,3 +134,21 @@ it("gives the image to nobody else where the chain stops beside its canary", () 
   expect(world.condition("Ready")?.message).toContain("no blocks are decided");
   expect(world.tags).toEqual(all(OLD));
 });
+
+it.each(["Preparing", "Rolling"] as const)("stays at %s while the genesis is gone", (stage) => {
+  const upgrade = { stable: "before", target: `registry.example/timed:${OLD}`, stage };
+  const facts = healthyFacts({ spec: { upgrade: { canary: 0 } }, status: { upgrade } });
+  const members = facts.members.map((each) => ({ ...each, wanted: undefined }));
+  expect(plan({ ...facts, members, genesis: { state: "Missing" } }).upgrade.status).toMatchObject(
+    upgrade,
+  );
+});
+
+it("tells of a failed canary during a pause, and promises no rollback", () => {
+  const world = upgraded("good", { hold: true });
+  world.change({ paused: true });
+  world.crash(0, 1_000);
+  world.run(30);
+  expect(world.condition("Ready")?.reason).toBe("Degraded");
+  expect(world.tags[0]).toBe("good");
+});

@@ -7,7 +7,7 @@ import { isFenced } from "../api/lifecycle-spec.ts";
 import type { UpgradeStatus } from "../api/upgrade-status.ts";
 import type { Check } from "../desired/check-pod.ts";
 import { imageName, imageOf } from "../desired/member-image.ts";
-import { isAtRisk } from "./at-risk.ts";
+import { isAtRisk, riskVerdict } from "./at-risk.ts";
 import { faultOf, periodOf, slowdownOf } from "./canary.ts";
 import { type Facts, isVoter, type MemberFacts } from "./facts.ts";
 import { isFailing, takesPart } from "./failing.ts";
@@ -124,7 +124,10 @@ function rolling(scene: Scene): UpgradeDecision {
     state.baseline === undefined || (state.canariesPassed ?? 0) < Math.min(canary, canaries);
   if (canary > 0 && state.promoted !== true && isUnmeasured) return measuring(scene, canaries);
   const [next] = rest;
-  if (next === undefined) return { status: { stable: state.target } };
+  if (next === undefined) {
+    if (riskVerdict(facts) === undefined) return { status: { stable: state.target } };
+    return goesOn(scene, "it waits for members whose data is at risk");
+  }
   if (mayGive) return gives(scene, next);
   const message = `${countOf(scene)}; spec.upgrade.hold keeps it from the others. Promote it, or set the image back`;
   return rests(state, "Held", message);
@@ -182,10 +185,15 @@ function gives(scene: Scene, subject: MemberFacts): UpgradeDecision {
   const { state } = scene;
   const name = nameOf(subject);
   const before = state.assigned?.find(({ image }) => image === state.target)?.members ?? [];
-  // The last one may have been fenced before it proved the image. It must not start with it beside the next.
-  const isSkipped = isFenced(scene.facts.network.spec, { name: before.at(-1) ?? "" });
-  const members = [...(isSkipped ? before.slice(0, -1) : before), name];
-  const assigned = [...assignedWithout(state, [...before, name]), { image: state.target, members }];
+  // The last to get an image may have been fenced before it proved it. It must not start with it beside the next.
+  const skipped = (state.assigned ?? [])
+    .flatMap(({ members }) => members.slice(-1))
+    .filter((last) => isFenced(scene.facts.network.spec, { name: last }));
+  const members = [...before.filter((each) => !skipped.includes(each)), name];
+  const assigned = [
+    ...assignedWithout(state, [...skipped, ...members]),
+    { image: state.target, members },
+  ];
   return goesOn(scene, `it is ${name}'s turn`, { assigned, reading: undefined });
 }
 
