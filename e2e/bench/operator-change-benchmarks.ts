@@ -24,6 +24,8 @@ async function changed(network: NetworkHandle, args: readonly string[], say: Say
   await network.kube.run(args);
   const { reason, message } = await network.waitForRest(CHANGE_MS);
   say(`${reason} after ${seconds(performance.now() - startedMs)}: ${message}`);
+  const measured = ["--field-selector=reason=PaceMeasured", "--output=custom-columns=:message"];
+  say((await network.kube.run(["get", "events", ...measured])).stdout.trim());
   const after = Object.entries(await network.lives());
   const touched = after.filter(([name, life]) => (before[name] ?? life) !== life).length;
   return { reason, touched, pods: after.length };
@@ -42,6 +44,7 @@ async function measureRollout(say: Say): Promise<Measurement> {
   const figures = await underLoad({
     validators: 7,
     txPerSec: 100,
+    blockInterval: "500ms",
     prepare: ({ kube }) => loadVariant(kube.cluster, "next"),
     async change(network, tag) {
       const { reason, touched } = await changed(network, withTag(tag), say);
@@ -58,6 +61,7 @@ async function measureScale(say: Say): Promise<Measurement> {
   const figures = await underLoad({
     validators: 4,
     txPerSec: 50,
+    blockInterval: "500ms",
     prepare: () => Promise.resolve(),
     async change(network) {
       for (const replicas of [10, 4]) {
@@ -78,7 +82,8 @@ async function measureBadImage(say: Say): Promise<Measurement> {
   let caught = 0;
   const figures = await underLoad({
     validators: 4,
-    txPerSec: 20,
+    txPerSec: 10,
+    blockInterval: "50ms",
     prepare: async ({ kube: { cluster } }) => [
       await loadVariant(cluster, "crashing"),
       await loadVariant(cluster, "slow"),
@@ -109,7 +114,7 @@ export const OPERATOR_CHANGE_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.bad-image",
     bar: "each reaches one member and is rolled back; no payment lost, no interval over 3 s",
-    what: "an image that crashes, and one that slows finality, under 20 payments a second",
+    what: "an image that crashes, and one that slows finality, under 10 payments a second",
     measure: measureBadImage,
   },
 ];

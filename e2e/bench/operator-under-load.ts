@@ -32,6 +32,7 @@ export interface LoadFigures {
 export interface LoadedRun<Prepared> {
   readonly validators: number;
   readonly txPerSec: number;
+  readonly blockInterval: string;
   /** Before the network is there. */
   readonly prepare: (network: NetworkHandle) => Promise<Prepared>;
   readonly change: (network: NetworkHandle, prepared: Prepared) => Promise<void>;
@@ -42,7 +43,7 @@ export const underLoad = <Prepared>(run: LoadedRun<Prepared>): Promise<LoadFigur
     const network = new NetworkHandle(kube, "demo");
     const prepared = await run.prepare(network);
     const payer = new Payer();
-    const create = { allocations: payer.allocations, blockInterval: "200ms" };
+    const create = { allocations: payer.allocations, blockInterval: run.blockInterval };
     await kube.apply(
       smallNetwork("demo", product, {
         chain: { id: "demo", profile: "Devnet", genesis: { create } },
@@ -77,7 +78,7 @@ async function during(
   const load = new OfferedLoad(chain, { ...payments, refusalsIn });
   const from = await gateway.rpc<number>("getblockcount");
   const startedMs = performance.now();
-  const sending = load.send({ txPerSec, seconds: CHANGE_MS / 1_000, inBatch: 10 });
+  const sending = load.send({ txPerSec, seconds: CHANGE_MS / 1_000, inBatch: txPerSec / 10 });
   await change().finally(() => load.stop());
   const tookMs = performance.now() - startedMs;
   if (tookMs > CHANGE_MS)

@@ -68,6 +68,7 @@ describe("an invalid spec", () => {
       { expose: { rpc: { servedBy: "FullNodes" } } },
       "spec.expose.rpc.servedBy",
     ],
+    ["a ttl on Mainnet", { ttl: "1h", chain: { id: "x", profile: "Mainnet" } }, "spec.ttl"],
     ["a time that is none", { restartedAt: "now" }, "spec.restartedAt"],
     ["an unknown field", { validatorz: 4 }, "validatorz"],
     [

@@ -10,8 +10,13 @@ import { nodeImage } from "./product-images.ts";
 const VARIANTS = {
   next: "",
   crashing: "process.exit(1);",
-  // The process sleeps most of the time, so the blocks that it leads come late.
-  slow: "setTimeout(() => setInterval(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 250), 300), 5000);",
+  // Each block that it leads takes 200 ms to build: too little for the others to pass it over.
+  slow: `process.getBuiltinModule("module").registerHooks({ load(url, context, next) {
+    const loaded = next(url, context);
+    if (loaded.format !== "module") return loaded;
+    const sleep = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);";
+    return { ...loaded, source: String(loaded.source).replace(/function buildBlock\\(.*\\{/, "$&" + sleep) };
+  } });`,
 };
 
 /** Builds the variant and brings it to the cluster; its tag. */

@@ -72,7 +72,7 @@ function readingOf(facts: Facts, witness: MemberFacts): Reading | undefined {
 }
 
 const isSlower = (beforeMs: number, nowMs: number) =>
-  nowMs >= 1.5 * beforeMs && nowMs >= beforeMs + 50;
+  nowMs >= 1.5 * beforeMs && nowMs >= beforeMs + 25;
 
 /** In what the chain is slower than before; undefined where it is not. */
 export function slowdownOf({ network }: Facts, before: Pace, now: Pace): string | undefined {

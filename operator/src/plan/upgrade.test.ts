@@ -98,7 +98,7 @@ describe.each([
 
 it.each([
   ["the load has ended", { intervalMs: 1_000 }, false],
-  ["a few milliseconds more", { intervalMs: 50, finalityMs: 60 }, false],
+  ["a few milliseconds more", { intervalMs: 50, finalityMs: 50 }, false],
   ["half as many empty blocks", { intervalMs: 2_000 }, true],
 ])("judges the pace: %s", (_, now, isSlow) => {
   const slowdown = slowdownOf(healthyFacts(), { intervalMs: 50, finalityMs: 30 }, now);

@@ -4,7 +4,7 @@
  */
 import type { Verdict } from "../api/condition.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
-import type { UpgradeStatus } from "../api/upgrade-status.ts";
+import type { Pace, UpgradeStatus } from "../api/upgrade-status.ts";
 import type { Check } from "../desired/check-pod.ts";
 import { imageName, imageOf } from "../desired/member-image.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
@@ -24,6 +24,8 @@ export interface UpgradeDecision {
   readonly checks?: readonly Check[];
   /** The member whose finality is to be read. */
   readonly witness?: string | undefined;
+  /** Of the period that has just ended. */
+  readonly pace?: Pace | undefined;
   /** Members whose other changes wait for the image, so that they stop once and not twice. */
   readonly waiting?: readonly string[];
 }
@@ -169,6 +171,7 @@ function measuring(scene: Scene, canaries: number): UpgradeDecision {
   const measured = (change: Partial<UpgradeStatus>) => ({
     ...goesOn(scene, text, { reading, ...change }),
     witness: witness?.member.name,
+    pace,
   });
   if (pace === undefined) return measured({});
   if (baseline === undefined) return measured({ baseline: pace });

@@ -37,9 +37,30 @@ export async function writeStatuses(
     { fieldManager: STATUS_MANAGER, force: true },
   );
   logPermits(services, gathered, next.disruptions ?? []);
+  announcePace(services, work.object, work.decision);
   announce(services, work.object, {
     previous: network.status.conditions ?? [],
     next: next.conditions ?? [],
+  });
+}
+
+/** What a canary is judged by. */
+function announcePace(
+  { events }: ReconcileServices,
+  object: NetworkObject,
+  { upgrade }: Decision,
+): void {
+  if (upgrade.pace === undefined) return;
+  const { intervalMs, finalityMs } = upgrade.pace;
+  const finality =
+    finalityMs === undefined ? "too few transactions" : `final after ${finalityMs} ms`;
+  const note = `${upgrade.progress?.message}: a block each ${intervalMs} ms, ${finality}`;
+  events.record({
+    regarding: object,
+    type: "Normal",
+    reason: "PaceMeasured",
+    action: "Observe",
+    note,
   });
 }
 
