@@ -41,6 +41,7 @@ export const stress = (asked: Asked, say: Say): Promise<StressReport> =>
     requireRoom(room, asked);
     const warning = warningOf(room, asked);
     if (warning !== undefined) say(warning);
+    say(`if you stop this run, its network goes on until you delete the namespace ${NAME}`);
     if (!kube.cluster.isKind) return await measured(kube, product, { asked, say });
     const volumes = await PreparedVolumes.make(kube, asked.validators + asked.fullNodes);
     try {

@@ -55,7 +55,7 @@ export class KeyCustody {
   readonly #options: KeyCustodyOptions;
   readonly #remembered = new LRUCache<
     string,
-    { readonly facts: IdentityFacts; readonly readMs: number }
+    { readonly facts: IdentityFacts; readonly readMs: number; readonly version: string }
   >({ max: MAX_REMEMBERED });
 
   constructor(options: KeyCustodyOptions) {
@@ -70,13 +70,20 @@ export class KeyCustody {
     if (known !== undefined && nowMs - known.readMs < REMEMBER_MS) {
       return known.facts;
     }
-    const loaded = await this.#load(network, member);
-    if (loaded === undefined) return { state: "Missing" };
+    const secret = await this.#read(network, member);
+    if (secret === undefined) return { state: "Missing" };
+    // Deriving the public keys is the costly part, and a Secret that has not changed has the same ones.
+    const version = `${secret.metadata.uid}/${secret.metadata.resourceVersion}`;
+    if (known?.version === version) {
+      this.#remembered.set(key, { ...known, readMs: nowMs });
+      return known.facts;
+    }
+    const loaded = loadedFrom(secret, { network, member });
     if (!loaded.ok) return { state: "Damaged", reason: loaded.reason };
     wipe(loaded.seeds);
     const { identity, deleting } = loaded;
     const facts = { state: "Present", identity, ...(deleting ? { deleting } : {}) } as const;
-    this.#remembered.set(key, { facts, readMs: nowMs });
+    this.#remembered.set(key, { facts, readMs: nowMs, version });
     return facts;
   }
 
@@ -104,15 +111,15 @@ export class KeyCustody {
 
   /** The member's seeds, read now. The caller wipes them. Undefined where missing or damaged. */
   async seedsOf(network: Place, member: Member): Promise<MemberSeeds | undefined> {
-    const loaded = await this.#load(network, member);
+    const secret = await this.#read(network, member);
+    const loaded = secret && loadedFrom(secret, { network, member });
     return loaded?.ok === true ? loaded.seeds : undefined;
   }
 
-  async #load(network: Place, member: Member): Promise<Loaded | undefined> {
+  async #read(network: Place, member: Member) {
     const name = keysName(network.name, member.name);
     const ref = { kind: KINDS.Secret, namespace: network.namespace, name };
-    const secret = await readIfThere(this.#options.http, ref);
-    return secret === undefined ? undefined : loadedFrom(secret, { network, member });
+    return await readIfThere(this.#options.http, ref);
   }
 }
 
