@@ -37,6 +37,10 @@ export { validatorSetOf } from "./genesis/validator-set.ts";
 const MAX_GENESIS_CHARACTERS = 4 * 1024 * 1024;
 /** Above this many validators a block a second is the pace. */
 export const FAST_VALIDATORS = 31;
+
+/** What a new genesis of so many validators says beyond the defaults: a large set's proposals may take longer. */
+export const parametersFor = (validators: number): { readonly messageDelayMs?: number } =>
+  validators > FAST_VALIDATORS ? { messageDelayMs: 10_000 } : {};
 const MAX_REASONS = 5;
 
 /** Which addresses belong to a network of this profile. */
@@ -116,7 +120,6 @@ function genesisOf(file: ParsedGenesisFile, faults: string[]): Genesis {
     parameters: {
       ...parameters,
       minBlockMs,
-      messageDelayMs: messageDelayMsOf(file, file.validators.length),
       admissionKey: admissionKeyOf(file, faults),
     },
     validators: file.validators.map((validator, i) => ({
@@ -157,10 +160,6 @@ function admissionKeyOf({ parameters }: ParsedPlan, faults: string[]): Uint8Arra
 
 const minBlockMsOf = ({ parameters }: ParsedPlan, validators: number): number =>
   parameters.minBlockMs ?? (validators <= FAST_VALIDATORS ? 50 : 1_000);
-
-/** A proposal that is older is refused. In a large set that must not come before the longest T_propose. */
-const messageDelayMsOf = ({ parameters }: ParsedPlan, validators: number): number =>
-  parameters.messageDelayMs ?? (validators <= FAST_VALIDATORS ? 2_000 : 10_000);
 
 function checkParameters(file: ParsedPlan, validators: number, faults: string[]): void {
   const { parameters, profile } = file;

@@ -51,6 +51,7 @@ describe("SyncState", () => {
       new SyncState({ validators: fifty }, () => isHeadNew).targetHeight(linked, self, 5);
     expect(target(true, peers([0, 900], [1, 900], [2, 900]))).toBe(5);
     expect(target(false, peers([0, 900], [1, 20], [2, 19]))).toBe(20);
+    expect(target(true, peers([99, 5]))).toBe(5);
     expect(target(false, peers([0, 900], [1, 20]))).toBeUndefined();
     expect(target(true, peers([0, 5], [1, 5], [2, 5]), 7)).toBeUndefined();
   });

@@ -49,8 +49,10 @@ export class SyncState {
       power += claim.power;
       if (power >= needed) return Math.max(claim.height, head);
     }
-    if (self !== undefined || claims.length < FEW_VALIDATORS) return undefined;
-    return this.#isHeadNew() ? head : Math.max(head, claims[claims.length >> 1]?.height ?? 0);
+    if (self !== undefined) return undefined;
+    if (head > 0 && this.#isHeadNew()) return head;
+    const middle = claims.length < FEW_VALIDATORS ? undefined : claims[claims.length >> 1];
+    return middle && Math.max(head, middle.height);
   }
 
   state(target: Height | undefined, head: Height): "starting" | "catchingUp" | "caughtUp" {

@@ -19,6 +19,7 @@ import {
   type GenesisFile,
   genesisHashOf,
   genesisValidatorOf,
+  parametersFor,
   parseGenesis,
 } from "../genesis.ts";
 import { CodedError, orThrow, reasonOf } from "../types/errors.ts";
@@ -100,7 +101,7 @@ function writeGenesis(spec: DevnetSpec, plan: DevnetPlan, members: readonly Memb
     profile: "Devnet",
     nonce: toHex(spec.randomBytes(32)),
     timeMs: spec.nowMs,
-    parameters: spec.parameters,
+    parameters: { ...parametersFor(spec.nodes.length), ...spec.parameters },
     validators: members.map(({ entry }) => entry),
     allocations: allocationsOf(plan.accounts),
   });

@@ -38,6 +38,15 @@ describe("a large set", () => {
     network.checkSafety();
   });
 
+  it("does not wait for each of those that come late on purpose", () => {
+    const network = startedOneByOne(QUORUM);
+    for (const late of network.nodes.slice(QUORUM, QUORUM + 3)) {
+      network.clock.advance(4_000);
+      network.start(late);
+    }
+    expect(network.signed).not.toEqual([]);
+  });
+
   it("tells a third of the validators of each height that the leader has shown to all", () => {
     const network = new DriverNetwork({ validators: VALIDATORS });
     network.start();

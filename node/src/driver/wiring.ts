@@ -83,7 +83,7 @@ export function connectParts(options: DriverOptions, calls: DriverCalls) {
     },
   });
   const timers = new ConsensusTimers(clock, calls.timeout);
-  const links = openLinks(options, loop.view);
+  const links = openLinks(options);
   const watches = openWatches(options, links, calls.written);
   const course = openCourse(options, { clock, core: loop.view, timers, links });
   const made = { clock, loop, timers, links, watches, course };
@@ -94,7 +94,7 @@ export function connectParts(options: DriverOptions, calls: DriverCalls) {
 }
 
 /** Who stands at the other end, and who gets what. */
-function openLinks(options: DriverOptions, core: CoreView) {
+function openLinks(options: DriverOptions) {
   const { clock, transport, chain, metrics, log, compactFromBytes } = options;
   const peers = new PeerBook(chain.validators, chain.validatorsAt(chain.head.height + 2));
   const outbound = new Outbound(transport, peers, metrics);
@@ -107,7 +107,7 @@ function openLinks(options: DriverOptions, core: CoreView) {
     reach,
     punish: penalties({ transport, metrics, warnings }),
     answers: new AnswerQuota({ clock, peers, outbound }),
-    forwarding: new Forwarding({ chain, core, outbound, metrics, reach, compactFromBytes }),
+    forwarding: new Forwarding({ chain, outbound, metrics, reach, compactFromBytes }),
   };
 }
 

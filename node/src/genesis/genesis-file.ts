@@ -55,7 +55,7 @@ const ParametersSchema = z.strictObject({
   slotReward: satoshi.default(100n * SATOSHI_PER_TIME),
   rewardSlotMs: milliseconds.default(600_000),
   precisionMs: milliseconds.default(500),
-  messageDelayMs: milliseconds.optional(),
+  messageDelayMs: milliseconds.default(2_000),
   faultInjection: z.boolean().default(false),
 });
 

@@ -7,7 +7,7 @@
 import { encodeAddress } from "@timecoin/node/address";
 import { formatTime, parseTime } from "@timecoin/node/amount";
 import { coinLadder } from "@timecoin/node/devnet/coin-ladder";
-import type { GenesisFile, GenesisPlan } from "@timecoin/node/genesis";
+import { type GenesisFile, type GenesisPlan, parametersFor } from "@timecoin/node/genesis";
 import type { Manifest } from "../api/manifest.ts";
 import { durationMs } from "../api/quantity.ts";
 import { type BuildContext, type GenesisFacts, ownedUnless } from "./context.ts";
@@ -62,6 +62,7 @@ export function genesisPlanOf(
     nonce: "0".repeat(64),
     timeMs: 1,
     parameters: {
+      ...parametersFor(network.spec.validators.replicas),
       ...(blockInterval === undefined ? {} : { minBlockMs: durationMs(blockInterval) }),
       emptyBlockIntervalMs: durationMs(emptyBlockInterval),
       minValidators: Math.min(LEAST_VALIDATORS, network.spec.validators.replicas),

@@ -259,12 +259,11 @@ export class WsTransport implements Transport {
     const { identity, clock } = this.#options;
     const { protectedPeers, groupsOf } = this.#gate;
     const version = this.#addresses.book.get(address.id)?.version ?? this.#newest;
-    const isKnown = protectedPeers.has(address.id);
     const context = {
       identity,
       clock,
       timeoutMs: this.#limits.handshakeTimeoutMs,
-      connectedTimeoutMs: isKnown ? this.#gate.knownHandshakeMs(this.#limits) : undefined,
+      knownTimeoutMs: this.#gate.knownHandshakeMs(this.#limits),
       lookup: this.#lookups(protectedPeers.isConfigured(address.id)),
       groupsOf,
       hello: this.#hello(version),

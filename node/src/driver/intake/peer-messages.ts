@@ -110,11 +110,11 @@ export class PeerMessages {
 
   /** From time to time: round-trip times, heights and addresses. */
   greet(): void {
-    const { outbound, clock } = this.#parts;
+    const { peers, outbound, clock } = this.#parts;
     this.#greetings++;
-    const greeted = this.#inTurn(this.#greetings);
-    outbound.toEach(greeted, { type: "status", status: this.#status() });
     const isDue = this.#greetings % GREETINGS_PER_INTRODUCTION === 0;
+    const greeted = isDue ? peers.all() : this.#inTurn(this.#greetings);
+    outbound.toEach(greeted, { type: "status", status: this.#status() });
     for (const { peer } of greeted) {
       this.#ping(peer);
       if (isDue || clock.nowMs() - peer.connectedAtMs < NEW_LINK_MS) this.#introduce(peer);

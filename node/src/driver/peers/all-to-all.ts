@@ -8,3 +8,6 @@ const MAX_MS = 3_000;
 /** The time that is granted to one such exchange: 16 ms for 4 validators, 256 ms for 16, 2.5 s for 50. */
 export const allToAllMs = ({ length }: { readonly length: number }): number =>
   Math.min(MAX_MS, MS_PER_LINK * length ** 2);
+
+/** After so long without news a link is silent, and no further link is expected. */
+export const quietMs = (set: { readonly length: number }): number => 4 * allToAllMs(set);

@@ -148,6 +148,17 @@ describe("the chain goes on", () => {
     goesOn(network, up, 3);
   });
 
+  it("in a ring that looks dense, because the faulty are linked to all and forward nothing", () => {
+    const shape: Shape = (from, to) => Math.max(from, to) >= 21 || ringOf(21)(from, to);
+    const { network, up } = begin(31, { down: 10, shape });
+    const faulty = Array.from({ length: 10 }, (_, i) => network.loosePeer(21 + i));
+    for (let seconds = 0; seconds < 20 && network.at(0).height < 5; seconds++) {
+      network.run(1_000);
+      for (const peer of faulty) for (const node of up) peer.send(node, { type: "ping", nonce: 1 });
+    }
+    expect(network.at(0).height).toBeGreaterThanOrEqual(5);
+  });
+
   it("where a link is dead one way only, and one is down", () => {
     const shape: Shape = (from, to) => from !== 0 || to !== 1;
     const { network, up } = begin(4, { down: 1, shape });

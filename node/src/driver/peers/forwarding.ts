@@ -10,7 +10,6 @@
 import type { Message } from "../../codec/frames.ts";
 import { toHex } from "../../codec/hex.ts";
 import type { HeldMessages, Input } from "../../consensus/api.ts";
-import type { CoreView } from "../../consensus/core-view.ts";
 import type { Metrics, Peer } from "../../ports.ts";
 import type { HashHex, Height } from "../../types/chain.ts";
 import type { ProposalMessage } from "../../types/consensus.ts";
@@ -28,7 +27,6 @@ export interface ForwardingParts {
   readonly outbound: Pick<Outbound, "to">;
   readonly metrics: Metrics;
   readonly reach: Reach;
-  readonly core: Pick<CoreView, "round">;
   /** Proposals with so many bytes of transactions are sent compact. */
   readonly compactFromBytes: number;
 }
@@ -92,18 +90,13 @@ export class Forwarding {
     this.#held = held;
     this.#heldHeight = this.#parts.chain.head.height + 1;
     if (!this.#parts.reach.isPartial) return;
-    for (const state of this.#served()) this.#show(state);
+    for (const state of this.#parts.reach.served()) this.#show(state);
   }
 
   /** This peer lacks somebody new. */
   reached(peer: Peer): void {
-    const state = this.#served().find((served) => served.peer.id === peer.id);
+    const state = this.#parts.reach.served().find((served) => served.peer.id === peer.id);
     if (state !== undefined) this.#show(state);
-  }
-
-  /** The linked validators for which it is this node's turn. */
-  #served(): readonly PeerState[] {
-    return this.#parts.reach.servedIn(this.#parts.core.round);
   }
 
   /** The public key of a validator of the height in progress; undefined for the own one. */
@@ -141,7 +134,9 @@ export class Forwarding {
 
   #toThose(lack: (state: PeerState) => boolean, message: () => Message): void {
     const from = this.#fromPeerId;
-    const takers = this.#served().filter((state) => state.peer.id !== from && lack(state));
+    const takers = this.#parts.reach
+      .served()
+      .filter((state) => state.peer.id !== from && lack(state));
     if (takers.length === 0) return;
     const made = message();
     for (const { peer } of takers) this.#send(peer.id, made);

@@ -10,18 +10,18 @@
 
 import { toHex } from "../../codec/hex.ts";
 import type { Clock, Peer } from "../../ports.ts";
-import type { HashHex, Height, Round } from "../../types/chain.ts";
+import type { HashHex, Height } from "../../types/chain.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import { allToAllMs } from "./all-to-all.ts";
+import { allToAllMs, quietMs } from "./all-to-all.ts";
+import { Linking } from "./linking.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
 
 /** A link that was quiet for less than this is not silent, however short the rounds are. */
 const SILENT_MS = 1_000;
-/** So many exchanges of all with all may pass before a link is silent, or before no further link is expected. */
-const QUIET_EXCHANGES = 4;
 const FORWARDERS = 4;
-const ROUNDS_TO_DOUBLE = 4;
+/** With this effort everybody forwards, in the largest set, too. */
+const MAX_EFFORT = 12;
 const NOBODY: ReadonlySet<HashHex> = new Set();
 
 export interface ReachParts {
@@ -46,30 +46,26 @@ export class Reach {
   /** The keys that were told last, joined; empty: none. */
   #told = "";
   #toldAtMs = 0;
-  /** The most links to validators that this process has had, and since when. */
-  #most = { links: 0, sinceMs: -Infinity };
+  readonly #linking: Linking;
+  /** Rises with each standstill and falls with each height; as it was at #height. */
+  #effort = 0;
 
   constructor(parts: ReachParts) {
     this.#parts = parts;
+    this.#linking = new Linking(parts);
   }
 
   /** A link stands: what was told to the others is told to it, too. */
   connected(peer: Peer): void {
     this.heard(peer.id);
-    const links = this.#parts.peers.validators().length;
-    if (links > this.#most.links) this.#most = { links, sinceMs: this.#parts.clock.monotonicMs() };
+    this.#linking.linked();
     if (this.#told === "") return;
     this.#parts.outbound.to(peer.id, { type: "reach", missing: this.#unheard() });
   }
 
-  /**
-   * Whether this node is still making its first links. Forwarding would only take the time that the handshakes
-   * need. A link that breaks and comes back does not count again.
-   */
+  /** Whether this node is still making its first links (linking.ts). */
   get isLinking(): boolean {
-    const { clock, chain } = this.#parts;
-    const { links, sinceMs } = this.#most;
-    return links < chain.validators.length - 1 && clock.monotonicMs() - sinceMs < this.#quietMs();
+    return this.#linking.isOn;
   }
 
   disconnected(peerId: string): void {
@@ -90,6 +86,7 @@ export class Reach {
     const { clock, chain } = this.#parts;
     const height = chain.head.height + 1;
     const nowMs = clock.monotonicMs();
+    this.#effort = Math.min(MAX_EFFORT, this.#effortNow() + 1);
     this.#stops = height === this.#height ? this.#stops + 1 : 1;
     this.#height = height;
     if (this.#stops > 1) this.#findSilent(nowMs);
@@ -142,19 +139,24 @@ export class Reach {
 
   /**
    * Validators share the work of forwarding to a peer that hears many of them: about FORWARDERS do it at first,
-   * and more as rounds fail. Whose turn it is moves on with each height and each standstill.
-   * Example: of 40 neighbours each tenth forwards in round 0, each fifth in round 4, and all from round 10 on.
+   * and twice as many after every two standstills. Each height takes one standstill back. Whose turn it is moves
+   * on with both. Example: of 40 neighbours each tenth forwards at first, and all after six standstills. So
+   * faulty validators that are linked and forward nothing cost a few standstills, and then one for each height.
    */
-  servedIn(round: Round): readonly PeerState[] {
+  served(): readonly PeerState[] {
     const { chain, peers } = this.#parts;
     const turn = (chain.selfIndex ?? 0) + chain.head.height + this.#stops;
-    const forwarders = FORWARDERS * 2 ** (round / ROUNDS_TO_DOUBLE);
+    const forwarders = FORWARDERS * 2 ** (Math.max(0, this.#effortNow() - 1) / 2);
     const heardHere = this.#heard();
     return peers.validators().filter(({ peer, validatorIndex = 0 }) => {
       const heardThere = chain.validators.length - 1 - (this.#missing.get(peer.id)?.size ?? 0);
       const stride = Math.floor(Math.min(heardHere, heardThere) / forwarders);
       return stride <= 1 || (turn + validatorIndex) % stride === 0;
     });
+  }
+
+  #effortNow(): number {
+    return Math.max(0, this.#effort - (this.#parts.chain.head.height + 1 - this.#height));
   }
 
   /** How many validators this node hears directly. */
@@ -168,12 +170,8 @@ export class Reach {
     return isStill && this.#silent.has(peerId);
   }
 
-  #quietMs(): number {
-    return QUIET_EXCHANGES * allToAllMs(this.#parts.chain.validators);
-  }
-
   #findSilent(nowMs: number): void {
-    const silentMs = Math.max(SILENT_MS, this.#quietMs());
+    const silentMs = Math.max(SILENT_MS, quietMs(this.#parts.chain.validators));
     for (const { peer } of this.#parts.peers.validators()) {
       const heardAtMs = this.#heardAtMs.get(peer.id) ?? nowMs;
       const isSilent = heardAtMs < this.#stoppedAtMs && nowMs - heardAtMs >= silentMs;

@@ -25,7 +25,7 @@ import type { SignHold } from "./sign-hold.ts";
 const SAMPLES = 4;
 /**
  * Six pings: who has answered none of them says nothing of its clock any more, and five lost answers cost
- * no verdict. In that time a bad quartz (100 ppm) drifts by 3 ms.
+ * no verdict. In a large set it is two pings. In that time a bad quartz (100 ppm) drifts by 3 ms.
  */
 const MAX_SAMPLE_AGE_MS = 30_000;
 

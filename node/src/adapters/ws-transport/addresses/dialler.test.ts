@@ -77,6 +77,19 @@ const waits = (dials: readonly { atMs: number }[]): number[] =>
   dials.slice(1).map(({ atMs }, i) => atMs - (dials[i]?.atMs ?? 0));
 
 describe("dialler", () => {
+  it("reaches a learned validator although configured peers hang in every dial", () => {
+    const { clock, book, validators, dials, dialler } = openDialler({ maxDialing: 1 }, true);
+    for (const hanging of [1, 2]) book.configure(addressOf(hanging));
+    validators.add(idOf(3));
+    book.learn(addressOf(3), "source");
+    dialler.start();
+    for (let turn = 0; turn < 2; turn++) {
+      clock.advance(30_000);
+      dialler.dialled(dials.at(-1)?.id ?? "", undefined);
+    }
+    expect(dials.map(({ id }) => id)).toEqual([1, 2, 3].map(idOf));
+  });
+
   it.each([
     { who: "a validator", isValidator: true, links: 20 },
     { who: "a full node", isValidator: false, links: 8 },

@@ -157,7 +157,7 @@ export class Dialler {
     this.#outbound = this.#parts.outboundLinks();
     const nowMs = clock.monotonicMs();
     const { sure, strangers, nextMs } = this.#due(nowMs);
-    for (const entry of sure.toSorted(configuredFirst)) {
+    for (const entry of sure.toSorted(longestDueFirst)) {
       // Without room the end of a link or of an attempt wakes the dialler again.
       if (this.#hasRoom(this.#targetFor(entry))) this.#dial(entry);
     }
@@ -179,6 +179,8 @@ export class Dialler {
       const isAnchor = entry.isAnchor && entry.failures === 0;
       const isSure = isAnchor || this.#isSure(entry);
       if (!isSure && isGroupFull(entry.group)) continue;
+      // A new address goes to the end of the queue: anybody can tell new ones.
+      entry.nextDialMs ||= nowMs;
       const atMs = this.#dueAt(entry);
       if (atMs > nowMs) nextMs = Math.min(nextMs, atMs);
       else (isSure ? sure : strangers).push(entry);
@@ -252,7 +254,7 @@ export class Dialler {
   }
 }
 
-/** Configured peers first, then those that failed least. */
-function configuredFirst(a: AddressEntry, b: AddressEntry): number {
-  return Number(b.isConfigured) - Number(a.isConfigured) || a.failures - b.failures;
+/** Who is due longest goes first, so that peers whose handshakes hang cannot keep the others waiting. */
+function longestDueFirst(a: AddressEntry, b: AddressEntry): number {
+  return a.nextDialMs - b.nextDialMs || Number(b.isConfigured) - Number(a.isConfigured);
 }

@@ -22,8 +22,8 @@ export interface DialContext {
   readonly identity: NodeIdentity;
   readonly clock: Clock;
   readonly timeoutMs: number;
-  /** A longer time in all, which holds once TCP is connected. */
-  readonly connectedTimeoutMs?: number | undefined;
+  /** A longer time in all, which holds once TCP is connected to an expected address or the own cluster. */
+  readonly knownTimeoutMs?: number;
   readonly lookup: LookupFunction;
   readonly groupsOf: IpGrouping;
   /** Address of this machine to dial from; absent: the system's choice. */
@@ -44,7 +44,7 @@ export function dialPeer(
   context: DialContext,
   done: (outcome: DialOutcome) => void,
 ): { abort(): void } {
-  const { identity, clock, timeoutMs, connectedTimeoutMs = timeoutMs } = context;
+  const { identity, clock, timeoutMs, knownTimeoutMs = timeoutMs } = context;
   let settled = false;
   let socket: TLSSocket | undefined;
   const raw = connectTcp({
@@ -57,7 +57,7 @@ export function dialPeer(
   const settle = (outcome: DialOutcome): void => {
     if (settled) return;
     settled = true;
-    for (const deadline of deadlines) deadline.cancel();
+    deadline.cancel();
     done(outcome);
   };
   const giveUp = (code: LinkEnd, reason: string): void => {
@@ -67,14 +67,13 @@ export function dialPeer(
   };
   const failed = (reason: string): void =>
     giveUp(socket === undefined ? "PEER_UNREACHABLE" : "PEER_HANDSHAKE_FAILED", reason);
-  const deadlines = [
-    clock.startTimer(timeoutMs, () => {
-      if (socket === undefined) giveUp("PEER_UNREACHABLE", `no connection within ${timeoutMs} ms`);
-    }),
-    clock.startTimer(connectedTimeoutMs, () =>
-      giveUp("PEER_HANDSHAKE_TIMEOUT", `no handshake within ${connectedTimeoutMs} ms`),
-    ),
-  ];
+  const late = (limitMs: number): void =>
+    giveUp("PEER_HANDSHAKE_TIMEOUT", `no handshake within ${limitMs} ms`);
+  let deadline = clock.startTimer(timeoutMs, () => {
+    if (socket === undefined) giveUp("PEER_UNREACHABLE", `no connection within ${timeoutMs} ms`);
+    else if (!isKnown(raw, context)) late(timeoutMs);
+    else deadline = clock.startTimer(knownTimeoutMs - timeoutMs, () => late(knownTimeoutMs));
+  });
   if (isIP(address.host) !== 0) context.trying(address.host);
   raw.on("lookup", (_error, ip) => context.trying(ip));
   raw.on("error", (error) => failed(error.message));
@@ -90,17 +89,20 @@ export function dialPeer(
   return { abort: () => giveUp("PEER_CLOSED", "given up") };
 }
 
+function isKnown(raw: Socket, { groupsOf, isExpected }: DialContext): boolean {
+  const ip = groupsOf(raw.remoteAddress);
+  return ip.isCluster || isExpected?.(ip) === true;
+}
+
 /** TLS on a connection that stands. */
 function beginTls(
   raw: Socket,
-  { identity, groupsOf, isExpected }: DialContext,
+  context: DialContext,
   secured: (socket: TLSSocket) => void,
 ): TLSSocket {
-  const ip = groupsOf(raw.remoteAddress);
-  const isKnown = ip.isCluster || isExpected?.(ip) === true;
-  const flight = isKnown ? undefined : new FirstFlight(raw, { isListener: false });
+  const flight = isKnown(raw, context) ? undefined : new FirstFlight(raw, { isListener: false });
   const socket = connect({
-    ...identity.linkOptions(),
+    ...context.identity.linkOptions(),
     socket: flight ?? raw,
     // The node id names the peer; a server name would only tell eavesdroppers.
     servername: "",
