@@ -82,6 +82,9 @@ export function readOptions(args: readonly string[], nowMs: number): CliOptions 
   if (members && (twins || mode !== DEFAULT_MODE || faulty !== "f")) {
     throw new RangeError("--members is fast nodes that come and go: no --mode, no f+1, no --twins");
   }
+  if ((twins || members) && args.some((arg) => /^--(nodes|heights)\b/.test(arg))) {
+    throw new RangeError("--twins and --members have sizes of their own: no --nodes, no --heights");
+  }
   const only = values["only-faults"];
   return {
     seed: values.seed === "today" ? seedOfDay(nowMs) : number("seed", values.seed, 0),

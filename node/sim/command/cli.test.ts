@@ -150,6 +150,7 @@ describe("simCli", () => {
     [["--only-faults", "rain"], '--only-faults knows no "rain", but: startHeight'],
     [["--without", "deaths,rain"], '--without knows no "rain"'],
     [["--mode", "half"], "--mode is one of: fast, whole"],
+    [["--members", "--nodes", "7"], "sizes of their own"],
     [["--twins", "--mode", "whole"], "--twins is four fast nodes"],
     [["--dance"], "dance"],
   ])("answers 2 to %j", async (args, message) => {

@@ -50,15 +50,18 @@ export async function simCli(args: readonly string[], out: Console): Promise<0 |
   const { unsafe, stuck, forked, halted } = outcomes;
   const missing = options.covers ? COUNTERS.filter((name) => coverage[name] === 0) : [];
   const isFine = unsafe === 0 && (stuck === 0 || options.faulty === "f+1") && missing.length === 0;
-  const runsPerSecond = Math.round(runs / seconds);
+  const runsPerSecond = Number((runs / seconds).toPrecision(3));
   failures.forEach((failure, place) => {
     explain(failure, !options.json && place < SHRUNK_FAILURES, out);
   });
   if (!options.json) {
     const beyond = options.faulty === "f" ? "" : `${forked} forked and seen, ${halted} halted, `;
     const sizes = options.sizes.map((size) => (size === MIXED_SIZES ? "mixed" : size)).join(", ");
+    const what = options.members
+      ? "sets that change"
+      : `${sizes} nodes to height ${options.heights}`;
     out.log(
-      `${runs} runs of ${sizes} nodes to height ${options.heights}: ${unsafe} unsafe, ${stuck} stuck, ${beyond}${runsPerSecond} runs/s, seeds ${options.seed} to ${lastSeed}`,
+      `${runs} runs of ${what}: ${unsafe} unsafe, ${stuck} stuck, ${beyond}${runsPerSecond} runs/s, seeds ${options.seed} to ${lastSeed}`,
     );
     out.log(`met: ${COUNTERS.map((name) => `${name} ${coverage[name]}`).join(", ")}`);
   }

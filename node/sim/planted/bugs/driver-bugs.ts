@@ -156,7 +156,7 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
     "nothing is said again",
     edit(
       "driver/effects/effects.ts",
-      "        return this.#rebroadcast(effect);",
+      "        return this.#takesRebroadcast() ? this.#rebroadcast(effect) : undefined;",
       "        return;",
     ),
   ),

@@ -550,17 +550,16 @@ describe("ws transport against what the network brings", () => {
     }
     const delivered = () => all.every(({ events }) => events.frames.length === size - 1);
     await until(delivered, "a frame from each to each");
+    // The second link of a pair may still be in its handshake.
+    const agrees = (node: WsTestNode): boolean =>
+      node.transport.peers().every(({ id, outbound }) => {
+        const other = all.find((candidate) => candidate.id === id);
+        return other?.transport.peers().find((peer) => peer.id === node.id)?.outbound === !outbound;
+      });
+    await until(() => all.every(agrees), "both sides agree who dialled the link that stands");
     for (const { events } of all) {
       expect(new Set(events.lines).size).toBe(size - 1);
       expect(events.reasons).toEqual([]);
-    }
-    // Both sides agree who dialled the link that stands.
-    for (const node of all) {
-      for (const { id, outbound } of node.transport.peers()) {
-        const other = all.find((candidate) => candidate.id === id);
-        const theirs = other?.transport.peers().find((peer) => peer.id === node.id);
-        expect(theirs?.outbound).toBe(!outbound);
-      }
     }
   });
 
