@@ -264,6 +264,10 @@ spec:
                                 - rule: "!self.matches(r'^[1-9][0-9]{0,6}(ms|s|m|h)$') || (duration(self) >= duration('100ms') &&
                                     duration(self) <= duration('1h'))"
                                   message: must be between 100ms and 1h
+                            faultInjection:
+                              description: Members can be given faults, so that experiments can run. The genesis then has coins
+                                for their loads
+                              type: boolean
                             allocations:
                               default: []
                               description: The coins that exist from the first block on
@@ -310,6 +314,10 @@ spec:
                         'TIME1' : 'TIME0'))"
                       message: addresses must start with TIME1 on Mainnet and with TIME0 elsewhere
                       fieldPath: .genesis
+                    - rule: self.profile != 'Mainnet' || !has(self.genesis.create.faultInjection) ||
+                        !self.genesis.create.faultInjection
+                      message: faultInjection is not allowed on Mainnet
+                      fieldPath: .genesis.create.faultInjection
                 validators:
                   type: object
                   properties:
@@ -2491,6 +2499,22 @@ spec:
                             x-kubernetes-validations:
                               - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                                 message: a peer is either an ipBlock, or pods by podSelector and namespaceSelector
+                chaos:
+                  description: What experiments may do. None runs unless the genesis has faultInjection
+                  default:
+                    policy: WithinBudget
+                  type: object
+                  properties:
+                    policy:
+                      default: WithinBudget
+                      description: "WithinBudget: faults that leave a quorum. AllowQuorumLoss: also faults that stop the
+                        chain, or eject validators for good. A stricter policy ends a run that it
+                        forbids"
+                      type: string
+                      enum:
+                        - Forbidden
+                        - WithinBudget
+                        - AllowQuorumLoss
                 logLevel:
                   description: "Least level that the members log. Without it: info. A change restarts them"
                   type: string
@@ -2821,6 +2845,56 @@ spec:
                       - podUID
                       - since
                       - deadline
+                experiment:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      maxLength: 253
+                      description: Name of the TimeCoinChaos object
+                    uid:
+                      type: string
+                      maxLength: 64
+                      description: Its UID
+                    deadline:
+                      type: string
+                      maxLength: 40
+                      format: date-time
+                      description: When the permit ends at the latest
+                    members:
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 32
+                      description: The validators that it may hit
+                    down:
+                      maxItems: 256
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          member:
+                            type: string
+                            maxLength: 32
+                            description: Name of the member
+                          action:
+                            type: string
+                            enum:
+                              - Kill
+                              - PodDelete
+                            description: How its pod is ended
+                        required:
+                          - member
+                          - action
+                      description: Members that have no pod until the step is over
+                  required:
+                    - name
+                    - uid
+                    - deadline
+                    - members
+                    - down
+                  description: The permit of the experiment that runs. Rollouts, scaling and drains wait for it
                 conditions:
                   description: What the operator found, one entry for each question
                   maxItems: 16

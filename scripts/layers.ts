@@ -180,6 +180,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/src/adapters",
     "node/src/ledger",
     "node/src/cli/admin-client.ts",
+    "node/src/config",
     "node/src/devnet",
     "node/src/faults/fault-spec.ts",
     "node/src/ops",
@@ -229,8 +230,9 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   ],
 
   // the operator; of the node it takes schemas, keys and errors
-  "operator/src/api": [],
+  "operator/src/api": ["node/src/types", "node/src/chaos/plan"],
   "operator/src/desired": [
+    "node/src/chaos/plan",
     "operator/src/api",
     "node/src/config",
     "node/src/codec/amount.ts",
@@ -239,6 +241,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     GENESIS,
   ],
   "operator/src/plan": [
+    "node/src/chaos/plan",
     "operator/src/api",
     "operator/src/desired",
     "node/src/crypto/address.ts",
@@ -251,6 +254,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   ],
   "operator/src/kube": ["node/src/types"],
   "operator/src/reconcile": [
+    "node/src/chaos/plan",
     "node/src/daemon/exit-codes.ts",
     "operator/src/api",
     "operator/src/desired",
@@ -265,7 +269,16 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/src/cli/send-transfer.ts",
     GENESIS,
   ],
+  "operator/src/chaos": [
+    "node/src/chaos/plan",
+    "operator/src/api",
+    "operator/src/desired",
+    "operator/src/plan",
+    "operator/src/kube",
+    "operator/src/reconcile",
+  ],
   "operator/src": [
+    "operator/src/chaos",
     "operator/src/plan",
     "operator/src/reconcile",
     "operator/src/kube",

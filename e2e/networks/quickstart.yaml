@@ -13,6 +13,8 @@ spec:
     genesis:
       create:
         emptyBlockInterval: 1s
+        # Experiments may run on it (docs/chaos.md).
+        faultInjection: true
         # No well-known key: `npm start` generates the faucet's and adds its address here.
         allocations: []
   validators:

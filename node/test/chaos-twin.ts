@@ -114,7 +114,7 @@ export class ChaosTwin implements ChaosNetwork {
       members: this.members
         .filter((member) => !this.#away.has(member))
         .map((member) => ({ member, blocks, state })),
-      genesisCoins: COINS,
+      startCoins: COINS,
     });
   }
 

@@ -5,6 +5,8 @@
  */
 import { randomBytes, randomUUID } from "node:crypto";
 import type { Logger } from "pino";
+import { experimentReconcile, experimentSources } from "./chaos/experiment.ts";
+import { askRunner } from "./chaos/runner.ts";
 import type { OperatorConfig } from "./config.ts";
 import { type Clock, type Random, systemClock } from "./kube/clock.ts";
 import { Controller, type ControllerOptions } from "./kube/controller.ts";
@@ -89,7 +91,7 @@ export function buildOperator(parts: OperatorParts): Operator {
     reflectors,
     collector,
     events,
-    controller,
+    controllers: [controller, ...chaosControllers(services, shared)],
     elector,
     leading,
   };
@@ -100,10 +102,18 @@ export function buildOperator(parts: OperatorParts): Operator {
   };
 }
 
-const networkController = (
-  services: ReconcileServices,
-  shared: Omit<ControllerOptions, "name" | "sources" | "reconcile">,
-): Controller =>
+type Shared = Omit<ControllerOptions, "name" | "sources" | "reconcile">;
+
+const chaosControllers = (services: ReconcileServices, shared: Shared): Controller[] => [
+  new Controller({
+    ...shared,
+    name: "experiment",
+    sources: experimentSources(services.reflectors),
+    reconcile: experimentReconcile({ ...services, askRunner }),
+  }),
+];
+
+const networkController = (services: ReconcileServices, shared: Shared): Controller =>
   new Controller({
     ...shared,
     name: "network",
@@ -136,7 +146,7 @@ interface Running {
   readonly reflectors: Reflectors;
   readonly collector: NodeCollector;
   readonly events: EventRecorder;
-  readonly controller: Controller;
+  readonly controllers: readonly Controller[];
   readonly elector: LeaderElector;
   readonly leading: PromiseWithResolvers<void>;
 }
@@ -168,7 +178,7 @@ async function run(parts: Running, signal: AbortSignal): Promise<void> {
   });
   await Promise.race([parts.leading.promise, stopped]);
   const others = [parts.collector.run(background.signal), parts.events.run(background.signal)];
-  await parts.controller.run(signal);
+  await Promise.all(parts.controllers.map((each) => each.run(signal)));
   background.abort();
   await Promise.all([preflight, ...caches, ...others]);
   election.abort();

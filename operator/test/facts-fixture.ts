@@ -158,6 +158,7 @@ export function healthyFacts(fields: NetworkFields = {}): Facts {
     members: members.map((member, index) => healthyMember(network, member, index)),
     checks: [],
     leftovers: [],
+    experiments: [],
   };
 }
 

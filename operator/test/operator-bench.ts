@@ -10,6 +10,7 @@ import { pino } from "pino";
 import type { Condition } from "../src/api/condition.ts";
 import { rfc3339 } from "../src/api/rfc3339.ts";
 import { type Clock, systemClock } from "../src/kube/clock.ts";
+import type { Reconcile } from "../src/kube/controller.ts";
 import type { EventInput } from "../src/kube/events.ts";
 import type { KubeHttp } from "../src/kube/http.ts";
 import { KINDS } from "../src/kube/kinds.ts";
@@ -18,7 +19,7 @@ import type { JsonObject, KubeObject, ObjectRef } from "../src/kube/types.ts";
 import { NodeCollector } from "../src/reconcile/collector.ts";
 import { networkReconcile } from "../src/reconcile/network.ts";
 import { makeServices, type ReconcileServices } from "../src/reconcile/services.ts";
-import { makeReflectors, type Reflectors, WATCHED } from "../src/reconcile/stores.ts";
+import { isChildKind, makeReflectors, type Reflectors, WATCHED } from "../src/reconcile/stores.ts";
 import { type NetworkFields, networkObject } from "./facts-fixture.ts";
 import type { Row } from "./fake-apiserver/object-table.ts";
 import { FakeApiServer } from "./fake-apiserver/server.ts";
@@ -198,6 +199,15 @@ export class OperatorBench {
     return this.writes - before;
   }
 
+  /** One pass of another controller of this operator. */
+  async passOf(build: (services: ReconcileServices) => Reconcile, name: string): Promise<void> {
+    await this.#caughtUp();
+    await build(this.#services)(`${NAMESPACE}/${name}`, {
+      signal: this.#stop.signal,
+      logger: silent,
+    });
+  }
+
   /** Passes and beats until two passes in a row wrote nothing; throws after `limit`. */
   async converge(name = "demo", limit = 80): Promise<void> {
     let quiet = 0;
@@ -236,7 +246,7 @@ export class OperatorBench {
   async #caughtUp(): Promise<void> {
     for (const kind of WATCHED) {
       const isWatched = ({ metadata }: KubeObject): boolean =>
-        kind === "TimeCoinNetwork" || metadata.labels?.[MANAGED_BY] === "timecoin-operator";
+        !isChildKind(kind) || metadata.labels?.[MANAGED_BY] === "timecoin-operator";
       const wanted = versionsOf(this.fake.table.all(KINDS[kind]).filter(isWatched));
       const deadlineMs = performance.now() + CATCH_UP_MS;
       while (versionsOf(this.#reflectors[kind].store.all()) !== wanted) {

@@ -9,7 +9,7 @@ import { fromHex, toHex } from "@timecoin/node/codec/hex";
 import { keyHashOf } from "@timecoin/node/keys";
 import type { RpcClient } from "@timecoin/node/rpc-client";
 import { intentHash } from "../src/desired/intent-hash.ts";
-import { CHECK_LABEL, KEY_LABEL, NETWORK_LABEL } from "../src/desired/labels.ts";
+import { CHECK_LABEL, KEY_LABEL, NETWORK_LABEL, RUNNER_LABEL } from "../src/desired/labels.ts";
 import { isJsonObject } from "../src/kube/errors.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
@@ -58,6 +58,7 @@ export class PretendedCluster implements NodeProbe {
         this.#runCheck(pod);
         continue;
       }
+      if (pod.metadata.labels?.[RUNNER_LABEL] !== undefined) continue;
       const set = (pod.metadata.name ?? "").replace(/-0$/, "");
       const row = this.#fake.table.row(KINDS.Pod, NAMESPACE, pod.metadata.name ?? "");
       const isOwned = this.#fake.table.row(KINDS.StatefulSet, NAMESPACE, set) !== undefined;

@@ -102,6 +102,7 @@ function nextSteps(cluster: Cluster, name: string): string {
     `  k describe tcn ${name}                   conditions and events: what it does and why it waits`,
     `  k port-forward svc/${name}-rpc ${RPC_PORT}       then: npm run -s time-cli -- get-blockchain-info`,
     `  k patch tcn ${name} --type=merge -p '{"spec":{"fullNodes":[{"name":"rpc","replicas":2}]}}'`,
+    "  k apply -f e2e/scenarios/leader-crash.yaml   an experiment; `k get tcx -w` shows its verdict",
     "  npm run down                                 removes all that npm start made",
   ].join("\n");
 }

@@ -1,4 +1,4 @@
-// All that an experiment may do with a network, and learn of it. A devnet is one (devnet/), and so is the twin that
+// All that an experiment may do with a network, and learn of it. Running nodes are one (live/), and so is the twin that
 // the tests run on.
 
 import type { Load } from "./plan/experiment.ts";
@@ -32,8 +32,8 @@ export interface ChaosNetwork {
   status(member: Member): Promise<MemberStatus | undefined>;
   /** Validator key of who leads now, as a member says that answers. */
   leader(): Promise<string | undefined>;
-  /** Begins a fault, which ends by itself after `ttlMs` at the latest. */
-  inject(hit: Hit, ttlMs: number): Promise<void>;
+  /** Begins a fault for a step of this length. */
+  inject(hit: Hit, forMs: number): Promise<void>;
   /** Ends it; also one that did not begin. */
   clear(hit: Hit): Promise<void>;
   /** What shows of it now. */

@@ -3,6 +3,7 @@
 // verdict is made elsewhere, from what was observed.
 
 import { CodedError, orThrow, reasonOf } from "../types/errors.ts";
+import { allOf } from "./all-of.ts";
 import type { ChaosNetwork, RunClock, RunningLoad } from "./chaos-network.ts";
 import { checkPlan, hitsOf } from "./plan/check-plan.ts";
 import { formatDuration } from "./plan/duration.ts";
@@ -17,16 +18,28 @@ const LOOK_MS = 50;
 /** Nothing of a fault shows any more after so long. */
 const CLEARED_WITHIN_MS = 20_000;
 const MEASURE_AGAIN_MS = 1_000;
-/** A fault lasts so much longer than its step where the runner is gone. */
-const TTL_MARGIN_MS = 30_000;
+
+export interface BegunStep extends Pick<StepFacts, "name" | "repetition" | "prediction"> {
+  readonly index: number;
+  readonly hits: readonly Hit[];
+}
+
+export interface StepListener {
+  began(step: BegunStep): void;
+  ended(step: StepFacts): void;
+}
+
+const whyStopped = ({ reason }: AbortSignal): string =>
+  typeof reason === "string" ? `the run was stopped: ${reason}` : "the run was stopped";
 
 export interface RunOptions {
   readonly spec: ExperimentSpec;
   readonly network: ChaosNetwork;
   readonly clock: RunClock;
-  /** Ends all faults, and the run. */
+  /** Ends all faults, and the run. A reason that is a text stands in the verdict. */
   readonly stop: AbortSignal;
   readonly say: (line: string) => void;
+  readonly listener?: StepListener;
 }
 
 /** @throws CodedError CHAOS_TARGET or CHAOS_QUORUM before the first fault. */
@@ -70,7 +83,7 @@ class ExperimentRun {
       chain: await network.chain((watcher.head[0]?.height ?? 1) - 1),
       load,
       endedAtMs,
-      cutShort: this.#cutShort,
+      cutShort: stop.aborted ? whyStopped(stop) : this.#cutShort,
       isStopped: stop.aborted,
     };
   }
@@ -99,13 +112,12 @@ class ExperimentRun {
         }
       }
     }
-    if (this.#options.stop.aborted) this.#cutShort = "the run was stopped";
   }
 
   /** Why this step must not begin. */
   #reasonToEnd(next: Step): string | undefined {
     const { spec, stop } = this.#options;
-    if (stop.aborted) return "the run was stopped";
+    if (stop.aborted) return whyStopped(stop);
     if (this.#watcher.nowMs() + next.for > spec.deadline)
       return `the deadline of ${formatDuration(spec.deadline)} was over before step ${next.name}`;
     const waits = Object.entries(this.#steps.at(-1)?.backMs ?? {});
@@ -115,7 +127,8 @@ class ExperimentRun {
   }
 
   async #step(step: Step, repetition: number): Promise<StepFacts> {
-    const { spec, network, say } = this.#options;
+    const { spec, network, say, listener } = this.#options;
+    const { name } = step;
     const { members } = network;
     const leader = await network.leader();
     const hits = orThrow(hitsOf(step, repetition, { spec, members, leader }));
@@ -124,24 +137,26 @@ class ExperimentRun {
     const names = [...new Set(hits.flatMap((hit) => hit.members.map(({ name }) => name)))];
     const turn = step.repeat === 1 ? "" : ` ${repetition} of ${step.repeat}`;
     say(`${step.name}${turn}: ${formatDuration(step.for)} of faults at ${names.join(", ")}`);
+    listener?.began({ index: spec.steps.indexOf(step), name, repetition, hits, prediction });
     let startedAtMs: number;
     let endedAtMs: number;
     let during: readonly Reading[];
     try {
-      await Promise.all(hits.map((hit) => network.inject(hit, step.for + TTL_MARGIN_MS)));
+      await allOf(hits.map((hit) => network.inject(hit, step.for)));
       startedAtMs = this.#watcher.nowMs();
       await this.#sleep(step.for);
       during = await this.#measure(hits);
     } finally {
       endedAtMs = this.#watcher.nowMs();
-      await Promise.all(hits.map((hit) => network.clear(hit)));
+      await allOf(hits.map((hit) => network.clear(hit)));
     }
     const ejected = hits.filter(({ fault }) => ejectsTargets(fault)).flatMap((hit) => hit.members);
     const awaited = members.filter((member) => !ejected.includes(member));
     const backMs = await this.#untilBack(awaited, endedAtMs);
     const injections = await this.#proofs(hits, before, during);
-    const { name } = step;
-    return { name, repetition, startedAtMs, endedAtMs, prediction, injections, backMs };
+    const facts = { name, repetition, startedAtMs, endedAtMs, prediction, injections, backMs };
+    listener?.ended(facts);
+    return facts;
   }
 
   /** How long each member took; all are waited for, as a fault may hit more than its targets. */

@@ -2,11 +2,11 @@
 // called.
 
 import { readKeyFile } from "../adapters/local-files.ts";
-import { SYSTEM_CLOCK } from "./devnet/devnet-network.ts";
 import type { LoadNetwork } from "./load/load-network.ts";
 import { RpcLoadNetwork } from "./load/rpc-load-network.ts";
 import { startLoad } from "./load/start-load.ts";
 import type { Load } from "./plan/experiment.ts";
+import { SYSTEM_CLOCK } from "./system-clock.ts";
 import type { BlockContent, HeightSeen } from "./verdict/observations.ts";
 import { loadSummary } from "./verdict/report.ts";
 
@@ -51,7 +51,7 @@ export async function runLoad(options: LoadRunOptions): Promise<LoadSummary> {
   const { load, urls, durationMs, drainMs, seed, stop, say } = options;
   const startMs = SYSTEM_CLOCK.nowMs();
   const nowMs = (): number => SYSTEM_CLOCK.nowMs() - startMs;
-  const { noting, ...seen } = noted(new RpcLoadNetwork(urls), nowMs);
+  const { noting, ...seen } = noted(new RpcLoadNetwork(urls.map((url) => () => url)), nowMs);
   say("making coins");
   const running = await startLoad({
     load,

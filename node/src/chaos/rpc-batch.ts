@@ -28,6 +28,7 @@ const bad = (url: string, questions: readonly Question[], text: string): CodedEr
 export async function postBatch(
   url: string,
   questions: readonly Question[],
+  timeoutMs = TIMEOUT_MS,
 ): Promise<readonly unknown[]> {
   const body = questions.map((question, id) => ({ jsonrpc: "2.0", id, ...question }));
   let text: string;
@@ -36,7 +37,7 @@ export async function postBatch(
       method: "POST",
       headers: { "content-type": "application/json" },
       body: JSON.stringify(body),
-      signal: AbortSignal.timeout(TIMEOUT_MS),
+      signal: AbortSignal.timeout(timeoutMs),
     });
     text = await response.text();
   } catch (cause) {
@@ -65,11 +66,12 @@ export async function askAll<T>(
   url: string,
   questions: readonly Question[],
   schema: z.ZodType<T>,
+  timeoutMs = TIMEOUT_MS,
 ): Promise<readonly T[]> {
   const results: T[] = [];
   for (let first = 0; first < questions.length; first += MOST_IN_BATCH) {
     const batch = questions.slice(first, first + MOST_IN_BATCH);
-    for (const answer of await postBatch(url, batch)) {
+    for (const answer of await postBatch(url, batch, timeoutMs)) {
       const result = schema.safeParse(Answer.safeParse(answer).data?.result);
       if (!result.success) throw bad(url, batch, JSON.stringify(answer));
       results.push(result.data);

@@ -8,15 +8,9 @@ import { readText } from "../adapters/local-files.ts";
 import { stopOnSignals } from "../devnet/stop-on-signals.ts";
 import { CodedError, orThrow, reasonOf } from "../types/errors.ts";
 import { removeDevnet, runOnDevnet } from "./devnet/run-on-devnet.ts";
-import type { ExperimentSpec } from "./plan/experiment.ts";
 import { type Experiment, experimentOf, parseExperiment } from "./plan/parse-experiment.ts";
-import { chartOf } from "./verdict/chart.ts";
-import { judge } from "./verdict/judge.ts";
-import { junitOf } from "./verdict/junit.ts";
-import type { Observations } from "./verdict/observations.ts";
-import { type Report, type RunName, reportOf } from "./verdict/report.ts";
-
-const REPORT_FILES = ["report.json", "junit.xml", "chart.svg"] as const;
+import type { Report, RunName } from "./verdict/report.ts";
+import { REPORT_FILES, reportFilesOf } from "./verdict/report-files.ts";
 
 export interface ChaosRunOptions {
   readonly file: string;
@@ -41,18 +35,6 @@ export interface ChaosRunResult {
 function reportDirectory(name: string, startedAt: string): string {
   const time = startedAt.replaceAll(/[-:.]/g, "");
   return join("chaos-reports", `${name}-${time}`);
-}
-
-function write(directory: string, run: RunName, spec: ExperimentSpec, seen: Observations): Report {
-  const verdict = judge(spec, seen);
-  const report = reportOf(run, spec, seen, verdict);
-  const files: Readonly<Record<(typeof REPORT_FILES)[number], string>> = {
-    "report.json": `${JSON.stringify(report, null, 2)}\n`,
-    "junit.xml": junitOf(run, verdict),
-    "chart.svg": chartOf(run, seen),
-  };
-  for (const name of REPORT_FILES) writeFileSync(join(directory, name), files[name]);
-  return report;
 }
 
 /** The command that runs it again, as the user calls this program. */
@@ -99,7 +81,8 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult
   try {
     const network = { spec, validators, directory: devnet, timedEntry, env, randomBytes };
     const seen = await runOnDevnet({ ...network, say, signals, onAccepted });
-    const report = write(directory, run, spec, seen);
+    const { report, files } = reportFilesOf(run, spec, seen);
+    for (const file of REPORT_FILES) writeFileSync(join(directory, file), files[file]);
     // The logs are of use only where something went wrong.
     if (report.outcome === "Passed") removeDevnet(devnet);
     return { report, directory };

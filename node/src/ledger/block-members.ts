@@ -26,7 +26,7 @@ import type { LedgerParams } from "./params.ts";
 import type { UtxoView } from "./utxo-view.ts";
 
 /** A conviction burns one part in so many of the bond. */
-const BURNED_PART = 20n;
+export const BURNED_PART = 20n;
 
 type Verdict = Result<undefined, "TX_MEMBERSHIP">;
 

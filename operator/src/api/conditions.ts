@@ -4,6 +4,7 @@
  * list. All conditions of a kind are always there. Where a question does not arise, the status is Unknown
  * and the reason NotApplicable.
  */
+import { CHAOS_CONDITIONS } from "./chaos-conditions.ts";
 
 interface ConditionLaw {
   readonly question: string;
@@ -113,6 +114,7 @@ export const NETWORK_CONDITIONS = {
       QuorumReserve: "Too few others sign.",
       ProbeUnanswered: "A member did not answer in time.",
       ...PAUSED,
+      ExperimentRunning: "An experiment holds the permit. Wait for its verdict, or abort it.",
       DataAtRisk:
         "A claim, key or genesis was deleted under its pod. Save it first: docs/operations/recovery.md.",
       FinalityDegraded: "No blocks are decided.",
@@ -131,6 +133,7 @@ export const NETWORK_CONDITIONS = {
         "The Secret that the spec names for the treasury is not there, or has no key.",
       TreasuryEmpty: "The treasury cannot pay. The message says how much to pay to which address.",
       ChainRefused: "The chain refused the request. The message has its words.",
+      ExperimentRunning: "An experiment holds the permit. Wait for its verdict, or abort it.",
       RolloutOpen: "A member that was stopped for a rollout is not back yet.",
       QuorumReserve: "Too few others sign.",
       FinalityDegraded: "No blocks are decided.",
@@ -173,7 +176,10 @@ type ReasonsOf<Laws extends Readonly<Record<string, ConditionLaw>>> = {
 }[keyof Laws];
 
 export type ConditionType = keyof typeof NETWORK_CONDITIONS;
-export type Reason = ReasonsOf<typeof NETWORK_CONDITIONS> | ReasonsOf<typeof NODE_CONDITIONS>;
+export type Reason =
+  | ReasonsOf<typeof NETWORK_CONDITIONS>
+  | ReasonsOf<typeof NODE_CONDITIONS>
+  | ReasonsOf<typeof CHAOS_CONDITIONS>;
 
 /** docs/reference/conditions.md as Markdown. */
 export function conditionsReference(): string {
@@ -186,6 +192,7 @@ export function conditionsReference(): string {
     "",
     ...sectionsOf("TimeCoinNetwork", NETWORK_CONDITIONS),
     ...sectionsOf("TimeCoinNode", NODE_CONDITIONS),
+    ...sectionsOf("TimeCoinChaos", CHAOS_CONDITIONS),
   ].join("\n");
 }
 

@@ -3,6 +3,7 @@
  * in and drift-tested; nobody edits them by hand. Called by operator/generate.ts and by tests.
  */
 import { stringify } from "yaml";
+import { CHAOS_KIND, ChaosSpecSchema, ChaosStatusSchema, MAX_CHAOS_NAME } from "./chaos.ts";
 import { NO_TTL_ON_MAINNET } from "./lifecycle-spec.ts";
 import { MAX_NETWORK_NAME, NetworkSpecSchema } from "./network-spec.ts";
 import { NetworkStatusSchema } from "./network-status.ts";
@@ -98,6 +99,29 @@ export const DEFINITIONS: readonly Definition[] = [
       { name: "Ready", type: "string", jsonPath: conditionPath("Ready") },
       { name: "Signing", type: "string", jsonPath: conditionPath("Signing") },
       { name: "Node", type: "string", jsonPath: ".status.nodeID", priority: 1 },
+      age,
+    ],
+  },
+  {
+    kind: CHAOS_KIND,
+    plural: "timecoinchaos",
+    shortNames: ["tcx"],
+    description: "One run of an experiment on a TimeCoinNetwork: faults, a load, and a verdict.",
+    spec: structuralSchemaOf(ChaosSpecSchema),
+    status: structuralSchemaOf(ChaosStatusSchema),
+    rules: [
+      {
+        rule: `self.metadata.name.size() <= ${MAX_CHAOS_NAME}`,
+        message: `the name must have at most ${MAX_CHAOS_NAME} characters`,
+        fieldPath: ".metadata.name",
+      },
+    ],
+    columns: [
+      { name: "Network", type: "string", jsonPath: ".status.network" },
+      { name: "State", type: "string", jsonPath: conditionPath("Complete", "reason") },
+      { name: "Step", type: "string", jsonPath: ".status.step.name" },
+      { name: "Verdict", type: "string", jsonPath: ".status.verdict" },
+      { name: "Why", type: "string", jsonPath: conditionPath("Passed", "message"), priority: 1 },
       age,
     ],
   },

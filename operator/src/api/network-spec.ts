@@ -7,6 +7,7 @@
 import { z } from "zod";
 import { ExposeSchema } from "./access-spec.ts";
 import { LIFECYCLE_FIELDS, MemberStatesSchema } from "./lifecycle-spec.ts";
+import { ChaosPolicySchema } from "./network-chaos.ts";
 import { duration, mapByName, rules, text } from "./schema-parts.ts";
 import { FIXED_CLASS, GroupTemplateSchema, TemplateSchema } from "./template-spec.ts";
 import { DisruptionPolicySchema, UpgradeSchema } from "./upgrade-spec.ts";
@@ -81,6 +82,12 @@ const GenesisCreateSchema = z
     emptyBlockInterval: duration("100ms", "1h")
       .default("1s")
       .describe("Time between two blocks while no transaction waits"),
+    faultInjection: z
+      .boolean()
+      .optional()
+      .describe(
+        "Members can be given faults, so that experiments can run. The genesis then has coins for their loads",
+      ),
     allocations: z
       .array(AllocationSchema)
       .max(256)
@@ -95,11 +102,18 @@ const GenesisCreateSchema = z
     }),
   );
 
-const CHAIN_RULES = rules({
-  rule: "self.genesis.create.allocations.all(a, a.address.startsWith(self.profile == 'Mainnet' ? 'TIME1' : 'TIME0'))",
-  message: "addresses must start with TIME1 on Mainnet and with TIME0 elsewhere",
-  fieldPath: ".genesis",
-});
+const CHAIN_RULES = rules(
+  {
+    rule: "self.genesis.create.allocations.all(a, a.address.startsWith(self.profile == 'Mainnet' ? 'TIME1' : 'TIME0'))",
+    message: "addresses must start with TIME1 on Mainnet and with TIME0 elsewhere",
+    fieldPath: ".genesis",
+  },
+  {
+    rule: "self.profile != 'Mainnet' || !has(self.genesis.create.faultInjection) || !self.genesis.create.faultInjection",
+    message: "faultInjection is not allowed on Mainnet",
+    fieldPath: ".genesis.create.faultInjection",
+  },
+);
 
 const ChainSchema = z
   .object({
@@ -224,6 +238,7 @@ export const NetworkSpecSchema = z
       "What the pods and claims of all members look like",
     ),
     expose: ExposeSchema.prefault({}).describe("Who reaches the members from outside"),
+    chaos: ChaosPolicySchema,
     logLevel: z
       .enum(["debug", "info", "warn", "error"])
       .optional()

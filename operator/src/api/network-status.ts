@@ -4,11 +4,12 @@
  */
 import { z } from "zod";
 import { ConditionsSchema } from "./condition.ts";
+import { ExperimentPermitSchema } from "./network-chaos.ts";
+import { dateTime } from "./schema-parts.ts";
 import { UpgradeStatusSchema } from "./upgrade-status.ts";
 
 export const MAX_DISRUPTIONS = 32;
 
-const dateTime = z.string().max(40).meta({ format: "date-time" });
 const count = (what: string) => z.int().min(0).describe(what);
 
 export const DisruptionSchema = z.object({
@@ -109,6 +110,7 @@ export const NetworkStatusSchema = z.object({
       "Open permits to stop a member. The operator alone writes them, and all of them at once",
     )
     .meta({ "x-kubernetes-list-type": "atomic" }),
+  experiment: ExperimentPermitSchema.optional(),
   conditions: ConditionsSchema.optional().describe(
     "What the operator found, one entry for each question",
   ),

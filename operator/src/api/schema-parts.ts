@@ -21,6 +21,8 @@ export const mapByName = listMapBy("name");
 export const mapByTopologyKey = listMapBy("topologyKey");
 export const atomic = { "x-kubernetes-list-type": "atomic" };
 
+export const dateTime = z.string().max(40).meta({ format: "date-time" });
+
 /** A text of a given form. `message` says which, with an example; `more` are further rules. */
 export function text(
   maxLength: number,

@@ -60,3 +60,9 @@ export function workloadOf(context: BuildContext, input: PodInput): Workload {
   const { template, ...rest } = podTemplate(context, input);
   return { ...rest, statefulSet: sealed(statefulSet(context, input.member, template)) };
 }
+
+/** The workload of a member that an experiment holds down. */
+export function withoutPod(workload: Workload): Workload {
+  const { statefulSet: set } = workload;
+  return { ...workload, statefulSet: sealed({ ...set, spec: { ...set.spec, replicas: 0 } }) };
+}

@@ -10,6 +10,7 @@ import { coinLadder } from "@timecoin/node/devnet/coin-ladder";
 import { type GenesisFile, type GenesisPlan, parametersFor } from "@timecoin/node/genesis";
 import type { Manifest } from "../api/manifest.ts";
 import { durationMs } from "../api/quantity.ts";
+import { hasFaultInjection } from "./chaos-secret.ts";
 import { type BuildContext, type GenesisFacts, ownedUnless } from "./context.ts";
 import { GENESIS_HASH_ANNOTATION, networkLabels, ROSTER_ANNOTATION } from "./labels.ts";
 import { genesisName } from "./names.ts";
@@ -30,10 +31,12 @@ export function genesisFileOf(
     readonly validators: GenesisFile["validators"];
     /** Address of the treasury; undefined where the genesis gives it nothing. */
     readonly treasury: string | undefined;
+    /** Address that pays for the loads of experiments, where the genesis allows faults. */
+    readonly load?: string | undefined;
   },
 ): GenesisFile {
-  const { treasury, ...parts } = fresh;
-  return { ...genesisPlanOf(network, treasury), ...parts };
+  const { treasury, load, ...parts } = fresh;
+  return { ...genesisPlanOf(network, treasury, load), ...parts };
 }
 
 /** Whether a new genesis has coins for the treasury: nowhere that money is worth something. */
@@ -45,6 +48,8 @@ const TREASURY_COINS: readonly string[] = [
   ...Array.from({ length: 100 }, () => "1010"),
   ...Array.from({ length: 20 }, () => "10"),
 ];
+/** A load takes 10 TIME for each of its coins, and pays a fee on the whole fund: enough for hundreds of runs. */
+const LOAD_FUND = "100000000";
 /** Joins and exits in 60 blocks: without it one, which is meant for chains whose validators know each other little. */
 const SET_CHANGES_PER_EPOCH = 20;
 const LEAST_VALIDATORS = 4;
@@ -53,6 +58,7 @@ const LEAST_VALIDATORS = 4;
 export function genesisPlanOf(
   network: BuildContext["network"],
   treasury = isTreasuryFunded(network) ? NOBODY : undefined,
+  load = NOBODY,
 ): GenesisPlan {
   const { id, profile, genesis } = network.spec.chain;
   const { blockInterval, emptyBlockInterval, allocations } = genesis.create;
@@ -67,6 +73,7 @@ export function genesisPlanOf(
       emptyBlockIntervalMs: durationMs(emptyBlockInterval),
       minValidators: Math.min(LEAST_VALIDATORS, network.spec.validators.replicas),
       ...(profile === "Mainnet" ? {} : { setChangesPerEpoch: SET_CHANGES_PER_EPOCH }),
+      ...(hasFaultInjection(network) ? { faultInjection: true } : {}),
     },
     allocations: [
       ...allocations.flatMap(coinsOf),
@@ -74,6 +81,7 @@ export function genesisPlanOf(
         address: treasury ?? NOBODY,
         amount,
       })),
+      ...(hasFaultInjection(network) ? [{ address: load, amount: LOAD_FUND }] : []),
     ],
   };
 }

@@ -14,6 +14,11 @@ export const ROLE_LABEL = "timecoin.dev/role";
 export const CHECK_LABEL = "timecoin.dev/check";
 /** The key hash (40 hex digits) of the key that identifies the member. */
 export const KEY_LABEL = "timecoin.dev/public-key";
+/** On what an experiment owns: its name. */
+export const EXPERIMENT_LABEL = "timecoin.dev/experiment";
+/** On the pod of a runner: the UID of its experiment, and the name of its network. */
+export const RUNNER_LABEL = "timecoin.dev/runner";
+export const RUNS_ON_LABEL = "timecoin.dev/runs-on";
 
 /** Hash of the intent as last applied: what drift is judged by. */
 export const INTENT_ANNOTATION = "timecoin.dev/intent";

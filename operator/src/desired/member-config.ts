@@ -4,13 +4,17 @@
  * in fifty pods at once would drown the cluster's DNS. The node learns all others from its peers.
  * A validator that joins later begins with the lowest numbers, because those leave last.
  */
+
+import { RUNNER_FILES } from "@timecoin/node/chaos-runner";
 import type { NodeConfigInput } from "@timecoin/node/config";
 import { stringify } from "yaml";
+import { hasFaultInjection } from "./chaos-secret.ts";
 import type { BuildContext, GenesisFacts } from "./context.ts";
 import { hostName, type Member } from "./names.ts";
-import { DATA_FOLDER, GENESIS_FILE, NODE_KEY, VALIDATOR_KEY } from "./paths.ts";
+import { CONFIG_FOLDER, DATA_FOLDER, GENESIS_FILE, NODE_KEY, VALIDATOR_KEY } from "./paths.ts";
 import { portsOf } from "./ports.ts";
 
+const ADMIN = { host: "0.0.0.0", tokenFile: `${CONFIG_FOLDER}/${RUNNER_FILES.token}` };
 const MAX_PEERS = 8;
 /**
  * Where pods are, and where a cluster translates the addresses of whoever comes from outside to. Limits and bans by
@@ -66,6 +70,7 @@ function nodeConfigOf(
     },
     rpc: { host: "0.0.0.0" },
     ops: { host: "0.0.0.0" },
+    ...(hasFaultInjection(network) ? { admin: ADMIN } : {}),
     ...(logLevel === undefined ? {} : { log: { level: logLevel } }),
   };
 }

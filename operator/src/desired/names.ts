@@ -42,6 +42,7 @@ export const keysName = (network: string, member: string) => `${network}-${membe
 export const claimName = (network: string, member: string) => `${network}-${member}-data`;
 /** The Secret of the treasury, unless the spec names another. */
 export const treasuryName = (network: string) => `${network}-treasury`;
+export const chaosSecretName = (network: string) => `${network}-chaos`;
 
 /** A member's stable host name. The trailing dot spares the search domains: one query, not five. */
 export function hostName(place: {

@@ -1,26 +1,32 @@
 /**
  * What may reach the members: each other by P2P, the namespace and the operator by RPC, the operator and Prometheus
  * by the operations port, and who the spec names besides. Kubelet probes come from the pod's own node and are always
- * let through.
+ * let through. Where the genesis allows faults, the runners of experiments reach the operations and admin ports.
  */
 import type { JsonMap, Manifest } from "../api/manifest.ts";
 import type { NetworkSpec } from "../api/network-spec.ts";
+import { hasFaultInjection } from "./chaos-secret.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";
-import { networkLabels, networkSelector } from "./labels.ts";
+import { networkLabels, networkSelector, RUNS_ON_LABEL } from "./labels.ts";
 import { policyName } from "./names.ts";
-import { portsOf } from "./ports.ts";
+import { adminPortOf, portsOf } from "./ports.ts";
 
 const OPERATOR_PODS = { matchLabels: { "app.kubernetes.io/name": "timecoin-operator" } };
+
+export function operatorPodsOf({ namespace }: BuildContext["operator"]): JsonMap {
+  const namespaceSelector =
+    namespace === undefined ? {} : { matchLabels: { "kubernetes.io/metadata.name": namespace } };
+  return { namespaceSelector, podSelector: OPERATOR_PODS };
+}
 
 export function networkPolicy(context: BuildContext): Manifest {
   const { network, operator } = context;
   const ports = portsOf(network.spec.chain.profile);
   const tcp = (port: number) => [{ protocol: "TCP", port }];
-  const operatorNamespace =
-    operator.namespace === undefined
-      ? {}
-      : { matchLabels: { "kubernetes.io/metadata.name": operator.namespace } };
-  const operatorPods = { namespaceSelector: operatorNamespace, podSelector: OPERATOR_PODS };
+  const operatorPods = operatorPodsOf(operator);
+  const runners = { podSelector: { matchLabels: { [RUNS_ON_LABEL]: network.name } } };
+  const admin = adminPortOf(network.spec.chain.profile);
+  const experiments = { from: [runners], ports: [ports.ops, admin].flatMap(tcp) };
   return {
     apiVersion: "networking.k8s.io/v1",
     kind: "NetworkPolicy",
@@ -40,6 +46,7 @@ export function networkPolicy(context: BuildContext): Manifest {
         },
         { ...rpcClients(network.spec.expose.rpc, operatorPods), ports: tcp(ports.rpc) },
         { from: [operatorPods, ...network.spec.expose.metrics.from], ports: tcp(ports.ops) },
+        ...(hasFaultInjection(network) ? [experiments] : []),
       ],
     },
   };

@@ -5,9 +5,11 @@
  * (docs/adr/0033). Probes ask the node about itself only; none of them fails because the chain lacks a quorum.
  */
 
+import { RUNNER_FILES } from "@timecoin/node/chaos-runner";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { JsonMap } from "../api/manifest.ts";
 import { quantityBytes } from "../api/quantity.ts";
+import { hasFaultInjection } from "./chaos-secret.ts";
 import type { BuildContext, GenesisFacts, Identity } from "./context.ts";
 import { GENESIS_KEY } from "./genesis-config-map.ts";
 import { intentHash } from "./intent-hash.ts";
@@ -22,7 +24,14 @@ import {
 import { configTextOf } from "./member-config.ts";
 import { imageOf } from "./member-image.ts";
 import { templateOf } from "./member-template.ts";
-import { accountName, claimName, genesisName, keysName, type Member } from "./names.ts";
+import {
+  accountName,
+  chaosSecretName,
+  claimName,
+  genesisName,
+  keysName,
+  type Member,
+} from "./names.ts";
 import { CONFIG_FILE, CONFIG_FOLDER, CONFIG_NAME, DATA_FOLDER } from "./paths.ts";
 import { portsOf } from "./ports.ts";
 import { type Restarts, restartAnnotations } from "./restarts.ts";
@@ -119,7 +128,7 @@ function podSpec(context: BuildContext, member: Member, isFirstStart: boolean): 
     ...(isFenced(network.spec, member) ? FENCE : {}),
     ...schedulingOf(network.name, member, template),
     containers: [container(context, member, isFirstStart)],
-    volumes: volumes(network.name, member),
+    volumes: volumes(network.name, member, hasFaultInjection(network)),
   };
 }
 
@@ -153,9 +162,10 @@ const probe = (path: string, pace: { periodSeconds: number; failureThreshold: nu
   ...pace,
 });
 
-function volumes(network: string, member: Member): readonly JsonMap[] {
+function volumes(network: string, member: Member, hasToken: boolean): readonly JsonMap[] {
   const keyFiles =
     member.role === "Validator" ? [VALIDATOR_KEY_FILE, NODE_KEY_FILE] : [NODE_KEY_FILE];
+  const token = { key: RUNNER_FILES.token, path: RUNNER_FILES.token };
   const sources = [
     CONFIG_SOURCE,
     { configMap: { name: genesisName(network), items: [{ key: GENESIS_KEY, path: GENESIS_KEY }] } },
@@ -165,6 +175,7 @@ function volumes(network: string, member: Member): readonly JsonMap[] {
         items: keyFiles.map((file) => ({ key: file, path: `keys/${file}` })),
       },
     },
+    ...(hasToken ? [{ secret: { name: chaosSecretName(network), items: [token] } }] : []),
   ];
   return [
     { name: "etc", projected: { defaultMode: 0o440, sources } },

@@ -11,8 +11,10 @@ export interface Ports {
   readonly ops: number;
 }
 
-/** Without that of the admin API, which members do not open. */
+/** Without that of the admin API, which members open only where the genesis allows faults. */
 export function portsOf(profile: Profile): Ports {
   const { p2p, rpc, ops } = DEFAULT_PORTS[profile];
   return { p2p, rpc, ops };
 }
+
+export const adminPortOf = (profile: Profile): number => DEFAULT_PORTS[profile].admin;

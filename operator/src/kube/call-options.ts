@@ -26,6 +26,8 @@ export interface DeleteOptions extends CallOptions {
   readonly uid: string;
   readonly resourceVersion?: string;
   readonly propagation?: "Background" | "Foreground" | "Orphan";
+  /** Of a pod, in the place of its own. */
+  readonly gracePeriodSeconds?: number;
 }
 
 export interface WatchOptions extends CallOptions {

@@ -238,10 +238,11 @@ const codedError = (error: unknown) => (error instanceof KubeError ? error : net
 const json = (body: unknown) => ({ body, contentType: "application/json" });
 
 function deleteOptions(options: DeleteOptions): JsonObject {
-  const { uid, resourceVersion, propagation } = options;
+  const { uid, resourceVersion, propagation, gracePeriodSeconds } = options;
   return {
     preconditions: { uid, ...(resourceVersion === undefined ? {} : { resourceVersion }) },
     ...(propagation === undefined ? {} : { propagationPolicy: propagation }),
+    ...(gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds }),
   };
 }
 

@@ -18,6 +18,7 @@ export const KINDS = Object.freeze({
   Pod: kindOf("", "v1", "pods", "Pod"),
   PersistentVolumeClaim: kindOf("", "v1", "persistentvolumeclaims", "PersistentVolumeClaim"),
   StatefulSet: kindOf("apps", "v1", "statefulsets", "StatefulSet"),
+  Job: kindOf("batch", "v1", "jobs", "Job"),
   PodDisruptionBudget: kindOf("policy", "v1", "poddisruptionbudgets", "PodDisruptionBudget"),
   NetworkPolicy: kindOf("networking.k8s.io", "v1", "networkpolicies", "NetworkPolicy"),
   Ingress: kindOf("networking.k8s.io", "v1", "ingresses", "Ingress"),
@@ -26,6 +27,7 @@ export const KINDS = Object.freeze({
   Event: kindOf("events.k8s.io", "v1", "events", "Event"),
   TimeCoinNetwork: kindOf("timecoin.dev", "v1alpha1", "timecoinnetworks", "TimeCoinNetwork"),
   TimeCoinNode: kindOf("timecoin.dev", "v1alpha1", "timecoinnodes", "TimeCoinNode"),
+  TimeCoinChaos: kindOf("timecoin.dev", "v1alpha1", "timecoinchaos", "TimeCoinChaos"),
 });
 
 /** A question to the API server, which every account may ask. It is answered and not stored. */

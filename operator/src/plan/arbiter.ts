@@ -5,6 +5,7 @@
  */
 import type { Verdict } from "../api/condition.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
+import { experimentInTheWay } from "./experiments.ts";
 import { type Facts, FRESH_MS, isStopped, isVoter, type MemberFacts } from "./facts.ts";
 import { healthOf, signingMembers, validAnswer } from "./health.ts";
 import { neededBeside, reserveOf } from "./quorum.ts";
@@ -23,6 +24,8 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   const { member } = subject;
   const risk = isAtRisk(facts, subject) ? riskVerdict(facts) : undefined;
   if (risk !== undefined) return { allowed: false, verdict: risk };
+  const experiment = experimentInTheWay(facts);
+  if (experiment !== undefined) return blocked("ExperimentRunning", experiment);
   if (!isVoter(subject)) return { allowed: true };
   const validators = facts.members.filter(isVoter);
   const { others: elsewhere = 0, othersSigning: elsewhereSigning = 0 } = facts.chain ?? {};

@@ -4,6 +4,7 @@
  * Made by reconcile/gather.ts.
  */
 
+import type { TimeCoinChaos } from "../api/chaos.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import type { NodeStatus } from "../api/node.ts";
@@ -158,6 +159,8 @@ export interface Facts {
   readonly checks: readonly CheckFacts[];
   /** Objects of an earlier network of this name, which Kubernetes is about to remove with it. */
   readonly leftovers: readonly string[];
+  /** The experiments on this network that have no verdict yet. */
+  readonly experiments: readonly TimeCoinChaos[];
 }
 
 /** Answers older than this decide nothing about a disruption. */

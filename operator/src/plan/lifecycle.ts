@@ -25,7 +25,7 @@ const RESUME_MS = 300_000;
 const NO_STEP = { evict: undefined, scale: undefined, needsFreshAnswers: false };
 
 /** A period that was interrupted says nothing about a canary. */
-function frozenUpgrade({ network: { status } }: Facts): UpgradeDecision {
+export function frozenUpgrade({ network: { status } }: Facts): UpgradeDecision {
   return { status: status.upgrade && { ...status.upgrade, reading: undefined } };
 }
 

@@ -6,6 +6,7 @@
 import type { Verdict } from "../api/condition.ts";
 import { type ConditionType, UPGRADE_FAULTS } from "../api/conditions.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
+import type { ExperimentPermit } from "../api/network-chaos.ts";
 import type { Disruption } from "../api/network-status.ts";
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import { budgetFigures } from "./budget.ts";
@@ -17,6 +18,7 @@ import {
   genesisDecision,
   keysToCreate,
 } from "./custody.ts";
+import { budgetUnder, planExperiment } from "./experiments.ts";
 import { type Facts, isStopped, isVoter, type MemberFacts } from "./facts.ts";
 import { failures } from "./failing.ts";
 import {
@@ -26,7 +28,7 @@ import {
   quorateVerdict,
   toldQuorate,
 } from "./health.ts";
-import { expiryMsOf, withLifecycle } from "./lifecycle.ts";
+import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle.ts";
 import { canEverStopOne } from "./quorum.ts";
 import { type Eviction, outdatedMembers, planRollout, type RolloutDecision } from "./rollout.ts";
 import { planScaling, type ScaleStep, type ScalingDecision } from "./scaling.ts";
@@ -51,6 +53,7 @@ export interface Decision {
   readonly scale: ScaleStep | undefined;
   readonly disruptions: readonly Disruption[];
   readonly upgrade: UpgradeDecision;
+  readonly experiment: ExperimentPermit | undefined;
   readonly health: Health;
   readonly budget: ValidatorBudgetInput;
   readonly verdicts: Readonly<Record<ConditionType, Verdict>>;
@@ -76,7 +79,11 @@ function planRunning(all: Facts): Decision {
   const scale = accepted.status === "True" ? scaling.step : undefined;
   // Nothing is made any more for a member that is being removed.
   const facts = scale?.kind === "Remove" ? without(all, scale.member) : all;
-  const upgrade = planUpgrade(facts, health, judged.quorate);
+  // During an experiment no member gets a new image, and no canary is judged.
+  const upgrade =
+    facts.network.status.experiment === undefined
+      ? planUpgrade(facts, health, judged.quorate)
+      : frozenUpgrade(facts);
   const rollout =
     fault === undefined
       ? rolloutBeside(facts, scaling, judged.quorate, upgrade)
@@ -87,6 +94,8 @@ function planRunning(all: Facts): Decision {
   const restMs = isBusy ? BUSY_MS : REST_MS;
   const missing = fault === undefined ? namesOf(facts.members.filter(mayStart)) : [];
   const isHeld = fault !== undefined && isUnbegun(facts);
+  const isAtRest = progressing.reason === "Complete" && judged.quorate.status === "True";
+  const experiment = planExperiment(all, accepted, isAtRest);
   return {
     isHeld,
     isExpired: facts.nowMs >= (expiryMsOf(facts.network) ?? Number.POSITIVE_INFINITY),
@@ -99,8 +108,9 @@ function planRunning(all: Facts): Decision {
     scale,
     disruptions: rollout.disruptions,
     upgrade,
+    experiment: experiment.permit,
     health,
-    budget: budgetFigures(all, health),
+    budget: budgetUnder(experiment.permit, budgetFigures(all, health)),
     verdicts: {
       Ready: readyVerdict(
         { accepted, quorate, progressing, upgrade: upgrade.progress },
@@ -113,8 +123,8 @@ function planRunning(all: Facts): Decision {
       DisruptionBlocked: rollout.blocked,
       ScaleRefused: scaling.refused,
     },
-    needsFreshAnswers: rollout.needsFreshAnswers,
-    requeueAfterMs: isHeld ? HELD_MS : restMs,
+    needsFreshAnswers: rollout.needsFreshAnswers || experiment.needsFreshAnswers,
+    requeueAfterMs: isHeld ? HELD_MS : experiment.needsFreshAnswers ? BUSY_MS : restMs,
   };
 }
 

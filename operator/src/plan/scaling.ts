@@ -4,6 +4,7 @@
  * whatever came of the last one (docs/adr/0038). Called by plan.ts, done by reconcile/scale.ts.
  */
 import type { Verdict } from "../api/condition.ts";
+import { experimentInTheWay } from "./experiments.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, type Standing } from "./facts.ts";
 import { type Health, signersOf } from "./health.ts";
 import { neededBeside } from "./quorum.ts";
@@ -95,6 +96,8 @@ function nextPlan(
   const isNew = ({ standing }: MemberFacts) => standing === "New" || standing === "Registered";
   const newcomer = validators.find(isNew);
   if (validators.length === wanted && newcomer === undefined) return undefined;
+  const experiment = experimentInTheWay(facts);
+  if (experiment !== undefined) return waits(experiment, "ExperimentRunning");
   const [open] = network.status.disruptions ?? [];
   if (open !== undefined) {
     const text = `it waits until ${open.member} is back, which was stopped for a rollout`;

@@ -23,6 +23,7 @@ import { KINDS } from "../kube/kinds.ts";
 import { type Facts, isValidator } from "../plan/facts.ts";
 import type { Decision } from "../plan/plan.ts";
 import { eachLimited } from "./each-limited.ts";
+import { loadAddress } from "./experiments.ts";
 import { contextOf, type Gathered } from "./gather.ts";
 import { keepGenesisMetadata, restoreGenesis } from "./genesis-care.ts";
 import { wipe } from "./key-custody.ts";
@@ -85,6 +86,7 @@ async function createGenesis(
     timeMs: services.clock.epochMs(),
     validators,
     treasury: await fundedTreasury(services, context),
+    load: await loadAddress(services, gathered),
   });
   const parsed = parseGenesis(file);
   if (!parsed.ok) throw new TerminalError(`the genesis of this spec is invalid: ${parsed.reason}`);

@@ -1,5 +1,5 @@
 /**
- * The one place where a pod is stopped. The plan has ruled on it; here the pod is read afresh, and so is all
+ * Stops a pod for a rollout. The plan has ruled on it; here the pod is read afresh, and so is all
  * that its next one needs: what was deleted meanwhile would go with the pod. The UID binds the act to that
  * very pod, and the eviction API lets the disruption budgets have the last word.
  */

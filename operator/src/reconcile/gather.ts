@@ -7,7 +7,7 @@
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { parseNode } from "../api/node.ts";
 import type { BuildContext, OperatorSettings } from "../desired/context.ts";
-import { type Workload, workloadOf } from "../desired/desired.ts";
+import { type Workload, withoutPod, workloadOf } from "../desired/desired.ts";
 import { intentOf } from "../desired/intent-hash.ts";
 import { CONFIG_ANNOTATION } from "../desired/labels.ts";
 import { claimName, genesisName, type Member, podName, workloadName } from "../desired/names.ts";
@@ -16,6 +16,7 @@ import type { Clock } from "../kube/clock.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { isFirstClaim } from "../plan/custody.ts";
+import { heldDown } from "../plan/experiments.ts";
 import type {
   ClaimFacts,
   Facts,
@@ -44,7 +45,7 @@ import {
   restartsOf,
   workloadFactsOf,
 } from "./read.ts";
-import { CHILD_KINDS, childrenOf, type Reflectors } from "./stores.ts";
+import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors } from "./stores.ts";
 
 const PARALLEL_READS = 8;
 
@@ -97,9 +98,10 @@ export async function gather(
       ? new Map<string, IdentityFacts>()
       : await identitiesOf(services, network, members);
   const leftovers = leftoversOf(services.reflectors, network);
+  const experiments = experimentsOn(services.reflectors, `${network.namespace}/${network.name}`);
   return {
     genesisObject,
-    ...factsFrom(services, { network, genesis, live, identities, leftovers }),
+    ...factsFrom(services, { network, genesis, live, identities, leftovers, experiments }),
   };
 }
 
@@ -108,17 +110,20 @@ interface FactSources extends Pick<GatherServices, "clock" | "operator"> {
 }
 
 type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
+  Partial<Pick<Facts, "experiments">> &
   Pick<ReadContext, "live" | "identities">;
 
 /** What follows from the objects that were read. The plugin calls it, too. */
 export function factsFrom(services: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
-  const { network, genesis, live, identities, leftovers } = found;
+  const { network, genesis, live, identities, leftovers, experiments = [] } = found;
   const key = `${network.namespace}/${network.name}`;
   const members = membersOf(network, genesis);
   const workloads = wantedWorkloads(
     { network, operator: services.operator },
     { members, identities, genesis, live },
   );
+  for (const [name, wanted] of workloads)
+    if (heldDown(network).includes(name)) workloads.set(name, withoutPod(wanted));
   const list = services.collector.listOf(key);
   const standings = standingsOf(genesis, list);
   const read = { services, network, key, live, identities, workloads, standings };
@@ -131,6 +136,7 @@ export function factsFrom(services: FactSources, found: Found): Omit<Gathered, "
     members: members.map((member) => memberFacts(read, member)),
     checks: checkFactsOf(live.pods.values()),
     leftovers,
+    experiments,
   };
   return { key, facts, live, workloads };
 }

@@ -43,8 +43,9 @@ export class Journal {
 }
 
 /** The network and the member that an Event is about. */
-function placeOf({ metadata }: KubeObject, related: KubeObject | undefined) {
+function placeOf({ kind, metadata }: KubeObject, related: KubeObject | undefined) {
   const { namespace = "", name = "", labels } = metadata;
+  if (kind === "TimeCoinChaos") return { experiment: `${namespace}/${name}` };
   const member = labels?.[MEMBER_LABEL] ?? related?.metadata.labels?.[MEMBER_LABEL];
   const network = `${namespace}/${labels?.[NETWORK_LABEL] ?? name}`;
   return { network, ...(member === undefined ? {} : { member }) };

@@ -19,6 +19,7 @@ import { keepCheckPods } from "./check-pods.ts";
 import type { Attention } from "./collector.ts";
 import { createKeys, settleGenesis } from "./create-once.ts";
 import { evictAsDecided } from "./evict.ts";
+import { keepChaosSecret, letGo, takeDown } from "./experiments.ts";
 import { expire } from "./expire.ts";
 import { type Gathered, gather, targetsOf } from "./gather.ts";
 import { prune } from "./prune.ts";
@@ -112,12 +113,15 @@ async function act(
   const intent = `${uid}/${generation}`;
   const attempt = (what: string, step: () => Promise<void>) =>
     services.attempts.run({ what: `${what} of network ${gathered.key}`, intent }, step);
+  if (spec.paused) await letGo(services, gathered);
   if (decision.isHeld || spec.paused || gathered.facts.leftovers.length > 0) return undefined;
   try {
     await attempt("make keys", () => createKeys(services, gathered, decision));
     if (isChainFixed(gathered, decision)) {
       await attempt("make the genesis", () => settleGenesis(services, gathered, work));
     }
+    await attempt("make the admin token", () => keepChaosSecret(services, gathered));
+    await takeDown(services, gathered, decision);
     await applyAll(services, gathered, work);
     await attempt("evict a pod", () => evictAsDecided(services, gathered, work));
     await attempt("prune", () => prune(services, gathered, object));

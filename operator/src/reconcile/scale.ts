@@ -64,7 +64,9 @@ async function isStillWanted({ http }: ReconcileServices, { facts }: Gathered): 
   const live = await readIfThere(http, { kind: KINDS.TimeCoinNetwork, namespace, name });
   const permits = live?.status?.["disruptions"];
   const isFree = !Array.isArray(permits) || permits.length === 0;
-  return live?.metadata.generation === generation && isFree;
+  return (
+    live?.metadata.generation === generation && isFree && live.status?.["experiment"] === undefined
+  );
 }
 
 async function mayRemove(

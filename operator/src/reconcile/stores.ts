@@ -1,9 +1,10 @@
 /**
- * What the operator watches: networks, and of every other kind only what carries its label. Secrets
+ * What the operator watches: networks, experiments, and of every other kind only what carries its label. Secrets
  * are not among them: a watch would need the right to list every Secret. Built by main.ts and by tests.
  */
 import type { Logger } from "pino";
-import { MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
+import { parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
+import { MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL, RUNNER_LABEL } from "../desired/labels.ts";
 import type { Clock, Random } from "../kube/clock.ts";
 import type { Source } from "../kube/controller.ts";
 import type { KubeHttp } from "../kube/http.ts";
@@ -14,6 +15,7 @@ import type { KubeObject } from "../kube/types.ts";
 
 export const WATCHED = [
   "TimeCoinNetwork",
+  "TimeCoinChaos",
   "TimeCoinNode",
   "ConfigMap",
   "Service",
@@ -27,9 +29,12 @@ export const WATCHED = [
 ] as const satisfies readonly (keyof typeof KINDS)[];
 
 export type WatchedKind = (typeof WATCHED)[number];
-export type ChildKind = Exclude<WatchedKind, "TimeCoinNetwork">;
+export type ChildKind = Exclude<WatchedKind, "TimeCoinNetwork" | "TimeCoinChaos">;
+/** The operator makes objects of these kinds; users make the others. */
+export const isChildKind = (kind: WatchedKind): kind is ChildKind =>
+  kind !== "TimeCoinNetwork" && kind !== "TimeCoinChaos";
 /** What a network is made of. */
-export const CHILD_KINDS = WATCHED.filter((kind): kind is ChildKind => kind !== "TimeCoinNetwork");
+export const CHILD_KINDS = WATCHED.filter(isChildKind);
 export type Reflectors = Readonly<Record<WatchedKind, Reflector>>;
 
 export interface ReflectorInput {
@@ -47,10 +52,10 @@ export function makeReflectors(input: ReflectorInput): Reflectors {
     const scope = {
       kind: KINDS[name],
       ...(namespace === undefined ? {} : { namespace }),
-      ...(name === "TimeCoinNetwork" ? {} : { labelSelector: `${MANAGED_BY_LABEL}=${MANAGED_BY}` }),
+      ...(isChildKind(name) ? { labelSelector: `${MANAGED_BY_LABEL}=${MANAGED_BY}` } : {}),
     };
-    const keepsOwners = name !== "TimeCoinNetwork" && name !== "Pod";
-    const store = new ObjectStore({ labels: [NETWORK_LABEL], keepsOwners });
+    const keepsOwners = isChildKind(name) && name !== "Pod";
+    const store = new ObjectStore({ labels: [NETWORK_LABEL, RUNNER_LABEL], keepsOwners });
     return [name, new Reflector({ ...rest, scope, store })] as const;
   });
   return Object.fromEntries(entries) as Record<WatchedKind, Reflector>;
@@ -60,7 +65,9 @@ export function makeReflectors(input: ReflectorInput): Reflectors {
 export function sourcesOf(reflectors: Reflectors): Source[] {
   return WATCHED.map((name) => ({
     reflector: reflectors[name],
-    keysOf: name === "TimeCoinNetwork" ? ownKey : networkKey,
+    keysOf: isChildKind(name)
+      ? networkKey
+      : { TimeCoinNetwork: ownKey, TimeCoinChaos: targetKey }[name],
   }));
 }
 
@@ -70,6 +77,21 @@ function networkKey({ metadata }: KubeObject): readonly string[] {
   const network = metadata.labels?.[NETWORK_LABEL];
   return network === undefined ? [] : [`${metadata.namespace}/${network}`];
 }
+
+/** The network of an experiment, from when it is known until the verdict. */
+function targetKey({ metadata, status = {} }: KubeObject): readonly string[] {
+  const { network, verdict } = status;
+  return typeof network === "string" && verdict === undefined
+    ? [`${metadata.namespace}/${network}`]
+    : [];
+}
+
+/** The experiments without a verdict on the network of this key. */
+export const experimentsOn = (reflectors: Reflectors, key: string): readonly TimeCoinChaos[] =>
+  reflectors.TimeCoinChaos.store
+    .all()
+    .filter((object) => targetKey(object).includes(key))
+    .flatMap((object) => parseChaos(object) ?? []);
 
 /** The objects of one kind that belong to a network, by name. */
 export function childrenOf(

@@ -49,6 +49,7 @@ export function networkStatus(facts: Facts, decision: Decision): NetworkStatus {
     },
     ...(decision.upgrade.status === undefined ? {} : { upgrade: decision.upgrade.status }),
     disruptions: [...decision.disruptions],
+    ...(decision.experiment === undefined ? {} : { experiment: decision.experiment }),
     conditions: CONDITION_ORDER.map((type) => conditionOf(type, decision.verdicts[type], context)),
   };
 }

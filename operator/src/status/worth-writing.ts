@@ -31,6 +31,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   version: rest.version,
   upgrade: rest.upgrade,
   disruptions: rest.disruptions,
+  experiment: rest.experiment,
   isChainFixed: chain !== undefined,
   genesisHash: chain?.genesisHash,
   conditions: conditions.map(({ type, status, reason, message }) => ({

@@ -4,6 +4,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { endOf, type NodeProcess } from "../../devnet/node-process.ts";
 import { type StopOptions, stopNodes } from "../../devnet/node-starter.ts";
+import { type MemberHost, TTL_MARGIN_MS } from "../live/member-host.ts";
+import type { ProcessAction } from "../plan/fault-shapes.ts";
 
 interface Place {
   process: NodeProcess;
@@ -21,7 +23,7 @@ function wakeLater(pid: number, afterMs: number): ChildProcess {
   return waker;
 }
 
-export class DevnetMembers {
+export class DevnetMembers implements MemberHost {
   /** How nodes ended by themselves. */
   readonly crashes: string[] = [];
   readonly #start: (name: string) => NodeProcess;
@@ -45,21 +47,22 @@ export class DevnetMembers {
     );
   }
 
-  /** Ends a node at once. */
-  async kill(name: string): Promise<void> {
+  async takeAway(name: string, action: ProcessAction, forMs: number): Promise<void> {
+    if (action === "Pause") return this.#pause(name, forMs + TTL_MARGIN_MS);
     const place = this.#place(name);
     place.isHeldDown = true;
-    place.process.kill("SIGKILL");
+    place.process.kill(action === "Kill" ? "SIGKILL" : "SIGTERM");
     await place.process.exited;
   }
 
-  /** Starts a node that was killed. */
-  startAgain(name: string): void {
+  bringBack(name: string): Promise<void> {
     if (this.#place(name).isHeldDown) this.start(name);
+    else this.#resume(name);
+    return Promise.resolve();
   }
 
   /** Stops a process; it goes on by itself after the time at the latest. */
-  pause(name: string, atMostMs: number): void {
+  #pause(name: string, atMostMs: number): void {
     const place = this.#place(name);
     const { pid } = place.process;
     if (pid === undefined) return;
@@ -67,7 +70,7 @@ export class DevnetMembers {
     place.process.kill("SIGSTOP");
   }
 
-  resume(name: string): void {
+  #resume(name: string): void {
     const place = this.#place(name);
     place.process.kill("SIGCONT");
     // With the shell, its `sleep`: they are a group of their own.
@@ -78,7 +81,7 @@ export class DevnetMembers {
 
   async stop(options: StopOptions): Promise<void> {
     this.#isStopping = true;
-    for (const [name, { waker }] of this.#places) if (waker !== undefined) this.resume(name);
+    for (const [name, { waker }] of this.#places) if (waker !== undefined) this.#resume(name);
     const processes = [...this.#places.values()].map(({ process }) => process);
     await stopNodes(processes, options);
   }

@@ -4,7 +4,8 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { readKeyFile } from "../../adapters/local-files.ts";
-import type { AdminTarget } from "../../cli/admin-client.ts";
+import { toHex } from "../../codec/hex.ts";
+import { nodeIdOf } from "../../crypto/pure-keys.ts";
 import { awaitFirstBlock } from "../../devnet/await-first-block.ts";
 import { writeDevnet } from "../../devnet/devnet-files.ts";
 import {
@@ -12,19 +13,25 @@ import {
   type DevnetPlan,
   devnetPaths,
   type NodePlan,
+  opsUrlOf,
+  rpcUrlOf,
 } from "../../devnet/devnet-plan.ts";
 import { choosePorts } from "../../devnet/devnet-ports.ts";
 import { nodeStarter, type StarterOptions } from "../../devnet/node-starter.ts";
 import type { StopSignals } from "../../devnet/stop-on-signals.ts";
-import { parseGenesis } from "../../genesis.ts";
-import { CodedError, invariant, orThrow, reasonOf } from "../../types/errors.ts";
+import { type Genesis, parseGenesis } from "../../genesis.ts";
+import { CodedError, orThrow, reasonOf } from "../../types/errors.ts";
 import { runExperiment } from "../experiment-run.ts";
+import { ChainReader } from "../live/chain-reader.ts";
+import { LiveNetwork } from "../live/live-network.ts";
+import type { UrlOf } from "../live/member-host.ts";
+import { NodeFaults } from "../live/node-faults.ts";
 import { checkPlan } from "../plan/check-plan.ts";
 import type { ExperimentSpec } from "../plan/experiment.ts";
+import type { Member } from "../plan/member.ts";
+import { SYSTEM_CLOCK } from "../system-clock.ts";
 import type { Observations } from "../verdict/observations.ts";
 import { DevnetMembers } from "./devnet-members.ts";
-import { DevnetNetwork, SYSTEM_CLOCK } from "./devnet-network.ts";
-import { NodeFaults } from "./node-faults.ts";
 
 const FIRST_BLOCK_MS = 120_000;
 const STOP_TIMEOUT_MS = 10_000;
@@ -72,12 +79,22 @@ function writePlan(options: DevnetRunOptions, nodes: readonly NodePlan[]): Devne
   });
 }
 
-function adminTargetOf(directory: string, { nodes }: DevnetPlan, name: string): AdminTarget {
-  const node = nodes.find((one) => one.name === name);
-  invariant(node !== undefined, `the devnet has a node ${name}`);
-  const tokenFile = devnetPaths(directory).adminToken(name);
-  return { url: adminUrlOf(node), tokenFile, nodeId: undefined };
-}
+const URLS = { rpc: rpcUrlOf, ops: opsUrlOf, admin: adminUrlOf };
+
+const urlsOf =
+  ({ nodes }: DevnetPlan): UrlOf =>
+  (name, port) => {
+    const node = nodes.find((one) => one.name === name);
+    return node === undefined ? undefined : URLS[port](node);
+  };
+
+const membersOf = ({ validators }: Genesis): readonly Member[] =>
+  validators.map(({ name, publicKey, nodeKey }) => ({
+    name,
+    publicKey: toHex(publicKey),
+    nodeId: nodeIdOf(nodeKey),
+    power: 1,
+  }));
 
 async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Observations> {
   const { directory, spec, say, signals } = options;
@@ -88,8 +105,10 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
     say(`starting ${plan.nodes.length} validators`);
     for (const { name } of plan.nodes) processes.start(name);
     await awaitFirstBlock(plan.nodes, FIRST_BLOCK_MS, signals.stop);
-    const faults = new NodeFaults((name) => adminTargetOf(directory, plan, name));
-    const network = new DevnetNetwork({ plan, genesis, processes, keys, faults });
+    const [members, urlOf] = [membersOf(genesis), urlsOf(plan)];
+    const faults = new NodeFaults(members, urlOf, devnetPaths(directory).adminToken);
+    const reader = new ChainReader(genesis, members);
+    const network = new LiveNetwork({ members, reader, urlOf, host: processes, keys, faults });
     return await runExperiment({ spec, network, clock: SYSTEM_CLOCK, stop: signals.stop, say });
   } finally {
     const out = (text: string): void => say(text.trimEnd().replace(/^==> /, ""));

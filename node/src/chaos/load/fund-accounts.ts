@@ -1,5 +1,5 @@
 // Makes the coins of a load out of one large coin of a funded key: split into a few, and these into hundreds each.
-// Two blocks later all are final.
+// Two blocks later all are final. What the load does not need stays with the key, for the next one.
 
 import { z } from "zod";
 import { encodeTransaction } from "../../codec/chain.ts";
@@ -20,6 +20,7 @@ const SPLIT = 250;
 const WAIT_MS = 25_000;
 /** A coin pays thousands of fees, and each costs a thousandth of it at least. */
 const LEAST_COIN: Satoshi = 100_000_000n;
+const MOST_PART: Satoshi = 10n * LEAST_COIN * BigInt(SPLIT);
 
 const Chain = z.object({
   profile: z.enum(["Mainnet", "Testnet", "Devnet"]),
@@ -100,21 +101,29 @@ export async function makeCoins(
   try {
     const coin = await largestCoin(funder);
     const parts = Math.ceil(shape.coins / SPLIT);
-    const part = afterFee(coin.value, chain.rules) / BigInt(parts);
+    const available = afterFee(coin.value, chain.rules);
+    const change = available - MOST_PART * BigInt(parts);
+    const hasChange = change >= LEAST_COIN;
+    const part = hasChange ? MOST_PART : available / BigInt(parts);
     const value = afterFee(part, chain.rules) / BigInt(SPLIT);
     if (value < LEAST_COIN)
       throw new CodedError("FUNDS_INSUFFICIENT", `${shape.coins} coins would be worth too little`);
     const own = { value: part, address: keyHashOf(key.publicKey) };
     const first = payCoin(
       coin,
-      Array.from({ length: parts }, () => own),
+      [
+        ...Array.from({ length: parts }, () => own),
+        ...(hasChange ? [{ ...own, value: change }] : []),
+      ],
       key,
       chain.genesisHash,
     );
     await settle(url, first);
     const owners = Array.from({ length: SPLIT }, (_, place) => place % shape.accounts);
     const outputs = owners.map((owner) => accounts.output(owner, value));
-    const splits = coinsOf(first).map((one) => payCoin(one, outputs, key, chain.genesisHash));
+    const splits = coinsOf(first)
+      .slice(0, parts)
+      .map((one) => payCoin(one, outputs, key, chain.genesisHash));
     await Promise.all(splits.map((split) => settle(url, split)));
     return splits
       .flatMap((split) =>

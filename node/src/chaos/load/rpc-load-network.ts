@@ -19,12 +19,17 @@ function submissionOf(answer: unknown): Submission {
   return refusal === "TX_KNOWN" ? { isAccepted: true } : { refusal };
 }
 
+/** The URL of a member now; undefined while it has none. */
+type CurrentUrl = () => string | undefined;
+
 export class RpcLoadNetwork implements LoadNetwork {
-  readonly #urls: readonly string[];
+  readonly #urls: readonly CurrentUrl[];
+  readonly #timeoutMs: number | undefined;
   /** The member that is asked for blocks; the next one where it gives no answer. */
   #reader = 0;
 
-  constructor(urls: readonly string[]) {
+  constructor(urls: readonly CurrentUrl[], timeoutMs?: number) {
+    this.#timeoutMs = timeoutMs;
     this.#urls = urls;
   }
 
@@ -35,7 +40,7 @@ export class RpcLoadNetwork implements LoadNetwork {
   async submit(member: number, transactions: readonly string[]): Promise<readonly Submission[]> {
     const questions = transactions.map((hex) => ({ method: "sendrawtransaction", params: [hex] }));
     try {
-      return (await postBatch(this.#url(member), questions)).map(submissionOf);
+      return (await postBatch(this.#url(member), questions, this.#timeoutMs)).map(submissionOf);
     } catch (error) {
       if (error instanceof CodedError) return [];
       throw error;
@@ -43,15 +48,16 @@ export class RpcLoadNetwork implements LoadNetwork {
   }
 
   async finalSince(height: number): Promise<FinalSince> {
-    const url = this.#url(this.#reader);
     try {
-      const [head = 0] = await askAll(url, [{ method: "getblockcount", params: [] }], z.int());
+      const url = this.#url(this.#reader);
+      const count = [{ method: "getblockcount", params: [] }];
+      const [head = 0] = await askAll(url, count, z.int(), this.#timeoutMs);
       const to = Math.min(head, height + MOST_BLOCKS);
       const questions = Array.from({ length: Math.max(0, to - height) }, (_, n) => ({
         method: "getblock",
         params: [height + 1 + n],
       }));
-      const blocks = await askAll(url, questions, Block);
+      const blocks = await askAll(url, questions, Block, this.#timeoutMs);
       return { height: Math.max(height, to), txids: blocks.flatMap(({ tx }) => tx) };
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
@@ -61,6 +67,8 @@ export class RpcLoadNetwork implements LoadNetwork {
   }
 
   #url(member: number): string {
-    return this.#urls[member % this.#urls.length] ?? "";
+    const url = this.#urls[member % this.#urls.length]?.();
+    if (url === undefined) throw new CodedError("RPC_UNREACHABLE", "the member does not run");
+    return url;
   }
 }

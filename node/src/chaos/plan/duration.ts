@@ -14,6 +14,7 @@ function durationMs(text: string): number {
 export const duration = (what: string) =>
   z
     .string()
+    .max(10)
     .regex(PATTERN, "must be a duration such as 250ms, 60s or 15m")
     .transform(durationMs)
     .describe(what);
@@ -22,6 +23,7 @@ export const duration = (what: string) =>
 export const signedDuration = (what: string) =>
   z
     .string()
+    .max(10)
     .regex(/^-?[1-9][0-9]{0,6}(ms|s|m)$/, "must be a duration such as 2s or -2s")
     .transform((text) => (text.startsWith("-") ? -durationMs(text.slice(1)) : durationMs(text)))
     .describe(what);

@@ -1,10 +1,11 @@
 // What an experiment says: the same fields as the spec of a TimeCoinChaos object, so that one file serves a devnet
 // and a cluster. Strict: a misspelt field is refused. After parsing every duration is a number of milliseconds.
-// Pure; read by parse-experiment.ts.
+// Pure; read by parse-experiment.ts. The CRD is generated from it, so every field has a bound and a description.
 
 import { z } from "zod";
 import { MAX_VALIDATORS } from "../../types/limits.ts";
 import { duration } from "./duration.ts";
+import { exactlyOne } from "./exactly-one.ts";
 import { FaultShapes } from "./fault-shapes.ts";
 
 const MAX_STEPS = 32;
@@ -18,14 +19,16 @@ const MAX_ACCOUNTS = 1_000;
 
 const SELECTORS = ["members", "count", "powerPercent", "size", "leader", "all"] as const;
 
-/** How many of `names` a value sets. */
-const countOf = (value: object, names: readonly string[]): number =>
-  names.filter((name) => (value as Record<string, unknown>)[name] !== undefined).length;
-
-const Target = z
-  .strictObject({
-    role: z.literal("Validator").default("Validator"),
-    members: z.array(z.string()).min(1).optional().describe("Exactly these"),
+const Target = exactlyOne(
+  SELECTORS,
+  z.strictObject({
+    role: z.literal("Validator").default("Validator").describe("Among whom it chooses"),
+    members: z
+      .array(z.string().max(32))
+      .min(1)
+      .max(MAX_VALIDATORS)
+      .optional()
+      .describe("Exactly these"),
     count: z.int().min(1).max(MAX_VALIDATORS).optional().describe("So many, by the seed"),
     powerPercent: z
       .int()
@@ -38,11 +41,9 @@ const Target = z
       .optional()
       .describe("By the seed: as much power as may fail (f), or the least that stops the chain"),
     leader: z.literal("Current").optional().describe("Who leads when the fault begins"),
-    all: z.literal(true).optional(),
-  })
-  .refine((target) => countOf(target, SELECTORS) === 1, {
-    error: `needs exactly one of ${SELECTORS.join(", ")}`,
-  });
+    all: z.literal(true).optional().describe("Every validator"),
+  }),
+).describe("Whom the fault hits");
 export type Target = z.output<typeof Target>;
 
 const FAULT_KINDS = Object.keys(FaultShapes) as readonly (keyof typeof FaultShapes)[];
@@ -52,11 +53,7 @@ export type FaultKind = keyof typeof FaultShapes;
 export const ejectsTargets = ({ byzantine }: Fault): boolean =>
   byzantine !== undefined && byzantine.behaviour !== "Silent";
 
-const Fault = z
-  .strictObject({ target: Target, ...FaultShapes })
-  .refine((fault) => countOf(fault, FAULT_KINDS) === 1, {
-    error: `needs exactly one of ${FAULT_KINDS.join(", ")}`,
-  });
+const Fault = exactlyOne(FAULT_KINDS, z.strictObject({ target: Target, ...FaultShapes }));
 export type Fault = z.output<typeof Fault>;
 
 /** Which of its keys a fault sets. */
@@ -69,9 +66,16 @@ export function kindOf(fault: Fault): FaultKind {
 const Step = z.strictObject({
   name: z
     .string()
-    .regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, "must be lowercase letters, digits and dashes"),
+    .max(63)
+    .regex(/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/, "must be lowercase letters, digits and dashes")
+    .describe("Name of the step"),
   for: duration("How long its faults last"),
-  repeat: z.int().min(1).max(MAX_REPEAT).default(1),
+  repeat: z
+    .int()
+    .min(1)
+    .max(MAX_REPEAT)
+    .default(1)
+    .describe("How often it is run; the targets are chosen anew each time"),
   faults: z.array(Fault).min(1).max(MAX_FAULTS).describe("All at the same time"),
 });
 export type Step = z.output<typeof Step>;
@@ -107,22 +111,31 @@ const plannedMs = (spec: { baseline: number; steps: readonly Step[] }): number =
 export const ExperimentSpec = z
   .strictObject({
     networkRef: z
-      .strictObject({ name: z.string() })
+      .strictObject({ name: z.string().max(24).describe("Name of the TimeCoinNetwork") })
       .optional()
-      .describe("In a cluster: the network; a devnet is always a new one"),
+      .describe("In a cluster: the network, in the same namespace. Without it: the only one there"),
+    abort: z
+      .boolean()
+      .default(false)
+      .describe("In a cluster: set it to end the faults and the run"),
     seed: z.int().min(0).default(1).describe("Chooses the targets"),
     allowQuorumLoss: z
       .boolean()
       .default(false)
       .describe("Faults may take more than the network tolerates"),
     baseline: duration("Watched before the first fault").prefault("10s"),
-    deadline: duration("All is over by then").prefault("15m"),
-    load: Load.optional(),
+    deadline: duration(
+      "No step begins that would end later. In a cluster it also waits so long for its turn",
+    ).prefault("15m"),
+    load: Load.optional().describe("Payments during the whole run"),
     steps: z.array(Step).min(1).max(MAX_STEPS).describe("One after the other"),
     recovery: z
       .strictObject({ within: duration("All members are back, and the chain goes on") })
-      .prefault({ within: "60s" }),
-    slo: ServiceLevels.prefault({}),
+      .prefault({ within: "60s" })
+      .describe("After each step"),
+    slo: ServiceLevels.prefault({}).describe(
+      "Service levels; the run is Failed where one does not hold",
+    ),
   })
   .superRefine((spec, context) => {
     const refuse = (path: string, message: string): void =>

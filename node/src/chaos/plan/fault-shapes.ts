@@ -9,16 +9,18 @@ const direction = z
   .default("Both")
   .describe("What the targets send, what they receive, or both");
 
+const ProcessAction = z
+  .enum(["Kill", "PodDelete", "Pause"])
+  .describe(
+    "Kill: ended by SIGKILL. PodDelete: stopped in order, by SIGTERM. Pause: it stands still",
+  );
+export type ProcessAction = z.output<typeof ProcessAction>;
+
 export const FaultShapes = {
   process: z
-    .strictObject({
-      action: z
-        .enum(["Kill", "Pause"])
-        .describe(
-          "Kill: ended at once, and started again when the step is over. Pause: it stands still",
-        ),
-    })
-    .optional(),
+    .strictObject({ action: ProcessAction })
+    .optional()
+    .describe("The targets are away until the step is over"),
   network: z
     .strictObject({
       delay: duration("Time that each message takes longer"),
@@ -30,22 +32,26 @@ export const FaultShapes = {
       message: "is more than the delay",
       path: ["jitter"],
     })
-    .optional(),
+    .optional()
+    .describe("The targets' links are bad"),
   partition: z
     .strictObject({
       from: z.literal("Rest").default("Rest").describe("The targets stay connected to each other"),
       direction,
     })
-    .optional(),
+    .optional()
+    .describe("The targets' links are cut"),
   clock: z
     .strictObject({ skew: signedDuration("The targets' clocks are ahead by so much, or behind") })
-    .optional(),
+    .optional()
+    .describe("The targets' clocks are wrong"),
   disk: z
     .strictObject({
-      action: z.literal("Slow"),
+      action: z.literal("Slow").describe("What is wrong with them"),
       delay: duration("Time that each durable write takes longer"),
     })
-    .optional(),
+    .optional()
+    .describe("The targets' disks are bad"),
   byzantine: z
     .strictObject({
       behaviour: z
@@ -54,5 +60,6 @@ export const FaultShapes = {
           "Silent: it signs nothing. Equivocate: it proposes two blocks. DoubleVote: it votes for two. Who signs twice is ejected for good",
         ),
     })
-    .optional(),
+    .optional()
+    .describe("The targets lie"),
 };

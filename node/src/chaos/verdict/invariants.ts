@@ -75,10 +75,10 @@ function equalStateRoot({ chain }: Observations): Check {
   return noneOf("EqualStateRoot", faults, compared.length);
 }
 
-function coinsConserved({ chain: { members, genesisCoins } }: Observations): Check {
+function coinsConserved({ chain: { members, startCoins } }: Observations): Check {
   const faults = members
-    .filter(({ state }: MemberFacts) => state.coins !== genesisCoins)
-    .map(({ member, state }) => `${member.name} has ${state.coins - genesisCoins} satoshi more`);
+    .filter(({ state }: MemberFacts) => state.coins !== startCoins)
+    .map(({ member, state }) => `${member.name} has ${state.coins - startCoins} satoshi more`);
   return noneOf("CoinsConserved", faults, members.length);
 }
 

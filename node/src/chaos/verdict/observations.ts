@@ -25,7 +25,7 @@ export interface BlockFact {
 export interface StateFact {
   readonly height: number;
   readonly stateRoot: string;
-  /** Satoshi of all unspent outputs, fees and bonds. */
+  /** Satoshi of all unspent outputs, fees and bonds, and what convictions have burned during the run. */
   readonly coins: bigint;
 }
 
@@ -49,8 +49,8 @@ export interface ChainFacts {
   readonly contents: readonly BlockContent[];
   /** Members that gave no answer have no row. */
   readonly members: readonly MemberFacts[];
-  /** Satoshi that the genesis has made. */
-  readonly genesisCoins: bigint;
+  /** Satoshi that there were when the run began. */
+  readonly startCoins: bigint;
 }
 
 /** Whether a fault did what it should: one figure, measured three times. */

@@ -51,7 +51,7 @@ async function run(io: CliIo, file: string, command: Command): Promise<void> {
   throw new CommandEnd(VERDICT_CODES[outcome]);
 }
 
-/** Adds `chaos run`. */
+/** Adds `chaos run` and `chaos job`. */
 export function addChaosCommands(program: Command, io: CliIo): void {
   const chaos = program.command("chaos").description("experiments with faults, and a verdict");
   chaos
@@ -73,4 +73,12 @@ export function addChaosCommands(program: Command, io: CliIo): void {
     .option("--seed <number>", "instead of the experiment's own", wholeNumber(0, MAX_SEED))
     .option("--out <directory>", "for the report; a new one below chaos-reports if absent")
     .action((file: string, _options: RunOptions, command: Command) => run(io, file, command));
+  chaos
+    .command("job")
+    .description("what the operator starts for a TimeCoinChaos object; not for use by hand")
+    .argument("<folder>", "the files that the operator mounts")
+    .action(async (folder: string) => {
+      const { ClusterRunner } = await import("../../chaos/cluster/run-in-cluster.ts");
+      await new ClusterRunner(folder, (line) => io.err(`==> ${line}\n`)).serve();
+    });
 }

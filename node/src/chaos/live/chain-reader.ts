@@ -2,11 +2,12 @@
 // word is not enough for a certificate: the signatures are verified here.
 
 import { z } from "zod";
-import { fromHex, toHex } from "../../codec/hex.ts";
+import { fromHex } from "../../codec/hex.ts";
 import { voteSignBytes } from "../../codec/sign-bytes.ts";
 import { quorumPower } from "../../crypto/certificate.ts";
 import { verifySignature } from "../../crypto/verify.ts";
 import { type Genesis, genesisHashOf } from "../../genesis.ts";
+import { BURNED_PART } from "../../ledger/block-members.ts";
 import { PRECOMMIT } from "../../types/chain.ts";
 import type { Member } from "../plan/member.ts";
 import { askAll, type Question } from "../rpc-batch.ts";
@@ -36,7 +37,15 @@ const Block = z.object({
 
 const Satoshi = z.object({ satoshi: z.string().transform((text) => BigInt(text)) });
 const Info = z.object({ blocks: z.int(), stateroot: z.string(), supply: Satoshi, feePot: Satoshi });
-const Validators = z.object({ height: z.int(), members: z.array(z.object({ bond: Satoshi })) });
+const Validators = z.object({
+  height: z.int(),
+  members: z.array(z.object({ publicKey: z.string(), bond: Satoshi })),
+});
+
+interface State extends StateFact {
+  /** By validator key. */
+  readonly bonds: ReadonlyMap<string, bigint>;
+}
 
 /** Where a member is asked. */
 export interface MemberUrl {
@@ -49,16 +58,24 @@ const heights = (method: string, from: number, to: number): readonly Question[] 
   Array.from({ length: Math.max(0, to - from + 1) }, (_, n) => ({ method, params: [from + n] }));
 
 export class ChainReader {
-  readonly #genesis: Genesis;
+  /** The coins when the run began, and the bonds among them. */
+  #start: Pick<State, "coins" | "bonds">;
   readonly #genesisHash: Uint8Array;
   readonly #validators: ReadonlySet<string>;
   /** Members hold mostly the same signatures. */
   readonly #verified = new Map<string, boolean>();
 
-  constructor(genesis: Genesis) {
-    this.#genesis = genesis;
+  /** @param validators who vote during the run. */
+  constructor(genesis: Genesis, validators: readonly Member[]) {
+    const coins = genesis.allocations.reduce((sum, { amount }) => sum + amount, 0n);
+    this.#start = { coins, bonds: new Map() };
     this.#genesisHash = genesisHashOf(genesis);
-    this.#validators = new Set(genesis.validators.map(({ publicKey }) => toHex(publicKey)));
+    this.#validators = new Set(validators.map(({ publicKey }) => publicKey));
+  }
+
+  /** For a chain with a past: convictions may have burned some of the genesis's coins. */
+  async startFrom(url: string): Promise<void> {
+    this.#start = await this.#state(url);
   }
 
   /** Members that do not answer have no row. */
@@ -73,8 +90,20 @@ export class ChainReader {
     const source = members.find(({ member }) => member === whole?.member);
     const contents =
       source === undefined ? [] : await this.#contents(source.url, aboveHeight + 1, last);
-    const genesisCoins = this.#genesis.allocations.reduce((sum, { amount }) => sum + amount, 0n);
-    return { contents, members: answering, genesisCoins };
+    const counted = answering.map(({ state, ...facts }) => ({
+      ...facts,
+      state: { ...state, coins: state.coins + this.#burned(contents, state.height) },
+    }));
+    return { contents, members: counted, startCoins: this.#start.coins };
+  }
+
+  /** By the convictions of the run, up to a height. */
+  #burned(contents: readonly BlockContent[], upTo: number): bigint {
+    const keys = contents
+      .filter(({ height }) => height <= upTo)
+      .flatMap((block) => block.convicted);
+    const bonds = [...new Set(keys)].map((key) => this.#start.bonds.get(key) ?? 0n);
+    return bonds.reduce((sum, bond) => sum + bond / BURNED_PART, 0n);
   }
 
   async #membersFacts({ member, url }: MemberUrl, from: number): Promise<MemberFacts> {
@@ -91,7 +120,7 @@ export class ChainReader {
   }
 
   /** Both answers must be of one block; where one came between them, they are asked again. */
-  async #state(url: string): Promise<StateFact> {
+  async #state(url: string): Promise<State> {
     for (;;) {
       const questions = ["getblockchaininfo", "getvalidators"].map((method) => ({
         method,
@@ -100,9 +129,12 @@ export class ChainReader {
       const answers = await askAll(url, questions, z.unknown());
       const [info, validators] = [Info.parse(answers[0]), Validators.parse(answers[1])];
       if (info.blocks !== validators.height) continue;
-      const bonds = validators.members.reduce((sum, { bond }) => sum + bond.satoshi, 0n);
-      const coins = info.supply.satoshi + info.feePot.satoshi + bonds;
-      return { height: info.blocks, stateRoot: info.stateroot, coins };
+      const locked = validators.members.reduce((sum, { bond }) => sum + bond.satoshi, 0n);
+      const coins = info.supply.satoshi + info.feePot.satoshi + locked;
+      const bonds = new Map(
+        validators.members.map(({ publicKey, bond }) => [publicKey, bond.satoshi]),
+      );
+      return { height: info.blocks, stateRoot: info.stateroot, coins, bonds };
     }
   }
 

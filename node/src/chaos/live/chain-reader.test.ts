@@ -12,17 +12,25 @@ interface Question {
   readonly params: readonly number[];
 }
 
+const CONVICTED_AT = 4;
+
 /** What a member at this height answers; undefined for a block that it does not have. */
 function answerTo({ method, params: [height = 0] }: Question, head: number): unknown {
   const coins = { satoshi: "0" };
   if (method === "getblockchaininfo")
     return { blocks: head, stateroot: `root ${head}`, supply: coins, feePot: coins };
-  if (method === "getvalidators") return { height: head, members: [] };
+  const bond = { satoshi: head < CONVICTED_AT ? "1000" : "950" };
+  if (method === "getvalidators") return { height: head, members: [{ publicKey: "liar", bond }] };
   if (height > head) return undefined;
   const blockhash = height.toString(16).padStart(64, "0");
   if (method === "getblockhash") return blockhash;
   if (method === "getcommit") return { height, round: 0, blockhash, validators: 4, signers: [] };
-  return { height, stateroot: `root ${height}`, tx: [`tx ${height}`], evidence: [] };
+  return {
+    height,
+    stateroot: `root ${height}`,
+    tx: [`tx ${height}`],
+    evidence: height === CONVICTED_AT ? [{ publicKey: "liar" }] : [],
+  };
 }
 
 const servers: Server[] = [];
@@ -55,7 +63,19 @@ async function rpcAt(head: number): Promise<string> {
 it("reads the blocks of a member that has them all, although the first one is behind", async () => {
   const urls = [await rpcAt(3), await rpcAt(5), await rpcAt(4)];
   const places = twinMembers(3).map((member, place) => ({ member, url: urls[place] ?? "" }));
-  const { contents, members } = await new ChainReader(sampleGenesis()).read(places, 1);
+  const { contents, members } = await new ChainReader(sampleGenesis(), twinMembers(3)).read(
+    places,
+    1,
+  );
   expect(contents.map(({ txids }) => txids)).toEqual([["tx 2"], ["tx 3"], ["tx 4"], ["tx 5"]]);
   expect(members.map(({ state }) => state.height)).toEqual([3, 5, 4]);
+});
+
+it("counts what a conviction has burned, for the members that have its block", async () => {
+  const urls = [await rpcAt(3), await rpcAt(5)];
+  const places = twinMembers(2).map((member, place) => ({ member, url: urls[place] ?? "" }));
+  const reader = new ChainReader(sampleGenesis(), twinMembers(2));
+  await reader.startFrom(await rpcAt(1));
+  const { members, startCoins } = await reader.read(places, 1);
+  expect([startCoins, ...members.map(({ state }) => state.coins)]).toEqual([1000n, 1000n, 1000n]);
 });

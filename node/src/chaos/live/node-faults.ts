@@ -1,9 +1,11 @@
-// Faults inside the nodes of a devnet, by the admin API of each: begun, ended, and measured on the links.
+// Faults inside the nodes, by the admin API of each: begun, ended, and measured on the links.
 
 import { z } from "zod";
-import { type AdminCall, type AdminTarget, callAdmin } from "../../cli/admin-client.ts";
+import { type AdminCall, callAdmin } from "../../cli/admin-client.ts";
 import type { Fault as NodeFault } from "../../faults/fault-spec.ts";
 import { CodedError, reasonOf } from "../../types/errors.ts";
+import type { Member } from "../plan/member.ts";
+import type { UrlOf } from "./member-host.ts";
 
 const Links = z.object({
   links: z.array(z.object({ id: z.string(), rttMs: z.number().nullable() })),
@@ -21,11 +23,21 @@ export interface MeasuredLink {
   readonly rttMs: number;
 }
 
-export class NodeFaults {
-  readonly #targetOf: (name: string) => AdminTarget;
+/** The names of an experiment's faults begin so. Other faults of a node are left alone. */
+export const FAULT_PREFIX = "chaos-";
 
-  constructor(targetOf: (name: string) => AdminTarget) {
-    this.#targetOf = targetOf;
+export const isOfExperiment = ({ id }: { readonly id: string }): boolean =>
+  id.startsWith(FAULT_PREFIX);
+
+export class NodeFaults {
+  readonly #members: readonly Member[];
+  readonly #urlOf: UrlOf;
+  readonly #tokenFileOf: (name: string) => string;
+
+  constructor(members: readonly Member[], urlOf: UrlOf, tokenFileOf: (name: string) => string) {
+    this.#members = members;
+    this.#urlOf = urlOf;
+    this.#tokenFileOf = tokenFileOf;
   }
 
   /** Begins a fault, which the node itself ends after `ttlMs`. */
@@ -37,10 +49,14 @@ export class NodeFaults {
     await this.#call(name, { method: "DELETE", path: `/faults/${id}` });
   }
 
+  /** Ends what an earlier experiment has left. */
+  async endLeftovers(name: string): Promise<void> {
+    for (const { id } of (await this.#list(name)).filter(isOfExperiment)) await this.end(name, id);
+  }
+
   /** How often a fault has acted; 0 where the node has none of this id. */
   async hits(name: string, id: string): Promise<number> {
-    const { faults } = Listed.parse(await this.#call(name, { method: "GET", path: "/faults" }));
-    return faults.find((fault) => fault.id === id)?.hits ?? 0;
+    return (await this.#list(name)).find((fault) => fault.id === id)?.hits ?? 0;
   }
 
   /** The links over which a ping is answered. */
@@ -49,9 +65,16 @@ export class NodeFaults {
     return links.flatMap(({ id, rttMs }) => (rttMs === null ? [] : [{ peerId: id, rttMs }]));
   }
 
+  async #list(name: string) {
+    return Listed.parse(await this.#call(name, { method: "GET", path: "/faults" })).faults;
+  }
+
   async #call(name: string, call: AdminCall): Promise<unknown> {
+    const url = this.#urlOf(name, "admin");
+    if (url === undefined) throw new CodedError("CHAOS_FAULT", `${name} does not run`);
+    const nodeId = this.#members.find((member) => member.name === name)?.nodeId;
     try {
-      return await callAdmin(this.#targetOf(name), call);
+      return await callAdmin({ url, nodeId, tokenFile: this.#tokenFileOf(name) }, call);
     } catch (cause) {
       const reason = `${name}: ${call.method} ${call.path}: ${reasonOf(cause)}`;
       throw new CodedError("CHAOS_FAULT", reason, { cause });

@@ -1,73 +1,58 @@
-// A devnet as experiments see it: a new network of processes on this machine. Processes are killed and paused from
-// outside; everything else is asked of the nodes, as any client would.
+// A network of running nodes as experiments see it, on this machine or in a cluster. Their host kills and pauses them;
+// everything else is asked of the nodes, as any client would.
 
-import { setTimeout as sleepFor } from "node:timers/promises";
 import { z } from "zod";
-import { toHex } from "../../codec/hex.ts";
-import { type KeyPair, nodeIdOf } from "../../crypto/pure-keys.ts";
-import { type DevnetPlan, type NodePlan, opsUrlOf, rpcUrlOf } from "../../devnet/devnet-plan.ts";
-import type { Genesis } from "../../genesis.ts";
+import type { KeyPair } from "../../crypto/pure-keys.ts";
 import { type NodeStatus, NodeStatusSchema } from "../../ops/status-schema.ts";
-import { invariant } from "../../types/errors.ts";
-import type {
-  ChaosNetwork,
-  LoadPlan,
-  MemberStatus,
-  RunClock,
-  RunningLoad,
-} from "../chaos-network.ts";
+import { allOf } from "../all-of.ts";
+import type { ChaosNetwork, LoadPlan, MemberStatus, RunningLoad } from "../chaos-network.ts";
 import { RpcLoadNetwork } from "../load/rpc-load-network.ts";
 import { startLoad } from "../load/start-load.ts";
 import type { Member } from "../plan/member.ts";
 import { nodeFaultOf } from "../plan/node-fault.ts";
 import type { Hit } from "../plan/prediction.ts";
 import { askAll } from "../rpc-batch.ts";
+import { SYSTEM_CLOCK } from "../system-clock.ts";
 import type { ChainFacts } from "../verdict/observations.ts";
 import type { Reading } from "../verdict/proof.ts";
 import { quantile } from "../verdict/timeline.ts";
-import { ChainReader } from "./chain-reader.ts";
-import type { DevnetMembers } from "./devnet-members.ts";
-import type { NodeFaults } from "./node-faults.ts";
+import type { ChainReader, MemberUrl } from "./chain-reader.ts";
+import { type MemberHost, TTL_MARGIN_MS, type UrlOf } from "./member-host.ts";
+import { FAULT_PREFIX, isOfExperiment, type NodeFaults } from "./node-faults.ts";
 
 const STATUS_TIMEOUT_MS = 1_000;
+/** A frozen member, or the address of a pod that is gone, answers nothing. The payment then goes to the next one. */
+const LOAD_TIMEOUT_MS = 2_000;
 
 const Consensus = z.object({ leader: z.string() });
 
-/** The validators of a genesis by their names in the devnet's plan. */
-const membersOf = ({ validators }: Genesis): readonly Member[] =>
-  validators.map(({ name, publicKey, nodeKey }) => ({
-    name,
-    publicKey: toHex(publicKey),
-    nodeId: nodeIdOf(nodeKey),
-    power: 1,
-  }));
-
-export interface DevnetParts {
-  readonly plan: DevnetPlan;
-  readonly genesis: Genesis;
-  readonly processes: DevnetMembers;
+export interface LiveParts {
+  readonly members: readonly Member[];
+  readonly reader: ChainReader;
+  readonly urlOf: UrlOf;
+  readonly host: MemberHost;
   /** Of the funded account. */
   readonly keys: KeyPair;
   readonly faults: NodeFaults;
 }
 
-export class DevnetNetwork implements ChaosNetwork {
+export class LiveNetwork implements ChaosNetwork {
   readonly members: readonly Member[];
-  readonly #processes: DevnetMembers;
-  readonly #plans: ReadonlyMap<string, NodePlan>;
+  readonly #host: MemberHost;
+  readonly #urlOf: UrlOf;
   readonly #reader: ChainReader;
   readonly #keys: KeyPair;
   readonly #faults: NodeFaults;
   /** What a fault is called at the nodes. */
   readonly #ids = new Map<Hit, string>();
 
-  constructor({ plan, genesis, processes, keys, faults }: DevnetParts) {
+  constructor({ members, reader, urlOf, host, keys, faults }: LiveParts) {
     this.#keys = keys;
     this.#faults = faults;
-    this.members = membersOf(genesis);
-    this.#processes = processes;
-    this.#plans = new Map(plan.nodes.map((node) => [node.name, node]));
-    this.#reader = new ChainReader(genesis);
+    this.members = members;
+    this.#host = host;
+    this.#urlOf = urlOf;
+    this.#reader = reader;
   }
 
   async status(member: Member): Promise<MemberStatus | undefined> {
@@ -79,25 +64,24 @@ export class DevnetNetwork implements ChaosNetwork {
 
   async leader(): Promise<string | undefined> {
     const question = [{ method: "getconsensusinfo", params: [] }];
-    for (const member of this.members) {
-      const url = rpcUrlOf(this.#plan(member));
+    for (const { url } of this.#rpcUrls()) {
       const answers = await askAll(url, question, Consensus).catch(() => undefined);
       if (answers?.[0] !== undefined) return answers[0].leader;
     }
     return undefined;
   }
 
-  async inject(hit: Hit, ttlMs: number): Promise<void> {
+  async inject(hit: Hit, forMs: number): Promise<void> {
     const { fault, members } = hit;
     const told = nodeFaultOf(hit, this.members);
-    const id = `chaos-${this.#ids.size + 1}`;
+    const id = `${FAULT_PREFIX}${this.#ids.size + 1}`;
     this.#ids.set(hit, id);
     const begin = async ({ name }: Member): Promise<void> => {
-      if (told !== undefined) await this.#faults.begin(name, id, { ttlMs, ...told });
-      else if (fault.process?.action === "Kill") await this.#processes.kill(name);
-      else this.#processes.pause(name, ttlMs);
+      if (told !== undefined)
+        await this.#faults.begin(name, id, { ttlMs: forMs + TTL_MARGIN_MS, ...told });
+      if (fault.process !== undefined) await this.#host.takeAway(name, fault.process.action, forMs);
     };
-    await Promise.all(members.map(begin));
+    await allOf(members.map(begin));
   }
 
   async clear(hit: Hit): Promise<void> {
@@ -106,10 +90,9 @@ export class DevnetNetwork implements ChaosNetwork {
     if (id === undefined) return;
     const end = async ({ name }: Member): Promise<void> => {
       if (fault.process === undefined) await this.#faults.end(name, id);
-      else if (fault.process.action === "Kill") this.#processes.startAgain(name);
-      else this.#processes.resume(name);
+      else await this.#host.bringBack(name);
     };
-    await Promise.all(members.map(end));
+    await allOf(members.map(end));
   }
 
   async measure(hit: Hit): Promise<Reading> {
@@ -133,7 +116,7 @@ export class DevnetNetwork implements ChaosNetwork {
       signing: among(seen?.signedRecently ?? []),
       convicted: among(ejected),
       acting: hits.filter((count) => count > 0).length,
-      faulty: statuses.filter((status) => (status?.faults.length ?? 0) > 0).length,
+      faulty: statuses.filter((status) => status?.faults.some(isOfExperiment)).length,
       links: rttsMs.length,
       rttMs: quantile(rttsMs, 0.5),
     };
@@ -150,43 +133,44 @@ export class DevnetNetwork implements ChaosNetwork {
   }
 
   async startLoad(plan: LoadPlan): Promise<RunningLoad> {
-    const urls = this.members.map((member) => rpcUrlOf(this.#plan(member)));
-    const network = new RpcLoadNetwork(urls);
-    const [url = ""] = urls;
+    const urls = this.members.map(
+      ({ name }) =>
+        () =>
+          this.#urlOf(name, "rpc"),
+    );
+    const network = new RpcLoadNetwork(urls, LOAD_TIMEOUT_MS);
+    const url = this.#rpcUrls()[0]?.url ?? "";
     return await startLoad({ ...plan, url, network, keys: this.#keys, clock: SYSTEM_CLOCK });
   }
 
   crashes(): readonly string[] {
-    return this.#processes.crashes;
+    return this.#host.crashes;
   }
 
   async chain(aboveHeight: number): Promise<ChainFacts> {
-    const places = this.members.map((member) => ({ member, url: rpcUrlOf(this.#plan(member)) }));
-    return await this.#reader.read(places, aboveHeight);
+    return await this.#reader.read(this.#rpcUrls(), aboveHeight);
   }
 
   async #nodeStatus(member: Member): Promise<NodeStatus | undefined> {
+    const url = this.#urlOf(member.name, "ops");
+    if (url === undefined) return undefined;
     try {
       const signal = AbortSignal.timeout(STATUS_TIMEOUT_MS);
-      const response = await fetch(`${opsUrlOf(this.#plan(member))}/status`, { signal });
-      return NodeStatusSchema.parse(await response.json());
+      const response = await fetch(`${url}/status`, { signal });
+      const status = NodeStatusSchema.parse(await response.json());
+      // Another pod may have taken over the address.
+      return status.self.nodeId === member.nodeId ? status : undefined;
     } catch {
       // Whoever watches learns from the missing answer.
       return undefined;
     }
   }
 
-  #plan({ name }: Member): NodePlan {
-    const plan = this.#plans.get(name);
-    invariant(plan !== undefined, `the devnet has a node ${name}`);
-    return plan;
+  /** Of the members that have an address now. */
+  #rpcUrls(): readonly MemberUrl[] {
+    return this.members.flatMap((member) => {
+      const url = this.#urlOf(member.name, "rpc");
+      return url === undefined ? [] : [{ member, url }];
+    });
   }
 }
-
-/** The time of this machine. */
-export const SYSTEM_CLOCK: RunClock = {
-  nowMs: () => performance.now(),
-  sleep: async (durationMs, signal) => {
-    await sleepFor(durationMs, undefined, { signal }).catch(() => undefined);
-  },
-};

@@ -1,0 +1,660 @@
+# Generated from operator/src/api; do not edit.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    helm.sh/resource-policy: keep
+  name: timecoinchaos.timecoin.dev
+spec:
+  group: timecoin.dev
+  scope: Namespaced
+  names:
+    kind: TimeCoinChaos
+    listKind: TimeCoinChaosList
+    plural: timecoinchaos
+    singular: timecoinchaos
+    shortNames:
+      - tcx
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Network
+          type: string
+          jsonPath: .status.network
+        - name: State
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Complete")].reason
+        - name: Step
+          type: string
+          jsonPath: .status.step.name
+        - name: Verdict
+          type: string
+          jsonPath: .status.verdict
+        - name: Why
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Passed")].message
+          priority: 1
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: "One run of an experiment on a TimeCoinNetwork: faults, a load, and a verdict."
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+            spec:
+              type: object
+              properties:
+                networkRef:
+                  description: "In a cluster: the network, in the same namespace. Without it: the only one there"
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      maxLength: 24
+                      description: Name of the TimeCoinNetwork
+                  required:
+                    - name
+                abort:
+                  default: false
+                  description: "In a cluster: set it to end the faults and the run"
+                  type: boolean
+                seed:
+                  default: 1
+                  description: Chooses the targets
+                  type: integer
+                  minimum: 0
+                allowQuorumLoss:
+                  default: false
+                  description: Faults may take more than the network tolerates
+                  type: boolean
+                baseline:
+                  default: 10s
+                  description: Watched before the first fault
+                  type: string
+                  maxLength: 10
+                  pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                deadline:
+                  default: 15m
+                  description: No step begins that would end later. In a cluster it also waits so long for its turn
+                  type: string
+                  maxLength: 10
+                  pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                load:
+                  description: Payments during the whole run
+                  type: object
+                  properties:
+                    ratePerSecond:
+                      type: integer
+                      minimum: 1
+                      maximum: 2000
+                      description: Payments a second, whatever the network does
+                    accounts:
+                      default: 20
+                      description: Who pay each other
+                      type: integer
+                      minimum: 2
+                      maximum: 1000
+                    conflictingPermille:
+                      default: 0
+                      description: Payments that come with another one of the same coin
+                      type: integer
+                      minimum: 0
+                      maximum: 500
+                    invalidPermille:
+                      default: 0
+                      description: Payments with a false signature, besides
+                      type: integer
+                      minimum: 0
+                      maximum: 500
+                  required:
+                    - ratePerSecond
+                steps:
+                  minItems: 1
+                  maxItems: 32
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$
+                        description: Name of the step
+                      for:
+                        description: How long its faults last
+                        type: string
+                        maxLength: 10
+                        pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                      repeat:
+                        default: 1
+                        description: How often it is run; the targets are chosen anew each time
+                        type: integer
+                        minimum: 1
+                        maximum: 1000
+                      faults:
+                        minItems: 1
+                        maxItems: 16
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            target:
+                              type: object
+                              properties:
+                                role:
+                                  default: Validator
+                                  description: Among whom it chooses
+                                  type: string
+                                  enum:
+                                    - Validator
+                                members:
+                                  description: Exactly these
+                                  minItems: 1
+                                  maxItems: 256
+                                  type: array
+                                  items:
+                                    type: string
+                                    maxLength: 32
+                                count:
+                                  description: So many, by the seed
+                                  type: integer
+                                  minimum: 1
+                                  maximum: 256
+                                powerPercent:
+                                  description: At most this share of the voting power, by the seed
+                                  type: integer
+                                  minimum: 1
+                                  maximum: 100
+                                size:
+                                  description: "By the seed: as much power as may fail (f), or the least that stops the chain"
+                                  type: string
+                                  enum:
+                                    - MaxTolerated
+                                    - MinBreaking
+                                leader:
+                                  description: Who leads when the fault begins
+                                  type: string
+                                  enum:
+                                    - Current
+                                all:
+                                  description: Every validator
+                                  type: boolean
+                                  enum:
+                                    - true
+                              x-kubernetes-validations:
+                                - rule: "(has(self.members) ? 1 : 0) + (has(self.count) ? 1 : 0) + (has(self.powerPercent) ? 1 : 0) +
+                                    (has(self.size) ? 1 : 0) + (has(self.leader) ? 1 : 0) +
+                                    (has(self.all) ? 1 : 0) == 1"
+                                  message: needs exactly one of members, count, powerPercent, size, leader, all
+                              description: Whom the fault hits
+                            process:
+                              description: The targets are away until the step is over
+                              type: object
+                              properties:
+                                action:
+                                  type: string
+                                  enum:
+                                    - Kill
+                                    - PodDelete
+                                    - Pause
+                                  description: "Kill: ended by SIGKILL. PodDelete: stopped in order, by SIGTERM. Pause: it stands
+                                    still"
+                              required:
+                                - action
+                            network:
+                              description: The targets' links are bad
+                              type: object
+                              properties:
+                                delay:
+                                  description: Time that each message takes longer
+                                  type: string
+                                  maxLength: 10
+                                  pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                                jitter:
+                                  description: The delay varies by so much, up and down
+                                  type: string
+                                  maxLength: 10
+                                  pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                                lossPermille:
+                                  description: Packets that are sent again
+                                  type: integer
+                                  minimum: 1
+                                  maximum: 500
+                                direction:
+                                  default: Both
+                                  description: What the targets send, what they receive, or both
+                                  type: string
+                                  enum:
+                                    - Egress
+                                    - Ingress
+                                    - Both
+                              required:
+                                - delay
+                            partition:
+                              description: The targets' links are cut
+                              type: object
+                              properties:
+                                from:
+                                  default: Rest
+                                  description: The targets stay connected to each other
+                                  type: string
+                                  enum:
+                                    - Rest
+                                direction:
+                                  default: Both
+                                  description: What the targets send, what they receive, or both
+                                  type: string
+                                  enum:
+                                    - Egress
+                                    - Ingress
+                                    - Both
+                            clock:
+                              description: The targets' clocks are wrong
+                              type: object
+                              properties:
+                                skew:
+                                  description: The targets' clocks are ahead by so much, or behind
+                                  type: string
+                                  maxLength: 10
+                                  pattern: ^-?[1-9][0-9]{0,6}(ms|s|m)$
+                              required:
+                                - skew
+                            disk:
+                              description: The targets' disks are bad
+                              type: object
+                              properties:
+                                action:
+                                  type: string
+                                  enum:
+                                    - Slow
+                                  description: What is wrong with them
+                                delay:
+                                  description: Time that each durable write takes longer
+                                  type: string
+                                  maxLength: 10
+                                  pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                              required:
+                                - action
+                                - delay
+                            byzantine:
+                              description: The targets lie
+                              type: object
+                              properties:
+                                behaviour:
+                                  type: string
+                                  enum:
+                                    - Silent
+                                    - Equivocate
+                                    - DoubleVote
+                                  description: "Silent: it signs nothing. Equivocate: it proposes two blocks. DoubleVote: it votes for
+                                    two. Who signs twice is ejected for good"
+                              required:
+                                - behaviour
+                          required:
+                            - target
+                          x-kubernetes-validations:
+                            - rule: "(has(self.process) ? 1 : 0) + (has(self.network) ? 1 : 0) + (has(self.partition) ? 1 : 0) +
+                                (has(self.clock) ? 1 : 0) + (has(self.disk) ? 1 : 0) +
+                                (has(self.byzantine) ? 1 : 0) == 1"
+                              message: needs exactly one of process, network, partition, clock, disk, byzantine
+                        description: All at the same time
+                    required:
+                      - name
+                      - for
+                      - faults
+                  description: One after the other
+                recovery:
+                  description: After each step
+                  default:
+                    within: 60s
+                  type: object
+                  properties:
+                    within:
+                      description: All members are back, and the chain goes on
+                      type: string
+                      maxLength: 10
+                      pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                  required:
+                    - within
+                slo:
+                  description: Service levels; the run is Failed where one does not hold
+                  default:
+                    noProgress: 15s
+                    catchUp: 60s
+                    lostTransactions: 0
+                  type: object
+                  properties:
+                    blockIntervalP99:
+                      description: From one block to the next, 99 of 100
+                      type: string
+                      maxLength: 10
+                      pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                    finalityP50:
+                      description: From sending a payment to its finality, half of them
+                      type: string
+                      maxLength: 10
+                      pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                    finalityP99:
+                      description: The same, 99 of 100
+                      type: string
+                      maxLength: 10
+                      pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                    noProgress:
+                      default: 15s
+                      description: Longest time without a block
+                      type: string
+                      maxLength: 10
+                      pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                    catchUp:
+                      default: 60s
+                      description: Until a member is back after its fault
+                      type: string
+                      maxLength: 10
+                      pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                    lostTransactions:
+                      default: 0
+                      description: Payments that were taken and never final
+                      type: integer
+                      minimum: 0
+              required:
+                - steps
+              x-kubernetes-validations:
+                - rule: has(self.networkRef) == has(oldSelf.networkRef) && (!has(self.networkRef) || self.networkRef
+                    == oldSelf.networkRef)
+                  message: "only abort can be changed: delete the experiment and apply it again"
+                  fieldPath: .networkRef
+                - rule: has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed)
+                  message: "only abort can be changed: delete the experiment and apply it again"
+                  fieldPath: .seed
+                - rule: has(self.allowQuorumLoss) == has(oldSelf.allowQuorumLoss) && (!has(self.allowQuorumLoss) ||
+                    self.allowQuorumLoss == oldSelf.allowQuorumLoss)
+                  message: "only abort can be changed: delete the experiment and apply it again"
+                  fieldPath: .allowQuorumLoss
+                - rule: has(self.baseline) == has(oldSelf.baseline) && (!has(self.baseline) || self.baseline ==
+                    oldSelf.baseline)
+                  message: "only abort can be changed: delete the experiment and apply it again"
+                  fieldPath: .baseline
+                - rule: has(self.deadline) == has(oldSelf.deadline) && (!has(self.deadline) || self.deadline ==
+                    oldSelf.deadline)
+                  message: "only abort can be changed: delete the experiment and apply it again"
+                  fieldPath: .deadline
+                - rule: has(self.load) == has(oldSelf.load) && (!has(self.load) || self.load == oldSelf.load)
+                  message: "only abort can be changed: delete the experiment and apply it again"
+                  fieldPath: .load
+                - rule: has(self.steps) == has(oldSelf.steps) && (!has(self.steps) || self.steps == oldSelf.steps)
+                  message: "only abort can be changed: delete the experiment and apply it again"
+                  fieldPath: .steps
+                - rule: has(self.recovery) == has(oldSelf.recovery) && (!has(self.recovery) || self.recovery ==
+                    oldSelf.recovery)
+                  message: "only abort can be changed: delete the experiment and apply it again"
+                  fieldPath: .recovery
+                - rule: has(self.slo) == has(oldSelf.slo) && (!has(self.slo) || self.slo == oldSelf.slo)
+                  message: "only abort can be changed: delete the experiment and apply it again"
+                  fieldPath: .slo
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: 0
+                  description: Generation of the spec that this status is about
+                network:
+                  type: string
+                  maxLength: 253
+                  description: The network that it runs on
+                job:
+                  type: string
+                  maxLength: 253
+                  description: The Job of its runner, whose log tells the run
+                startTime:
+                  type: string
+                  maxLength: 40
+                  format: date-time
+                  description: When that Job was made
+                completionTime:
+                  type: string
+                  maxLength: 40
+                  format: date-time
+                  description: When the verdict was written
+                step:
+                  description: The step that began last
+                  type: object
+                  properties:
+                    index:
+                      type: integer
+                      description: Its place, from 0 on
+                    name:
+                      type: string
+                      maxLength: 1024
+                      description: Its name
+                    repetition:
+                      type: integer
+                      description: Which run of the step, from 1 on
+                  required:
+                    - index
+                    - name
+                    - repetition
+                resolved:
+                  maxItems: 64
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      step:
+                        type: string
+                        maxLength: 1024
+                        description: Name of the step
+                      repetition:
+                        type: integer
+                        description: Which run of the step, from 1 on
+                      kind:
+                        type: string
+                        maxLength: 1024
+                        description: Kind of the fault
+                      members:
+                        maxItems: 256
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 32
+                        description: The targets
+                      power:
+                        type: integer
+                        description: Their voting power
+                      predicted:
+                        type: string
+                        enum:
+                          - SafeAndLive
+                          - SafeMayHalt
+                        description: Whether blocks must go on during the step
+                    required:
+                      - step
+                      - repetition
+                      - kind
+                      - members
+                      - power
+                      - predicted
+                  description: Whom the newest faults hit
+                injection:
+                  maxItems: 64
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      step:
+                        type: string
+                        maxLength: 1024
+                        description: Name of the step
+                      repetition:
+                        type: integer
+                        description: Which run of the step, from 1 on
+                      kind:
+                        type: string
+                        maxLength: 1024
+                        description: Kind of the fault
+                      metric:
+                        type: string
+                        maxLength: 1024
+                        description: What was measured
+                      before:
+                        type: string
+                        maxLength: 1024
+                        description: Before the fault
+                      during:
+                        type: string
+                        maxLength: 1024
+                        description: At the end of the fault
+                      after:
+                        type: string
+                        maxLength: 1024
+                        description: After the fault
+                      bit:
+                        type: boolean
+                        description: The fault had its effect
+                      cleared:
+                        type: boolean
+                        description: The fault is gone
+                    required:
+                      - step
+                      - repetition
+                      - kind
+                      - metric
+                      - before
+                      - during
+                      - after
+                      - bit
+                      - cleared
+                  description: The proof of the newest faults
+                down:
+                  maxItems: 256
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      member:
+                        type: string
+                        maxLength: 32
+                        description: Name of the member
+                      action:
+                        type: string
+                        enum:
+                          - Kill
+                          - PodDelete
+                        description: How its pod is ended
+                    required:
+                      - member
+                      - action
+                  description: Members that have no pod until the step is over
+                verdict:
+                  type: string
+                  enum:
+                    - Passed
+                    - Failed
+                    - Inconclusive
+                  description: Absent until the run is over
+                checks:
+                  maxItems: 64
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 1024
+                        description: Name of the check
+                      result:
+                        type: string
+                        enum:
+                          - Pass
+                          - Fail
+                          - NotMeasured
+                        description: Whether it held
+                      observed:
+                        type: string
+                        maxLength: 1024
+                        description: What was seen
+                      limit:
+                        type: string
+                        maxLength: 1024
+                        description: What is allowed
+                    required:
+                      - name
+                      - result
+                      - observed
+                      - limit
+                  description: What the verdict rests on
+                reportRef:
+                  type: object
+                  properties:
+                    configMap:
+                      type: string
+                      maxLength: 253
+                      description: ConfigMap with junit.xml, report.json.gz and chart.svg
+                  required:
+                    - configMap
+                  description: The report. It is deleted with this object
+                conditions:
+                  maxItems: 16
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                        description: Name of the condition
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                        description: Whether it holds
+                      observedGeneration:
+                        description: Generation of the spec that it was judged on
+                        type: integer
+                        minimum: 0
+                      lastTransitionTime:
+                        type: string
+                        maxLength: 40
+                        description: When the status changed last
+                        format: date-time
+                      reason:
+                        type: string
+                        maxLength: 128
+                        pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                        description: Why, as a stable name for programs
+                      message:
+                        type: string
+                        maxLength: 2048
+                        description: Why, as a sentence for people
+                    required:
+                      - type
+                      - status
+                      - lastTransitionTime
+                      - reason
+                      - message
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  description: What the operator found, one entry for each question
+          required:
+            - spec
+          x-kubernetes-validations:
+            - rule: self.metadata.name.size() <= 48
+              message: the name must have at most 48 characters
+              fieldPath: .metadata.name

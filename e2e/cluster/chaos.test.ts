@@ -1,0 +1,137 @@
+// TimeCoinChaos on a real cluster: from `kubectl apply` to each kind of end. One network serves all runs in turn, so
+// each of them also shows that the one before gave its permit back.
+
+import { inspect } from "node:util";
+import { gunzipSync } from "node:zlib";
+import { describe, expect, it } from "vitest";
+import { ChaosStatusSchema } from "../../operator/src/api/chaos.ts";
+import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { killAllProcesses } from "../tools/network/pod-processes.ts";
+import { fromRoot } from "../tools/network/product-images.ts";
+import { smallNetwork, useCluster } from "./setup.ts";
+
+const WAIT_MS = 180_000;
+const CHAIN = { id: "demo", profile: "Devnet", genesis: { create: { faultInjection: true } } };
+
+const step = (name: string, length: string, fault: object) => ({
+  name,
+  for: length,
+  faults: [{ target: { count: 1 }, ...fault }],
+});
+
+/** All that a command has said where it failed. */
+const refusalOf = (command: Promise<unknown>): Promise<string> =>
+  command.then(
+    () => "it was taken",
+    (error: unknown) => inspect(error, { depth: 4 }),
+  );
+
+describe("experiments on a network of four validators", () => {
+  const fixture = useCluster("chaos");
+  const kubectl = (...args: readonly string[]) =>
+    fixture().kube.run(args, { timeoutMs: 2 * WAIT_MS });
+  const network = () => new NetworkHandle(fixture().kube, "demo");
+
+  const apply = (name: string, spec: object) =>
+    fixture().kube.apply({
+      apiVersion: "timecoin.dev/v1alpha1",
+      kind: "TimeCoinChaos",
+      metadata: { name },
+      spec: { baseline: "1s", ...spec },
+    });
+
+  const until = (name: string, what: string) =>
+    kubectl("wait", `tcx/${name}`, `--for=${what}`, `--timeout=${WAIT_MS}ms`);
+
+  /** Its status after the verdict. `end` is the verdict, how the run ended, and why. */
+  async function completed(name: string) {
+    await until(name, "condition=Complete");
+    const status = ChaosStatusSchema.parse((await fixture().kube.find("tcx", name))?.status);
+    const condition = (type: string) => status.conditions?.find((each) => each.type === type);
+    return {
+      ...status,
+      end: `${status.verdict}, ${condition("Complete")?.reason}: ${condition("Passed")?.message}`,
+    };
+  }
+
+  it("need a genesis that allows faults, which a Mainnet cannot have", async () => {
+    const { kube, product } = fixture();
+    const mainnet = smallNetwork("demo", product, { chain: { ...CHAIN, profile: "Mainnet" } });
+    expect(await refusalOf(kube.apply(mainnet))).toContain("not allowed on Mainnet");
+    await kube.apply(smallNetwork("demo", product, { chain: CHAIN }));
+  });
+
+  it("are taken as the scenario files have them, and not with two faults in one", async () => {
+    await kubectl("apply", "--dry-run=server", "-f", fromRoot("e2e/scenarios"));
+    const steps = [step("two", "1s", { partition: {}, clock: { skew: "1s" } })];
+    expect(await refusalOf(apply("two", { steps }))).toContain("needs exactly one of");
+  });
+
+  it("are refused where they would take the quorum, unless both file and owner allow it", async () => {
+    await kubectl("apply", "-f", fromRoot("e2e/scenarios/quorum-lost.yaml"));
+    expect((await completed("quorum-lost")).end).toMatch(
+      /^Inconclusive, Refused: .*AllowQuorumLoss/,
+    );
+    await apply("unsaid", { steps: [step("cut", "5s", { target: { count: 2 }, partition: {} })] });
+    expect((await completed("unsaid")).end).toMatch(/^Inconclusive, Refused: CHAOS_QUORUM/);
+  });
+
+  it("are Inconclusive where the runner dies, and the member comes back", async () => {
+    await apply("dies", { steps: [step("down", "10m", { process: { action: "PodDelete" } })] });
+    await until("dies", "jsonpath={.status.down[0].action}=PodDelete");
+    const { kube } = fixture();
+    await killAllProcesses(kube, await kube.list("pods", "timecoin.dev/experiment=dies"));
+    expect((await completed("dies")).end).toMatch(/^Inconclusive, RunnerFailed: .*exit code 137/);
+  });
+
+  it("can be aborted, and changed in no other way", async () => {
+    await apply("long", { steps: [step("slow", "10m", { network: { delay: "20ms" } })] });
+    await until("long", "jsonpath={.status.step.name}=slow");
+    const patch = (spec: object) =>
+      kubectl("patch", "tcx/long", "--type=merge", "-p", JSON.stringify({ spec }));
+    const steps = [step("slow", "9m", { network: { delay: "20ms" } })];
+    expect(await refusalOf(patch({ steps }))).toContain("only abort can be changed");
+    await patch({ abort: true });
+    expect((await completed("long")).end).toMatch(/^Inconclusive, Aborted: the run was stopped/);
+    const statuses = [...(await network().nodeStatuses()).values()];
+    expect(statuses.map(({ faults }) => faults)).toEqual([[], [], [], []]);
+  });
+
+  it("are Passed where the network bears a killed leader and a partition", async () => {
+    const before = (await network().pods()).map(({ metadata }) => metadata.uid);
+    await apply("good", {
+      load: { ratePerSecond: 5, conflictingPermille: 100, invalidPermille: 100 },
+      steps: [
+        step("crash", "6s", { target: { leader: "Current" }, process: { action: "Kill" } }),
+        step("cut", "4s", { partition: {} }),
+      ],
+    });
+    const { end, resolved, injection } = await completed("good");
+    expect(end).toMatch(/^Passed, Finished/);
+    expect(injection).toMatchObject([
+      { during: "0 of 1" },
+      { before: "3", during: "0", after: "3" },
+    ]);
+    const replaced = (await network().pods()).filter(
+      ({ metadata }) => !before.includes(metadata.uid),
+    );
+    expect(replaced.map(({ metadata }) => metadata.labels?.["timecoin.dev/member"])).toEqual(
+      resolved?.[0]?.members,
+    );
+    const report = await fixture().kube.find("configmap", "good-report");
+    expect(report?.data?.["junit.xml"]).toContain('failures="0" errors="0"');
+    expect(report?.data?.["chart.svg"]).toContain("</svg>");
+    const packed = report?.["binaryData"] as Record<string, string>;
+    const json = gunzipSync(Buffer.from(packed["report.json.gz"] ?? "", "base64"));
+    expect(JSON.parse(String(json))).toMatchObject({ outcome: "Passed" });
+  });
+
+  it("are Failed where a service level does not hold", async () => {
+    const steps = [step("frozen", "5s", { process: { action: "Pause" } })];
+    await apply("bad", { load: { ratePerSecond: 5 }, steps, slo: { finalityP99: "1ms" } });
+    const { end, injection } = await completed("bad");
+    expect(end).toMatch(/^Failed, Finished: FinalityP99/);
+    expect(injection).toMatchObject([{ bit: true, cleared: true }]);
+    expect((await kubectl("events", "--for=tcx/bad")).stdout).toContain("StepStarted");
+  });
+});

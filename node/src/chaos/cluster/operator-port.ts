@@ -1,0 +1,23 @@
+// The one port of the runner, where the operator calls (plan/runner-protocol.ts).
+
+import { once } from "node:events";
+import type { Server } from "node:http";
+import { json } from "node:stream/consumers";
+import { createServer } from "../../adapters/node-http.ts";
+import { RUNNER_PORT, type RunnerAnswer, RunnerRequest } from "../plan/runner-protocol.ts";
+
+const MAX_REQUEST_BYTES = 256 * 1024;
+
+export async function openOperatorPort(
+  answer: (request: RunnerRequest) => RunnerAnswer,
+): Promise<Server> {
+  const server = createServer((request, response) => {
+    const isBounded = Number(request.headers["content-length"]) <= MAX_REQUEST_BYTES;
+    if (!isBounded) return void response.writeHead(413).end();
+    json(request)
+      .then((body) => response.end(JSON.stringify(answer(RunnerRequest.parse(body)))))
+      .catch(() => response.writeHead(400).end());
+  });
+  await once(server.listen(RUNNER_PORT), "listening");
+  return server;
+}

@@ -1,0 +1,88 @@
+// The members of a network as pods. The runner cannot touch a pod: it lists who must be down, the operator does it,
+// and the operator's next requests show whether it has happened (docs/adr/0041).
+
+import { CodedError } from "../../types/errors.ts";
+import type { RunClock } from "../chaos-network.ts";
+import type { MemberHost } from "../live/member-host.ts";
+import type { ProcessAction } from "../plan/fault-shapes.ts";
+import type { HeldDown, RunnerRequest } from "../plan/runner-protocol.ts";
+
+const LOOK_MS = 100;
+/** For the cluster to remove or make a pod. */
+const POD_MS = 90_000;
+/** The longest that a node stands still. SIGKILL comes long before. */
+const FREEZE_MS = 60_000;
+/** A paused node cannot be woken. It wakes so long after its step, which leaves time to measure it. */
+const PAUSE_MARGIN_MS = 3_000;
+
+export interface PodMembersParts {
+  readonly names: readonly string[];
+  /** Makes a node stand still for so long. */
+  readonly freeze: (name: string, forMs: number) => Promise<void>;
+  readonly clock: RunClock;
+  /** Of the run. It is aborted here where the cluster spoils the experiment. */
+  readonly stop: AbortController;
+}
+
+export class PodMembers implements MemberHost {
+  readonly crashes: string[] = [];
+  readonly #parts: PodMembersParts;
+  readonly #down = new Map<string, HeldDown[number]["action"]>();
+  #pods: RunnerRequest["pods"] | undefined;
+
+  constructor(parts: PodMembersParts) {
+    this.#parts = parts;
+  }
+
+  get down(): HeldDown {
+    return Array.from(this.#down, ([member, action]) => ({ member, action }));
+  }
+
+  addressOf(name: string): string | undefined {
+    return this.#pods?.[name]?.address;
+  }
+
+  /** Takes the pods as the operator sees them now. What happened before the first look does not count. */
+  see(pods: RunnerRequest["pods"]): void {
+    const known = this.#pods ?? pods;
+    this.#pods = pods;
+    for (const name of this.#parts.names.filter((one) => !this.#down.has(one))) {
+      const [before, now] = [known[name], pods[name]];
+      if (before !== undefined && before.uid !== now?.uid)
+        this.#parts.stop.abort(`the pod of ${name} was deleted, and not by this experiment`);
+      else if (now !== undefined && now.ends > (before?.ends ?? 0))
+        this.crashes.push(`${name} ${now.lastEnd}`);
+    }
+  }
+
+  async takeAway(name: string, action: ProcessAction, forMs: number): Promise<void> {
+    const { freeze } = this.#parts;
+    if (action === "Pause") return await freeze(name, forMs + PAUSE_MARGIN_MS);
+    if (action === "Kill") await freeze(name, FREEZE_MS);
+    this.#down.set(name, action);
+    if (action === "PodDelete") await this.#untilPod(name, "removed");
+  }
+
+  async bringBack(name: string): Promise<void> {
+    if (!this.#down.has(name)) return;
+    // Also where the run is stopped: a frozen process must not be left behind.
+    await this.#untilPod(name, "removed");
+    this.#down.delete(name);
+    await this.#untilPod(name, "made");
+  }
+
+  /** A cluster that does not act is no failure of the network, so it stops the run. */
+  async #untilPod(name: string, wanted: "removed" | "made"): Promise<void> {
+    const { clock, stop } = this.#parts;
+    const endMs = clock.nowMs() + POD_MS;
+    const never = new AbortController().signal;
+    while ((this.#pods?.[name] === undefined) !== (wanted === "removed")) {
+      if (clock.nowMs() > endMs) {
+        const reason = `the pod of ${name} was not ${wanted} within ${POD_MS / 1_000} s`;
+        stop.abort(reason);
+        throw new CodedError("CHAOS_FAULT", reason);
+      }
+      await clock.sleep(LOOK_MS, never);
+    }
+  }
+}

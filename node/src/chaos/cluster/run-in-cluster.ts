@@ -1,0 +1,151 @@
+// `time-cli chaos job`: the runner of a TimeCoinChaos object (docs/adr/0041). It does nothing before the operator has
+// called, and stops when the operator no longer does. It keeps its result until the operator has stored it.
+
+import { isIPv6 } from "node:net";
+import { join } from "node:path";
+import { readKeyFile, readText } from "../../adapters/local-files.ts";
+import { DEFAULT_PORTS } from "../../config.ts";
+import { type Genesis, parseGenesis } from "../../genesis.ts";
+import { CodedError, orThrow, reasonOf } from "../../types/errors.ts";
+import { runExperiment } from "../experiment-run.ts";
+import { ChainReader } from "../live/chain-reader.ts";
+import { LiveNetwork } from "../live/live-network.ts";
+import type { UrlOf } from "../live/member-host.ts";
+import { FAULT_PREFIX, NodeFaults } from "../live/node-faults.ts";
+import { checkPlan } from "../plan/check-plan.ts";
+import type { Member } from "../plan/member.ts";
+import { experimentOf } from "../plan/parse-experiment.ts";
+import {
+  Assignment,
+  RUNNER_FILES,
+  type RunnerAnswer,
+  type RunResult,
+} from "../plan/runner-protocol.ts";
+import { SYSTEM_CLOCK as clock } from "../system-clock.ts";
+import { reportFilesOf } from "../verdict/report-files.ts";
+import { openOperatorPort } from "./operator-port.ts";
+import { PodMembers } from "./pod-members.ts";
+import { ProgressNotes, resultOf } from "./run-progress.ts";
+
+/** Longer than a change of the operator's leader takes. */
+const SILENCE_MS = 60_000;
+/** A NetworkPolicy takes a moment to know a new pod. */
+const REACH_MS = 30_000;
+const REACH_AGAIN_MS = 500;
+const REFUSALS: ReadonlySet<string> = new Set(["CHAOS_EXPERIMENT", "CHAOS_TARGET", "CHAOS_QUORUM"]);
+
+function errorOf(error: unknown): NonNullable<RunnerAnswer["error"]> {
+  if (!(error instanceof CodedError)) return { isRefusal: false, message: reasonOf(error) };
+  const { code, message, action } = error;
+  return { isRefusal: REFUSALS.has(code), message: `${code}: ${message}. ${action}` };
+}
+
+export class ClusterRunner {
+  readonly #folder: string;
+  readonly #say: (line: string) => void;
+  readonly #assignment: Assignment;
+  readonly #genesis: Genesis;
+  readonly #members: readonly Member[];
+  readonly #faults: NodeFaults;
+  readonly #pods: PodMembers;
+  readonly #notes = new ProgressNotes();
+  readonly #stop = new AbortController();
+  #end: Pick<RunnerAnswer, "result" | "error"> = {};
+
+  /** @param folder holds the RUNNER_FILES. */
+  constructor(folder: string, say: (line: string) => void) {
+    this.#folder = folder;
+    this.#say = say;
+    this.#assignment = Assignment.parse(JSON.parse(readText(this.#path("assignment"))));
+    this.#genesis = orThrow(parseGenesis(readText(this.#path("genesis"))));
+    this.#members = this.#assignment.members.map((member) => ({ ...member, power: 1 }));
+    this.#faults = new NodeFaults(this.#members, this.#urlOf, () => this.#path("token"));
+    this.#pods = new PodMembers({
+      names: this.#members.map(({ name }) => name),
+      freeze: (name, ttlMs) =>
+        this.#faults.begin(name, `${FAULT_PREFIX}pause`, { ttlMs, process: { action: "Pause" } }),
+      clock,
+      stop: this.#stop,
+    });
+  }
+
+  /** Resolves when the operator has the result, or after SIGTERM once the faults are ended. */
+  async serve(): Promise<void> {
+    const [called, dismissed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const stop = this.#stop;
+    let silence: NodeJS.Timeout | undefined;
+    process.once("SIGTERM", () => {
+      stop.abort("the pod of the runner was deleted");
+      called.resolve();
+      dismissed.resolve();
+    });
+    const server = await openOperatorPort(({ order, pods }) => {
+      clearTimeout(silence);
+      silence = setTimeout(() => stop.abort("the operator no longer calls"), SILENCE_MS).unref();
+      if (order !== "Run") stop.abort("spec.abort was set");
+      if (order === "Exit") dismissed.resolve();
+      this.#pods.see(pods);
+      called.resolve();
+      return { progress: this.#notes.progress, down: this.#pods.down, ...this.#end };
+    });
+    this.#say("waiting for the operator");
+    await called.promise;
+    this.#end = await this.#run().then(
+      (result) => ({ result }),
+      (error: unknown) => ({ error: errorOf(error) }),
+    );
+    const { result, error } = this.#end;
+    this.#say(error?.message ?? [result?.verdict, ...(result?.reasons ?? [])].join("\n  "));
+    await dismissed.promise;
+    server.close();
+  }
+
+  async #run(): Promise<RunResult> {
+    const { name, namespace } = this.#assignment;
+    const { spec } = orThrow(experimentOf(this.#assignment.spec, name));
+    orThrow(checkPlan(spec, this.#members));
+    await this.#reachAll();
+    const reader = new ChainReader(this.#genesis, this.#members);
+    await reader.startFrom(this.#urlOf(this.#members[0]?.name ?? "", "rpc") ?? "");
+    const network = new LiveNetwork({
+      members: this.#members,
+      reader,
+      urlOf: this.#urlOf,
+      host: this.#pods,
+      faults: this.#faults,
+      keys: readKeyFile(this.#path("loadKey")),
+    });
+    const replay = `kubectl -n ${namespace} get tcx ${name} -o yaml | kubectl replace --force -f -`;
+    const run = { name, seed: spec.seed, startedAt: new Date().toISOString(), replay };
+    const told = { stop: this.#stop.signal, say: this.#say, listener: this.#notes };
+    const seen = await runExperiment({ spec, network, clock, ...told });
+    return resultOf(reportFilesOf(run, spec, seen));
+  }
+
+  /** Every member must answer before the run. What a runner that died has left there is ended. */
+  async #reachAll(): Promise<void> {
+    const { signal } = this.#stop;
+    const endMs = clock.nowMs() + REACH_MS;
+    for (;;) {
+      try {
+        await Promise.all(this.#members.map(({ name }) => this.#faults.endLeftovers(name)));
+        return;
+      } catch (error) {
+        if (signal.aborted || clock.nowMs() > endMs) throw error;
+        await clock.sleep(REACH_AGAIN_MS, signal);
+      }
+    }
+  }
+
+  readonly #urlOf: UrlOf = (name, port) => {
+    const address = this.#pods.addressOf(name);
+    if (address === undefined) return undefined;
+    const host = isIPv6(address) ? `[${address}]` : address;
+    const scheme = port === "admin" ? "https" : "http";
+    return `${scheme}://${host}:${DEFAULT_PORTS[this.#genesis.profile][port]}`;
+  };
+
+  #path(file: keyof typeof RUNNER_FILES): string {
+    return join(this.#folder, RUNNER_FILES[file]);
+  }
+}

@@ -1,0 +1,53 @@
+// A run as the operator is told of it: the steps so far, and the result.
+
+import type { BegunStep, StepListener } from "../experiment-run.ts";
+import { kindOf } from "../plan/experiment.ts";
+import { powerOf } from "../plan/member.ts";
+import { MAX_ROWS, MAX_TEXT, type RunProgress, type RunResult } from "../plan/runner-protocol.ts";
+import type { Injection, StepFacts } from "../verdict/observations.ts";
+import type { ReportFiles } from "../verdict/report-files.ts";
+
+export class ProgressNotes implements StepListener {
+  progress: RunProgress = { resolved: [], injection: [] };
+
+  began({ index, name, repetition, hits, prediction }: BegunStep): void {
+    const rows = hits.map(({ fault, members }) => ({
+      step: name,
+      repetition,
+      kind: kindOf(fault),
+      members: members.map((member) => member.name),
+      power: powerOf(members),
+      predicted: prediction,
+    }));
+    const resolved = [...this.progress.resolved, ...rows].slice(-MAX_ROWS);
+    this.progress = { ...this.progress, step: { index, name, repetition }, resolved };
+  }
+
+  ended({ name: step, repetition, injections }: StepFacts): void {
+    const rows = injections.map((one) => {
+      const { kind, metric, before, during, after, hasBitten: bit, isCleared: cleared } = one;
+      return { step, repetition, kind, metric, before, during, after, bit, cleared };
+    });
+    const injection = [...this.progress.injection, ...rows].slice(-MAX_ROWS);
+    this.progress = { ...this.progress, injection };
+  }
+}
+
+function injectedOf(injections: readonly Injection[]): RunResult["injected"] {
+  if (injections.length === 0) return "NotMeasured";
+  if (injections.some(({ hasBitten }) => !hasBitten)) return "DidNotBite";
+  return injections.every(({ isCleared }) => isCleared) ? "AllBit" : "NotCleared";
+}
+
+export const resultOf = ({ report, files }: ReportFiles): RunResult => ({
+  verdict: report.outcome,
+  reasons: [...report.reasons],
+  checks: report.checks.map(({ name, result, observed, limit }) => ({
+    name,
+    result,
+    observed: observed.slice(0, MAX_TEXT),
+    limit,
+  })),
+  injected: injectedOf(report.steps.flatMap(({ injections }) => injections)),
+  files,
+});

@@ -1,0 +1,117 @@
+// What the operator and the runner of an experiment tell each other (docs/adr/0041). The runner reads its assignment
+// from a file. The operator posts a RunnerRequest every second, and gets a RunnerAnswer. The two programs may be of
+// different versions, so these schemas only grow. Pure.
+
+import { z } from "zod";
+import { MAX_VALIDATORS } from "../../types/limits.ts";
+
+export const RUNNER_PORT = 8080;
+
+/** In the folder that `time-cli chaos job` is given. */
+export const RUNNER_FILES = {
+  assignment: "assignment.json",
+  genesis: "genesis.json",
+  token: "admin-token",
+  loadKey: "load.json",
+} as const;
+
+/** A status shows the newest rows of a list; the report has all of them. */
+export const MAX_ROWS = 64;
+export const MAX_TEXT = 1_024;
+
+export const Assignment = z.object({
+  name: z.string(),
+  namespace: z.string(),
+  /** Of the TimeCoinChaos object, as it is stored. */
+  spec: z.unknown(),
+  members: z.array(z.object({ name: z.string(), publicKey: z.string(), nodeId: z.string() })),
+});
+export type Assignment = z.output<typeof Assignment>;
+
+const MemberPod = z.object({
+  uid: z.string(),
+  address: z.string().optional(),
+  /** How often its container has ended, and how it did the last time. */
+  ends: z.int(),
+  lastEnd: z.string(),
+});
+export type MemberPod = z.output<typeof MemberPod>;
+
+export const RunnerRequest = z.object({
+  /** Exit: the operator has stored the result. */
+  order: z.enum(["Run", "Abort", "Exit"]),
+  /** By member; one without a pod is absent. */
+  pods: z.record(z.string(), MemberPod),
+});
+export type RunnerRequest = z.output<typeof RunnerRequest>;
+
+const text = (what: string) => z.string().max(MAX_TEXT).describe(what);
+const rows = <Shape extends z.ZodRawShape>(what: string, shape: Shape) =>
+  z.array(z.object(shape)).max(MAX_ROWS).describe(what);
+
+const repetition = z.int().describe("Which run of the step, from 1 on");
+const place = { step: text("Name of the step"), repetition, kind: text("Kind of the fault") };
+
+export const HeldDown = z
+  .array(
+    z.object({
+      member: z.string().max(32).describe("Name of the member"),
+      action: z.enum(["Kill", "PodDelete"]).describe("How its pod is ended"),
+    }),
+  )
+  .max(MAX_VALIDATORS)
+  .describe("Members that have no pod until the step is over");
+export type HeldDown = z.output<typeof HeldDown>;
+
+export const RunProgress = z.object({
+  step: z
+    .object({ index: z.int().describe("Its place, from 0 on"), name: text("Its name"), repetition })
+    .optional()
+    .describe("The step that began last"),
+  resolved: rows("Whom the newest faults hit", {
+    ...place,
+    members: z.array(z.string().max(32)).max(MAX_VALIDATORS).describe("The targets"),
+    power: z.int().describe("Their voting power"),
+    predicted: z
+      .enum(["SafeAndLive", "SafeMayHalt"])
+      .describe("Whether blocks must go on during the step"),
+  }),
+  injection: rows("The proof of the newest faults", {
+    ...place,
+    metric: text("What was measured"),
+    before: text("Before the fault"),
+    during: text("At the end of the fault"),
+    after: text("After the fault"),
+    bit: z.boolean().describe("The fault had its effect"),
+    cleared: z.boolean().describe("The fault is gone"),
+  }),
+});
+export type RunProgress = z.output<typeof RunProgress>;
+
+export const RunVerdict = z.object({
+  verdict: z.enum(["Passed", "Failed", "Inconclusive"]).describe("Absent until the run is over"),
+  checks: rows("What the verdict rests on", {
+    name: text("Name of the check"),
+    result: z.enum(["Pass", "Fail", "NotMeasured"]).describe("Whether it held"),
+    observed: text("What was seen"),
+    limit: text("What is allowed"),
+  }),
+});
+
+const RunResult = RunVerdict.extend({
+  reasons: z.array(z.string()),
+  /** Of all faults, also those that the rows no longer show. */
+  injected: z.enum(["AllBit", "DidNotBite", "NotCleared", "NotMeasured"]),
+  /** The report: texts by file name. */
+  files: z.record(z.string(), z.string()),
+});
+export type RunResult = z.output<typeof RunResult>;
+
+export const RunnerAnswer = z.object({
+  progress: RunProgress,
+  down: HeldDown,
+  result: RunResult.optional(),
+  /** Why there will be no result. `isRefusal`: the experiment does not fit the network, and nothing was done. */
+  error: z.object({ isRefusal: z.boolean(), message: z.string() }).optional(),
+});
+export type RunnerAnswer = z.output<typeof RunnerAnswer>;

@@ -1,0 +1,26 @@
+// The verdict on a run with the files of its report: the same for a folder and for a ConfigMap. Pure.
+
+import type { ExperimentSpec } from "../plan/experiment.ts";
+import { chartOf } from "./chart.ts";
+import { judge } from "./judge.ts";
+import { junitOf } from "./junit.ts";
+import type { Observations } from "./observations.ts";
+import { type Report, type RunName, reportOf } from "./report.ts";
+
+export const REPORT_FILES = ["junit.xml", "report.json", "chart.svg"] as const;
+
+export interface ReportFiles {
+  readonly report: Report;
+  readonly files: Readonly<Record<(typeof REPORT_FILES)[number], string>>;
+}
+
+export function reportFilesOf(run: RunName, spec: ExperimentSpec, seen: Observations): ReportFiles {
+  const verdict = judge(spec, seen);
+  const report = reportOf(run, spec, seen, verdict);
+  const files = {
+    "junit.xml": junitOf(run, verdict),
+    "report.json": `${JSON.stringify(report, null, 2)}\n`,
+    "chart.svg": chartOf(run, seen),
+  };
+  return { report, files };
+}

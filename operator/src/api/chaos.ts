@@ -1,0 +1,91 @@
+/**
+ * TimeCoinChaos: one run of an experiment on a network (docs/adr/0041). Its spec is the node's schema of an experiment
+ * file, and most of its status is what the runner reports.
+ */
+import { ExperimentSpec } from "@timecoin/node/chaos-experiment";
+import { HeldDown, RunProgress, RunVerdict } from "@timecoin/node/chaos-runner";
+import { faultsOf } from "@timecoin/node/types/errors";
+import { z } from "zod";
+import { ConditionsSchema } from "./condition.ts";
+import { dateTime, rules } from "./schema-parts.ts";
+
+export const CHAOS_KIND = "TimeCoinChaos";
+/** Leaves room for the suffixes of its Job and of that Job's pod. */
+export const MAX_CHAOS_NAME = 48;
+
+const unchanged = (field: string) => ({
+  rule: `has(self.${field}) == has(oldSelf.${field}) && (!has(self.${field}) || self.${field} == oldSelf.${field})`,
+  message: "only abort can be changed: delete the experiment and apply it again",
+  fieldPath: `.${field}`,
+});
+
+export const ChaosSpecSchema = ExperimentSpec.meta(
+  rules(
+    ...Object.keys(ExperimentSpec.shape)
+      .filter((field) => field !== "abort")
+      .map(unchanged),
+  ),
+);
+
+const name = (what: string) => z.string().max(253).describe(what);
+
+export const ChaosStatusSchema = z
+  .object({
+    observedGeneration: z.int().min(0).describe("Generation of the spec that this status is about"),
+    network: name("The network that it runs on"),
+    job: name("The Job of its runner, whose log tells the run"),
+    startTime: dateTime.describe("When that Job was made"),
+    completionTime: dateTime.describe("When the verdict was written"),
+    ...RunProgress.shape,
+    down: HeldDown,
+    ...RunVerdict.shape,
+    reportRef: z
+      .object({ configMap: name("ConfigMap with junit.xml, report.json.gz and chart.svg") })
+      .describe("The report. It is deleted with this object"),
+    conditions: ConditionsSchema.describe("What the operator found, one entry for each question"),
+  })
+  .partial();
+
+export type ChaosStatus = z.output<typeof ChaosStatusSchema>;
+
+const ObjectSchema = z.object({
+  metadata: z.object({
+    name: z.string(),
+    namespace: z.string(),
+    uid: z.string(),
+    generation: z.int(),
+    creationTimestamp: z.string(),
+    deletionTimestamp: z.string().optional(),
+  }),
+  spec: z.unknown(),
+  status: ChaosStatusSchema.default({}),
+});
+
+export interface TimeCoinChaos {
+  readonly name: string;
+  readonly namespace: string;
+  readonly uid: string;
+  readonly generation: number;
+  readonly createdAtMs: number;
+  /** As it is stored: the runner reads it for itself. */
+  readonly writtenSpec: unknown;
+  /** Undefined where it breaks a rule that the API server does not know; `specFaults` says which. */
+  readonly spec: ExperimentSpec | undefined;
+  readonly specFaults: string;
+  readonly status: ChaosStatus;
+}
+
+/** Undefined where there is none, or it is being deleted. A status that cannot be read never starts a second run. */
+export function parseChaos(object: unknown): TimeCoinChaos | undefined {
+  const { data } = ObjectSchema.safeParse(object);
+  if (data === undefined || data.metadata.deletionTimestamp !== undefined) return undefined;
+  const spec = ExperimentSpec.safeParse(data.spec);
+  return {
+    ...data.metadata,
+    createdAtMs: Date.parse(data.metadata.creationTimestamp),
+    writtenSpec: data.spec,
+    spec: spec.data,
+    specFaults: spec.success ? "" : faultsOf(spec.error),
+    status: data.status,
+  };
+}

@@ -1,0 +1,28 @@
+/** What a TimeCoinNetwork says of experiments: its owner's policy, and the permit of the one that runs. */
+import { HeldDown } from "@timecoin/node/chaos-runner";
+import { z } from "zod";
+import { dateTime } from "./schema-parts.ts";
+
+export const ChaosPolicySchema = z
+  .object({
+    policy: z
+      .enum(["Forbidden", "WithinBudget", "AllowQuorumLoss"])
+      .default("WithinBudget")
+      .describe(
+        "WithinBudget: faults that leave a quorum. AllowQuorumLoss: also faults that stop the chain, or eject validators for good. A stricter policy ends a run that it forbids",
+      ),
+  })
+  .prefault({})
+  .describe("What experiments may do. None runs unless the genesis has faultInjection");
+
+export const ExperimentPermitSchema = z
+  .object({
+    name: z.string().max(253).describe("Name of the TimeCoinChaos object"),
+    uid: z.string().max(64).describe("Its UID"),
+    deadline: dateTime.describe("When the permit ends at the latest"),
+    members: z.array(z.string().max(32)).max(100).describe("The validators that it may hit"),
+    down: HeldDown,
+  })
+  .describe("The permit of the experiment that runs. Rollouts, scaling and drains wait for it");
+
+export type ExperimentPermit = z.output<typeof ExperimentPermitSchema>;

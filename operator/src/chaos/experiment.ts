@@ -1,0 +1,156 @@
+/**
+ * One pass over one TimeCoinChaos object: find its network, refuse it or wait for the permit, follow its runner, and
+ * write the status. A verdict is written once, under a resourceVersion precondition, and never changed.
+ */
+import { isDeepStrictEqual } from "node:util";
+import type { ExperimentSpec } from "@timecoin/node/chaos-experiment";
+import { CHAOS_KIND, type ChaosStatus, parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
+import { API_VERSION, parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
+import { rfc3339 } from "../api/rfc3339.ts";
+import { EXPERIMENT_LABEL } from "../desired/labels.ts";
+import type { Reconcile, Source } from "../kube/controller.ts";
+import { KINDS } from "../kube/kinds.ts";
+import { keyOf } from "../kube/store.ts";
+import type { KubeObject } from "../kube/types.ts";
+import { experimentRefusal } from "../plan/experiments.ts";
+import { isRefusal, wordsOf } from "../reconcile/attempts.ts";
+import type { Reflectors } from "../reconcile/stores.ts";
+import { type ChaosServices, endRunner, followRunner, type Run, startRunner } from "./runner.ts";
+import {
+  inconclusive,
+  type RunState,
+  refused,
+  statusOf,
+  unfinished,
+  whyNoPermit,
+  withVerdicts,
+} from "./states.ts";
+
+const FOLLOW_MS = 1_000;
+
+export const experimentSources = (reflectors: Reflectors): Source[] => [
+  { reflector: reflectors.TimeCoinChaos, keysOf: (object) => [keyOf(object)] },
+  {
+    reflector: reflectors.Pod,
+    keysOf: ({ metadata: { namespace, labels } }) =>
+      labels?.[EXPERIMENT_LABEL] === undefined ? [] : [`${namespace}/${labels[EXPERIMENT_LABEL]}`],
+  },
+  // No pass before this cache is filled: a run would seem to have lost its network.
+  { reflector: reflectors.TimeCoinNetwork, keysOf: () => [] },
+];
+
+export function experimentReconcile(services: ChaosServices): Reconcile {
+  return async (key) => {
+    const object = services.reflectors.TimeCoinChaos.store.get(key);
+    const chaos = parseChaos(object);
+    if (object === undefined || chaos === undefined) return {};
+    const networks = networksFor(services.reflectors, chaos);
+    const isForeign = ({ spec }: TimeCoinNetwork) => spec.operatorClass !== services.operatorClass;
+    if (networks.length > 0 && networks.every(isForeign)) return {};
+    if (chaos.status.verdict !== undefined) {
+      await endRunner(services, chaos);
+      return {};
+    }
+    const state = await nextState(services, chaos, networks);
+    const status = statusOf(chaos, state, rfc3339(services.clock.epochMs()));
+    if (!isDeepStrictEqual(status, chaos.status)) {
+      const { resourceVersion = "" } = object.metadata;
+      const metadata = { name: chaos.name, namespace: chaos.namespace, resourceVersion };
+      await services.http.applyStatus(
+        KINDS.TimeCoinChaos,
+        { apiVersion: API_VERSION, kind: CHAOS_KIND, metadata, status },
+        { fieldManager: "timecoin-operator-status", force: true },
+      );
+      announce(services, object, chaos.status, state);
+    }
+    return { requeueAfterMs: FOLLOW_MS };
+  };
+}
+
+/** The network that it names; where it names none, all of its namespace. */
+function networksFor(reflectors: Reflectors, chaos: TimeCoinChaos): readonly TimeCoinNetwork[] {
+  const name = chaos.status.network ?? chaos.spec?.networkRef?.name;
+  return reflectors.TimeCoinNetwork.store
+    .all()
+    .filter(({ metadata }) => metadata.namespace === chaos.namespace)
+    .filter(({ metadata }) => name === undefined || metadata.name === name)
+    .map(parseNetwork)
+    .flatMap((parsed) => (parsed.ok && !parsed.network.deleting ? [parsed.network] : []));
+}
+
+async function nextState(
+  services: ChaosServices,
+  chaos: TimeCoinChaos,
+  networks: readonly TimeCoinNetwork[],
+): Promise<RunState> {
+  const { spec, namespace } = chaos;
+  if (spec === undefined)
+    return refused({ reason: "InvalidExperiment", message: chaos.specFaults });
+  const [network, other] = networks;
+  if (other !== undefined) {
+    const message = `namespace ${namespace} has ${networks.length} networks: name one in spec.networkRef`;
+    return refused({ reason: "NetworkMissing", message });
+  }
+  if (network === undefined) {
+    const message = `namespace ${namespace} has no TimeCoinNetwork ${spec.networkRef?.name ?? "to run on"}`;
+    const Accepted = { status: "Unknown", reason: "NetworkMissing", message } as const;
+    return withVerdicts(withoutPermit(services, chaos, spec, message), { Accepted });
+  }
+  const state = await stateOn(services, { chaos, spec, network });
+  return { ...state, fields: { ...state.fields, network: network.name } };
+}
+
+async function stateOn(services: ChaosServices, run: Run): Promise<RunState> {
+  const { chaos, spec, network } = run;
+  const hasStarted = chaos.status.startTime !== undefined;
+  const refusal = experimentRefusal(network, spec);
+  if (refusal !== undefined)
+    return hasStarted ? inconclusive("PermitLost", refusal.message) : refused(refusal);
+  if (network.status.experiment?.uid !== chaos.uid) {
+    const lost = `network ${network.name} took its permit back: its time was over, its spec changed, or a member's data is at risk`;
+    return withoutPermit(services, chaos, spec, hasStarted ? lost : whyNoPermit(network));
+  }
+  try {
+    return await (hasStarted ? followRunner(services, run) : startRunner(services, run));
+  } catch (error) {
+    // A quota or an admission policy may refuse the Job or the report.
+    if (!isRefusal(error)) throw error;
+    return inconclusive("RunnerFailed", wordsOf(error));
+  }
+}
+
+function withoutPermit(
+  { clock }: ChaosServices,
+  chaos: TimeCoinChaos,
+  spec: ExperimentSpec,
+  why: string,
+): RunState {
+  if (chaos.status.startTime !== undefined) return inconclusive("PermitLost", why);
+  if (spec.abort) return inconclusive("Aborted", "spec.abort was set before the run began");
+  return clock.epochMs() - chaos.createdAtMs > spec.deadline
+    ? inconclusive("DeadlineExceeded", `it could not begin within spec.deadline: ${why}`)
+    : unfinished("Waiting", why);
+}
+
+function announce(
+  { events }: ChaosServices,
+  regarding: KubeObject,
+  before: ChaosStatus,
+  { fields, verdicts }: RunState,
+): void {
+  const { startTime, step, resolved = [], verdict } = fields;
+  const event = { regarding, type: "Normal", action: "RunExperiment" } as const;
+  if (startTime !== undefined)
+    events.record({ ...event, reason: "Started", note: verdicts.Complete.message });
+  if (step !== undefined && !isDeepStrictEqual(step, before.step)) {
+    const faults = resolved
+      .filter((row) => row.step === step.name && row.repetition === step.repetition)
+      .map(({ kind, members }) => `${kind} at ${members.join(", ")}`);
+    const note = `step ${step.name}, run ${step.repetition}: ${faults.join("; ")}`;
+    events.record({ ...event, reason: "StepStarted", note });
+  }
+  if (verdict === undefined) return;
+  const type = verdict === "Passed" ? "Normal" : "Warning";
+  const reason = verdicts.Accepted.status === "False" ? "Refused" : verdict;
+  events.record({ ...event, type, reason, note: verdicts.Passed.message });
+}

@@ -1,0 +1,161 @@
+/**
+ * The runner of one experiment: started once, asked every second, ended after the verdict. It begins only when it is
+ * first asked, and that is after its start stands in the status. So no crash of the operator runs an experiment twice.
+ */
+import { isIPv6 } from "node:net";
+import type { ExperimentSpec } from "@timecoin/node/chaos-experiment";
+import { RUNNER_PORT, RunnerAnswer, type RunnerRequest } from "@timecoin/node/chaos-runner";
+import type { TimeCoinChaos } from "../api/chaos.ts";
+import type { TimeCoinNetwork } from "../api/network.ts";
+import { parseNode } from "../api/node.ts";
+import { rfc3339 } from "../api/rfc3339.ts";
+import { RUNNER_LABEL } from "../desired/labels.ts";
+import { workloadName } from "../desired/names.ts";
+import { isAlreadyExists } from "../kube/errors.ts";
+import { KINDS } from "../kube/kinds.ts";
+import type { KubeObject } from "../kube/types.ts";
+import { permitMsOf } from "../plan/experiments.ts";
+import { podAddressOf, podFactsOf } from "../reconcile/read.ts";
+import { readIfThere } from "../reconcile/read-if-there.ts";
+import type { ReconcileServices } from "../reconcile/services.ts";
+import { childrenOf } from "../reconcile/stores.ts";
+import { runnerJob, runnerName, runnerPolicy } from "./manifests.ts";
+import { endsOf, memberPods } from "./member-pods.ts";
+import { storeReport } from "./report.ts";
+import { finished, inconclusive, type RunState, refused, unfinished } from "./states.ts";
+
+const ASK_MS = 5_000;
+const START_MS = 180_000;
+
+export interface ChaosServices
+  extends Pick<
+    ReconcileServices,
+    "http" | "reflectors" | "events" | "clock" | "operator" | "operatorClass"
+  > {
+  readonly askRunner: typeof askRunner;
+}
+
+/** An experiment that holds the permit of its network. */
+export interface Run {
+  readonly chaos: TimeCoinChaos;
+  readonly spec: ExperimentSpec;
+  readonly network: TimeCoinNetwork;
+}
+
+export const hostOf = (address: string): string => (isIPv6(address) ? `[${address}]` : address);
+
+/** Undefined where the runner gives no answer that can be read. */
+export async function askRunner(
+  address: string,
+  request: RunnerRequest,
+): Promise<RunnerAnswer | undefined> {
+  try {
+    const response = await fetch(`http://${hostOf(address)}:${RUNNER_PORT}`, {
+      method: "POST",
+      body: JSON.stringify(request),
+      redirect: "error",
+      signal: AbortSignal.timeout(ASK_MS),
+    });
+    const isBounded =
+      Number(response.headers.get("content-length") ?? Number.NaN) <= MAX_ANSWER_BYTES;
+    return isBounded ? RunnerAnswer.parse(await response.json()) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
+
+export async function startRunner(
+  services: ChaosServices,
+  { chaos, spec, network }: Run,
+): Promise<RunState> {
+  const { http, reflectors, operator, clock } = services;
+  const nodes = childrenOf(reflectors, "TimeCoinNode", network);
+  const members = (network.status.experiment?.members ?? []).map((name) => {
+    const { publicKey, nodeID } = parseNode(nodes.get(workloadName(network.name, name))).status;
+    if (publicKey === undefined || nodeID === undefined)
+      throw new Error(`the TimeCoinNode of ${name} does not show its keys yet`);
+    return { name, publicKey, nodeId: nodeID };
+  });
+  const context = { network, operator };
+  const unlessThere = (error: unknown): void => {
+    if (!isAlreadyExists(error)) throw error;
+  };
+  const job = runnerJob(context, chaos, { members, limitMs: permitMsOf(spec) });
+  await http.create(KINDS.NetworkPolicy, runnerPolicy(context, chaos)).catch(unlessThere);
+  await http.create(KINDS.Job, job).catch(unlessThere);
+  const { name } = job.metadata;
+  return unfinished("Starting", `Job ${name} was made`, {
+    job: name,
+    startTime: rfc3339(clock.epochMs()),
+  });
+}
+
+const podOf = ({ reflectors }: ChaosServices, { uid, namespace }: TimeCoinChaos) =>
+  reflectors.Pod.store
+    .byLabel(RUNNER_LABEL, uid)
+    .find(({ metadata }) => metadata.namespace === namespace);
+
+export async function followRunner(services: ChaosServices, run: Run): Promise<RunState> {
+  const { chaos, spec, network } = run;
+  const pod = podOf(services, chaos);
+  const address = pod && podAddressOf(pod);
+  const pods = memberPods(services.reflectors, network);
+  const request = { order: spec.abort ? "Abort" : "Run", pods } as const;
+  const answer = address === undefined ? undefined : await services.askRunner(address, request);
+  if (answer === undefined) return withoutAnswer(run, pod, services.clock.epochMs());
+  const { progress, down, result, error } = answer;
+  if (error?.isRefusal === true)
+    return refused({ reason: "InvalidExperiment", message: error.message });
+  if (error !== undefined) return inconclusive("RunnerFailed", error.message);
+  if (result === undefined)
+    return unfinished("Running", "the runner answers", { ...progress, down });
+  const reportRef = { configMap: await storeReport(services.http, chaos, result) };
+  return finished(spec.abort ? "Aborted" : "Finished", result, { ...progress, reportRef });
+}
+
+function withoutAnswer({ chaos, spec }: Run, pod: KubeObject | undefined, nowMs: number): RunState {
+  const { job, startTime = "", resolved } = chaos.status;
+  const failed = (what: string) => inconclusive("RunnerFailed", `the runner ${what}`);
+  if (pod !== undefined && hasEnded(pod))
+    return failed(
+      `${endsOf(pod, "runner").lastEnd} before its verdict. See kubectl logs job/${job}`,
+    );
+  if (spec.abort)
+    return inconclusive("Aborted", "spec.abort was set, and the runner does not answer");
+  const hasAnswered = resolved !== undefined;
+  if (hasAnswered) {
+    return pod === undefined
+      ? failed("was deleted before its verdict")
+      : unfinished("Running", "the runner does not answer");
+  }
+  const facts = pod && podFactsOf(pod);
+  const why = facts === undefined ? "no pod" : facts.noNode || facts.waiting || "no answer";
+  return nowMs - Date.parse(startTime) > START_MS
+    ? failed(`did not start (${why}). See the Events of Job ${job}`)
+    : unfinished("Starting", `the runner starts (${why})`);
+}
+
+const hasEnded = (pod: KubeObject): boolean =>
+  pod.status?.["phase"] === "Failed" || endsOf(pod, "runner").ends > 0;
+
+/**
+ * After the verdict. A runner that has a result exits, and its Job stays for the log. Any other is deleted with its
+ * Job: on SIGTERM it ends its faults.
+ */
+export async function endRunner(services: ChaosServices, chaos: TimeCoinChaos): Promise<void> {
+  const pod = podOf(services, chaos);
+  const { job, resolved } = chaos.status;
+  // A Job whose pod was refused would go on trying.
+  const isOver = pod === undefined ? job === undefined || resolved !== undefined : hasEnded(pod);
+  if (isOver) return;
+  const address = pod && podAddressOf(pod);
+  if (chaos.status.reportRef !== undefined) {
+    if (address !== undefined) await services.askRunner(address, { order: "Exit", pods: {} });
+    return;
+  }
+  const ref = { kind: KINDS.Job, namespace: chaos.namespace, name: runnerName(chaos) };
+  const uid = (await readIfThere(services.http, ref))?.metadata.uid;
+  if (uid !== undefined) await services.http.delete(ref, { uid, propagation: "Background" });
+}

@@ -1,0 +1,29 @@
+/**
+ * The Secret of a network that allows faults: the token of its members' admin API, and the key that pays for the loads
+ * of experiments. The genesis funds that key, so the Secret stays where the members' keys do.
+ */
+import { RUNNER_FILES } from "@timecoin/node/chaos-runner";
+import type { Manifest } from "../api/manifest.ts";
+import { type BuildContext, ownedUnless } from "./context.ts";
+import { networkLabels } from "./labels.ts";
+import { chaosSecretName } from "./names.ts";
+
+export const hasFaultInjection = ({ spec }: BuildContext["network"]): boolean =>
+  spec.chain.genesis.create.faultInjection === true;
+
+export function chaosSecret(context: BuildContext, token: string, loadKey: string): Manifest {
+  const { name, namespace, spec } = context.network;
+  return {
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: {
+      name: chaosSecretName(name),
+      namespace,
+      labels: networkLabels(name),
+      ...ownedUnless(spec.validators.keys.deletionPolicy === "Retain", context),
+    },
+    immutable: true,
+    type: "timecoin.dev/keys",
+    data: { [RUNNER_FILES.token]: btoa(token), [RUNNER_FILES.loadKey]: btoa(loadKey) },
+  };
+}

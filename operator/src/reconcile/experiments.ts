@@ -1,0 +1,115 @@
+/**
+ * What a network's pass does for experiments (docs/adr/0041): it keeps their Secret, and evicts the pods of the
+ * members that the permit holds down. The run itself is the affair of chaos/.
+ */
+import { addressOf } from "@timecoin/node/address";
+import { RUNNER_FILES } from "@timecoin/node/chaos-runner";
+import { toHex } from "@timecoin/node/codec/hex";
+import { addressNetworkOf } from "@timecoin/node/genesis";
+import { formatSeed } from "@timecoin/node/key-file";
+import { publicKeyOf } from "@timecoin/node/keys";
+import { chaosSecret, hasFaultInjection } from "../desired/chaos-secret.ts";
+import { chaosSecretName, workloadName } from "../desired/names.ts";
+import { TerminalError } from "../kube/controller.ts";
+import { isConflict, isNotFound } from "../kube/errors.ts";
+import { KINDS } from "../kube/kinds.ts";
+import type { KubeObject } from "../kube/types.ts";
+import { heldDown } from "../plan/experiments.ts";
+import type { Decision } from "../plan/plan.ts";
+import { wouldComeBack } from "./evict.ts";
+import { contextOf, type Gathered } from "./gather.ts";
+import { fileIn } from "./key-custody.ts";
+import { isLeftover } from "./read.ts";
+import { readIfThere } from "./read-if-there.ts";
+import type { ReconcileServices } from "./services.ts";
+
+/** Never 0: the API server would forget a pod whose process may still run. */
+const KILL = { gracePeriodSeconds: 1 };
+
+async function secretOf(services: ReconcileServices, gathered: Gathered): Promise<KubeObject> {
+  const { http, randomBytes, journal } = services;
+  const { name: network, namespace } = gathered.facts.network;
+  const name = chaosSecretName(network);
+  const found = await readIfThere(http, { kind: KINDS.Secret, namespace, name });
+  if (found !== undefined) return found;
+  const [token, key] = [toHex(randomBytes(32)), formatSeed(randomBytes(32))];
+  const made = await http.create(
+    KINDS.Secret,
+    chaosSecret(contextOf(services, gathered), token, key),
+  );
+  const act = { network: gathered.key, object: `Secret ${name}`, reason: "it was missing" };
+  journal.did("made the admin token and the key for loads", act);
+  return made;
+}
+
+/** No pod starts without the token. So the Secret is looked for while one waits, and made again where it is gone. */
+export async function keepChaosSecret(
+  services: ReconcileServices,
+  gathered: Gathered,
+): Promise<void> {
+  const { network, members } = gathered.facts;
+  if (hasFaultInjection(network) && members.some(({ pod }) => pod?.running === false))
+    await secretOf(services, gathered);
+}
+
+/** The address that a new genesis funds for loads; undefined where it allows no faults. */
+export async function loadAddress(
+  services: ReconcileServices,
+  gathered: Gathered,
+): Promise<string | undefined> {
+  const { network } = gathered.facts;
+  if (!hasFaultInjection(network)) return undefined;
+  const secret = await secretOf(services, gathered);
+  const file = fileIn(secret, RUNNER_FILES.loadKey);
+  if (!file.ok || isLeftover(secret, network)) {
+    const reason = file.ok ? "belongs to an earlier network" : file.reason;
+    throw new TerminalError(
+      `Secret ${secret.metadata.name} ${reason}: delete it, and it is made anew`,
+    );
+  }
+  return addressOf(publicKeyOf(file.seed), addressNetworkOf(network.spec.chain.profile));
+}
+
+/**
+ * Before the StatefulSet loses its replica: its controller would delete the pod with the full grace period. The pass
+ * that wrote the permit has taken these members out of the disruption budget.
+ */
+export async function takeDown(
+  services: ReconcileServices,
+  gathered: Gathered,
+  { experiment, verdicts }: Decision,
+): Promise<void> {
+  const { network, members } = gathered.facts;
+  if (verdicts.Accepted.status !== "True") return await letGo(services, gathered);
+  const written = (experiment?.down ?? []).filter(({ member }) =>
+    heldDown(network).includes(member),
+  );
+  for (const { member, action } of written) {
+    const pod = members.find((each) => each.member.name === member)?.pod;
+    if (pod === undefined || pod.deleting) continue;
+    // It ends the pass: the StatefulSet must keep its replica, too.
+    if (!(await wouldComeBack(services, gathered, member)))
+      throw new Error(`the claim, key or genesis of ${member} is being deleted, so its pod stays`);
+    const ref = { namespace: network.namespace, name: pod.name };
+    try {
+      await services.http.evict(ref, { uid: pod.uid, ...(action === "Kill" ? KILL : {}) });
+    } catch (error) {
+      if (!isNotFound(error) && !isConflict(error)) throw error;
+    }
+    const reason = `${action} of experiment ${experiment?.name}`;
+    services.journal.did("evicted a pod", { network: gathered.key, member, reason });
+  }
+}
+
+/** No workload is applied while the spec is refused or paused. Members that were held down get their replica back all the same. */
+export async function letGo(
+  { http }: ReconcileServices,
+  { facts: { network }, live }: Gathered,
+): Promise<void> {
+  if (network.spec.suspend) return;
+  const names = heldDown(network).map((member) => workloadName(network.name, member));
+  for (const name of names.filter((each) => live.statefulSets.has(each))) {
+    const ref = { kind: KINDS.StatefulSet, namespace: network.namespace, name };
+    await http.mergePatch(ref, { spec: { replicas: 1 } });
+  }
+}
