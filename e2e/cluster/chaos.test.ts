@@ -1,7 +1,7 @@
 // TimeCoinChaos on a real cluster: from `kubectl apply` to each kind of end. One network serves all runs in turn, so
 // each of them also shows that the one before gave its permit back.
 
-import { inspect } from "node:util";
+import { formatFailure } from "../tools/coded-error.ts";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { ChaosStatusSchema } from "../../operator/src/api/chaos.ts";
@@ -23,7 +23,7 @@ const step = (name: string, length: string, fault: object) => ({
 const refusalOf = (command: Promise<unknown>): Promise<string> =>
   command.then(
     () => "it was taken",
-    (error: unknown) => inspect(error, { depth: 4 }),
+    formatFailure,
   );
 
 describe("experiments on a network of four validators", () => {

@@ -30,7 +30,7 @@ steps:
 interface Report {
   readonly outcome: string;
   readonly reasons: readonly string[];
-  readonly load: { readonly final: number; readonly lost: number };
+  readonly load: { readonly final: number };
   readonly steps: readonly { readonly injections: readonly { readonly hasBitten: boolean }[] }[];
 }
 

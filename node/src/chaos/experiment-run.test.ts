@@ -60,6 +60,16 @@ describe("an experiment", () => {
     expect(log).toHaveLength(2);
   });
 
+  it.each([{ partition: {} }, { byzantine: { behaviour: "Silent" } }] as const)(
+    "is failed where a member never recovers from %j",
+    async (fault) => {
+      const steps = [{ ...CRASH, faults: [{ target: { count: 1 }, ...fault }] }];
+      const { verdict } = await run({ steps }, { staysAway: true });
+      expect(verdict.outcome).toBe("Failed");
+      expect(verdict.checks.find(({ name }) => name === "Healed")?.result).toBe("Fail");
+    },
+  );
+
   it("is inconclusive where a fault could not begin, and waits for whoever it hit", async () => {
     const { verdict } = await run({}, { isRefused: true });
     expect(verdict.outcome).toBe("Inconclusive");

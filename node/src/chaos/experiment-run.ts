@@ -181,7 +181,8 @@ class ExperimentRun {
     before: readonly Reading[],
     during: readonly Reading[],
   ): Promise<readonly Injection[]> {
-    const endMs = this.#watcher.nowMs() + CLEARED_WITHIN_MS;
+    const { spec, stop } = this.#options;
+    const sinceMs = this.#watcher.nowMs();
     for (;;) {
       const after = await this.#measure(hits);
       const injections = hits.map((hit, place) =>
@@ -191,9 +192,11 @@ class ExperimentRun {
           after: readingAt(after, place),
         }),
       );
-      const isOver = this.#options.stop.aborted || this.#watcher.nowMs() >= endMs;
+      const isHealed = injections.every((one) => one.isHealed);
+      const limitMs = isHealed ? CLEARED_WITHIN_MS : spec.recovery.within;
+      const isOver = stop.aborted || this.#watcher.nowMs() - sinceMs >= limitMs;
       const isProved = injections.every(({ hasBitten, isCleared }) => hasBitten && isCleared);
-      if (isOver || isProved) return injections;
+      if (isOver || (isProved && isHealed)) return injections;
       await this.#sleep(MEASURE_AGAIN_MS);
     }
   }

@@ -45,3 +45,7 @@ it("names the folder that cannot be made", async () => {
     message: expect.stringContaining(file) as string,
   });
 });
+
+it("refuses a folder below /proc", async () => {
+  await expect(runIn("/proc/report/devnet")).rejects.toMatchObject({ code: "CLI_FILE" });
+});

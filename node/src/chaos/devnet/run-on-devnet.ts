@@ -50,10 +50,23 @@ export interface DevnetRunOptions extends StarterOptions {
   readonly onAccepted: () => void;
 }
 
+/** One by one: the recursive mkdirSync of Node never returns where a file system answers ENOENT, as /proc does. */
+function makeParents(path: string): void {
+  const parent = dirname(path);
+  if (existsSync(parent)) return;
+  makeParents(parent);
+  try {
+    mkdirSync(parent);
+  } catch (error) {
+    // Another run may have been first.
+    if (!existsSync(parent)) throw error;
+  }
+}
+
 /** Only a new folder: it is removed after a run that Passed, with all that is in it. */
 function makeFolder(directory: string): void {
   try {
-    mkdirSync(dirname(directory), { recursive: true });
+    makeParents(directory);
     if (!existsSync(directory)) {
       mkdirSync(directory);
       return;

@@ -25,6 +25,7 @@ interface Sent {
   readonly dueAtMs: number;
   readonly rival?: string;
   isAccepted: boolean;
+  refusal?: string;
   /** When it is handed out again; Infinity while it waits for its turn or its answer. */
   againMs: number;
 }
@@ -84,11 +85,12 @@ export class OpenLoop {
     this.#following.abort();
     await Promise.all([...this.#loops, ...this.#requests]);
     const payments = this.#sent.map(
-      ({ signed, kind, dueAtMs, isAccepted, rival }): Payment => ({
+      ({ signed, kind, dueAtMs, isAccepted, refusal, rival }): Payment => ({
         txid: signed.txid,
         kind,
         dueAtMs,
         isAccepted,
+        refusal,
         ...(rival === undefined ? {} : { rival }),
       }),
     );
@@ -164,6 +166,7 @@ export class OpenLoop {
 
   #take(sent: Sent, { isAccepted = false, refusal }: Submission): void {
     const nowMs = this.#options.nowMs();
+    if (refusal !== undefined) sent.refusal = refusal;
     if (isAccepted) sent.isAccepted = true;
     // Once refused is enough: it must never become valid.
     else if (refusal !== undefined && sent.kind === "Invalid") this.#open.delete(sent.signed.txid);

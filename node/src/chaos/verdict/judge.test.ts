@@ -136,6 +136,17 @@ const MUTATIONS: readonly (readonly [check: string, mutate: () => Observations])
     "AllMembersAnswer",
     () => ({ ...good, chain: { ...good.chain, members: good.chain.members.slice(1) } }),
   ],
+  ["ValidAccepted", () => withPayment("tx 9", { txid: "refused", isAccepted: false })],
+  [
+    "Healed",
+    () => {
+      const steps = good.steps.map((step) => ({
+        ...step,
+        injections: step.injections.map((one) => ({ ...one, isHealed: false })),
+      }));
+      return { ...good, steps };
+    },
+  ],
   ["NoCrash", () => ({ ...good, crashes: ["node-1 ended with exit code 70"] })],
 ];
 
@@ -182,7 +193,10 @@ describe("the verdict", () => {
 
   it("counts a payment that never became final as one that still waits", () => {
     const verdict = judge(SPEC, withPayment("tx 9", { txid: "refused", isAccepted: false }));
-    expect(verdict.reasons).toEqual([expect.stringMatching(/^FinalityP99: \d+ms, allowed 3s$/)]);
+    expect(verdict.reasons).toEqual([
+      "ValidAccepted: 1: refused (no answer), allowed 0",
+      expect.stringMatching(/^FinalityP99: \d+ms, allowed 3s$/),
+    ]);
   });
 
   it("blames no member for what a fault told it to sign", () => {
@@ -213,7 +227,8 @@ describe("the report", () => {
       offered: 13,
       accepted: 12,
       final: 11,
-      lost: 0,
+      pending: 0,
+      refused: 0,
       withheld: 0,
     });
     expect(seriesOf(good).finality.length).toBeGreaterThan(5);

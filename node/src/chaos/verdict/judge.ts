@@ -6,7 +6,7 @@ import type { ExperimentSpec } from "../plan/experiment.ts";
 import { type Check, noneOf, whyUnmeasured } from "./check.ts";
 import { invariantsOf } from "./invariants.ts";
 import type { Observations } from "./observations.ts";
-import { lostPayments, paymentSafety } from "./payments.ts";
+import { lostPayments, paymentSafety, refusedPayments } from "./payments.ts";
 import { serviceChecks } from "./service-levels.ts";
 
 export type Outcome = "Passed" | "Failed" | "Inconclusive";
@@ -23,6 +23,18 @@ function allMembersAnswer({ members, chain }: Observations): Check {
   const answering = new Set(chain.members.map(({ member }) => member.name));
   const silent = members.map(({ name }) => name).filter((name) => !answering.has(name));
   return noneOf("AllMembersAnswer", silent, members.length);
+}
+
+/** A member can follow the chain through others, and so be back, while some of its links never are. */
+function healed({ steps }: Observations): Check {
+  const injections = steps.flatMap((step) => step.injections);
+  const faults = injections
+    .filter(({ isCleared, isHealed }) => isCleared && !isHealed)
+    .map(
+      ({ kind, members, metric, before, after }) =>
+        `${metric} after the ${kind} fault of ${members.join(", ")}: ${after}, before it ${before}`,
+    );
+  return noneOf("Healed", faults, injections.length);
 }
 
 /** Where the experiment itself went wrong. */
@@ -62,7 +74,9 @@ export function judge(spec: ExperimentSpec, seen: Observations): Verdict {
   const safety = [...invariantsOf(seen), ...paymentSafety(seen, spec)];
   const service = [
     ...lostPayments(seen, spec),
+    ...refusedPayments(seen),
     ...serviceChecks(seen, spec),
+    healed(seen),
     allMembersAnswer(seen),
   ];
   const noCrash = noneOf("NoCrash", seen.crashes, seen.members.length);

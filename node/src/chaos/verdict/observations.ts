@@ -65,6 +65,8 @@ export interface Injection {
   readonly after: string;
   readonly hasBitten: boolean;
   readonly isCleared: boolean;
+  /** What the fault took away is there again. That is up to the network, once the fault is cleared. */
+  readonly isHealed: boolean;
 }
 
 export interface StepFacts {
@@ -91,6 +93,8 @@ export interface Payment {
   readonly dueAtMs: number;
   /** A member took it. */
   readonly isAccepted: boolean;
+  /** The code with which a member refused it last. */
+  readonly refusal?: string | undefined;
   /** The payment that spends the same coin. */
   readonly rival?: string;
 }

@@ -15,6 +15,8 @@ export interface PaymentFate {
   readonly waiting: readonly Payment[];
   /** Those of them that a member took. */
   readonly lost: readonly Payment[];
+  /** Those of them that no member took; of a pair only where neither was taken. */
+  readonly refused: readonly Payment[];
 }
 
 /** When blocks were seen, and what they hold. */
@@ -39,7 +41,9 @@ export function fateOf(seen: BlocksSeen, load: LoadFacts): PaymentFate {
   const waiting = load.payments.filter(
     (payment) => payment.kind !== "Invalid" && !isSettled(payment),
   );
-  return { final, waiting, lost: waiting.filter(({ isAccepted }) => isAccepted) };
+  const lost = waiting.filter(({ isAccepted }) => isAccepted);
+  const taken = new Set(lost.flatMap(({ txid, rival }) => [txid, rival]));
+  return { final, waiting, lost, refused: waiting.filter(({ txid }) => !taken.has(txid)) };
 }
 
 const isKind = (kind: Payment["kind"]) => (payment: Payment) => payment.kind === kind;
@@ -82,4 +86,15 @@ export function lostPayments(seen: Observations, { slo }: ExperimentSpec): reado
   const result = lost > limit ? "Fail" : accepted === 0 ? "NotMeasured" : "Pass";
   const [observed, allowed] = [String(lost), String(limit)];
   return [{ name: "LostTransactions", result, observed, limit: allowed, samples: accepted }];
+}
+
+/** Valid payments that no member took, although they were offered again and again until the end. */
+export function refusedPayments(seen: Observations): readonly Check[] {
+  const { load } = seen;
+  if (load === undefined) return [];
+  const faults = fateOf(seen, load).refused.map(
+    ({ txid, refusal = "no answer" }) => `${txid} (${refusal})`,
+  );
+  const valid = load.payments.filter(({ kind }) => kind !== "Invalid");
+  return [noneOf("ValidAccepted", faults, valid.length)];
 }

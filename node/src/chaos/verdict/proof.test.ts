@@ -56,13 +56,13 @@ describe("a fault", () => {
     [DELAY, { rttMs: 203 }, { rttMs: 203 }, [true, false]],
     [DELAY, { rttMs: Number.NaN }, { rttMs: Number.NaN }, [false, false]],
     [SILENT, { signing: 0 }, {}, [true, true]],
-    [SILENT, { signing: 1 }, { signing: 0 }, [false, false]],
+    [SILENT, { signing: 1 }, { signing: 0, faulty: 1 }, [false, false]],
     [LIAR, {}, { convicted: 2 }, [true, true]],
     [LIAR, {}, { convicted: 1, faulty: 1 }, [false, false]],
     [CLOCK, { acting: 2 }, {}, [true, true]],
     [DISK, { acting: 1 }, { faulty: 1 }, [false, false]],
     [CUT, { links: 0 }, {}, [true, true]],
-    [CUT, { links: 1 }, { links: 9 }, [false, false]],
+    [CUT, { links: 1 }, { links: 9, faulty: 1 }, [false, false]],
   ] as const)("%j with %j during and %j after it is %j", (fault, during, after, expected) => {
     expect(proof(fault, during, after)).toEqual(expected);
   });

@@ -35,7 +35,11 @@ interface Proof {
   readonly told: (reading: Reading) => string;
   readonly hasBitten: (readings: Readings) => boolean;
   readonly isCleared: (readings: Readings) => boolean;
+  /** Absent where the network has nothing to mend. */
+  readonly isHealed?: (readings: Readings) => boolean;
 }
+
+const isListedNoMore = ({ after }: Readings): boolean => after.faulty === 0;
 
 /** So much of what was asked for must show; the rest is noise of the machine. */
 const LEAST_SHARE = 0.8;
@@ -55,14 +59,16 @@ const CUT_PROOF: Proof = {
   metric: "links to the rest",
   told: ({ links }) => String(links),
   hasBitten: ({ before, during }) => before.links > 0 && during.links === 0,
-  isCleared: ({ before, after }) => after.links >= before.links,
+  isCleared: isListedNoMore,
+  isHealed: ({ before, after }) => after.links >= before.links,
 };
 
 const silentProof = (targets: number): Proof => ({
   metric: "members that sign",
   told: ({ signing }) => `${signing} of ${targets}`,
   hasBitten: ({ before, during }) => before.signing === targets && during.signing === 0,
-  isCleared: ({ after }) => after.signing === targets,
+  isCleared: isListedNoMore,
+  isHealed: ({ after }) => after.signing === targets,
 });
 
 /** The evidence may reach a block after the step; it stays there. */
@@ -70,7 +76,7 @@ const liarProof = (targets: number): Proof => ({
   metric: "members with evidence against them",
   told: ({ convicted }) => `${convicted} of ${targets}`,
   hasBitten: ({ before, after }) => before.convicted === 0 && after.convicted === targets,
-  isCleared: ({ after }) => after.faulty === 0,
+  isCleared: isListedNoMore,
 });
 
 /** Nobody else sees it: the node's own count must do. */
@@ -78,7 +84,7 @@ const ownProof = (targets: number): Proof => ({
   metric: "members where it has acted",
   told: ({ acting }) => `${acting} of ${targets}`,
   hasBitten: ({ before, during }) => before.acting === 0 && during.acting === targets,
-  isCleared: ({ after }) => after.faulty === 0,
+  isCleared: isListedNoMore,
 });
 
 /** What a round trip takes longer by this fault alone. */
@@ -103,7 +109,7 @@ function proofOf({ fault, members }: Hit): Proof {
 }
 
 export function injectionOf(hit: Hit, readings: Readings): Injection {
-  const { metric, told, hasBitten, isCleared } = proofOf(hit);
+  const { metric, told, hasBitten, isCleared, isHealed } = proofOf(hit);
   return {
     kind: kindOf(hit.fault),
     members: hit.members.map(({ name }) => name),
@@ -114,5 +120,6 @@ export function injectionOf(hit: Hit, readings: Readings): Injection {
     after: told(readings.after),
     hasBitten: hasBitten(readings),
     isCleared: isCleared(readings),
+    isHealed: isHealed?.(readings) ?? true,
   };
 }

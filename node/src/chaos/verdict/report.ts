@@ -61,7 +61,7 @@ const BOUNDS_MS = [
 /** How the payments fared. */
 export function loadSummary(seen: BlocksSeen, load: LoadFacts) {
   const { payments, withheld } = load;
-  const { final, lost } = fateOf(seen, load);
+  const { final, lost, refused } = fateOf(seen, load);
   const waits = final.map(({ dueAtMs, finalAtMs }) => finalAtMs - dueAtMs);
   const at = (share: number): number | null =>
     waits.length === 0 ? null : round(quantile(waits, share));
@@ -70,7 +70,9 @@ export function loadSummary(seen: BlocksSeen, load: LoadFacts) {
     withheld,
     accepted: payments.filter(({ isAccepted }) => isAccepted).length,
     final: final.length,
-    lost: lost.length,
+    // They may still wait at the nodes. Only an experiment has a limit after which it calls them lost.
+    pending: lost.length,
+    refused: refused.length,
     finalityMs: { p50: at(0.5), p90: at(0.9), p99: at(0.99), max: at(1) },
     histogram: BOUNDS_MS.map((upToMs, place) => ({
       upToMs: Number.isFinite(upToMs) ? upToMs : null,

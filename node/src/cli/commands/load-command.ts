@@ -39,10 +39,9 @@ async function load(io: CliIo, options: LoadOptions, command: Command): Promise<
       stop: signals.stop,
       say: (line) => io.err(`==> ${line}\n`),
     });
-    // They may still wait at the nodes: only the end of the drain counts them as lost.
-    if (summary.lost > 0)
+    if (summary.pending > 0)
       io.err(
-        `==> ${summary.lost} were taken and are not final yet; --drain gives them more time\n`,
+        `==> ${summary.pending} were taken and are not final yet; --drain gives them more time\n`,
       );
     show(io, command, summary);
   } finally {
