@@ -212,6 +212,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     ...DRIVER,
     "node/src/daemon",
     "node/src/adapters",
+    "node/src/chaos/plan/regions.ts",
     // the naive ledger, a judge that shares only types with the product's
     "node/test",
   ],
@@ -270,6 +271,9 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     GENESIS,
   ],
   "operator/src/chaos": [
+    "node/src/cli/admin-client.ts",
+    "node/src/faults/fault-spec.ts",
+    "node/src/types",
     "node/src/chaos/plan",
     "operator/src/api",
     "operator/src/desired",

@@ -1,13 +1,14 @@
 // TimeCoinChaos on a real cluster: from `kubectl apply` to each kind of end. One network serves all runs in turn, so
 // each of them also shows that the one before gave its permit back.
 
-import { formatFailure } from "../tools/coded-error.ts";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { ChaosStatusSchema } from "../../operator/src/api/chaos.ts";
+import { formatFailure } from "../tools/coded-error.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { killAllProcesses } from "../tools/network/pod-processes.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
+import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
 const WAIT_MS = 180_000;
@@ -21,10 +22,7 @@ const step = (name: string, length: string, fault: object) => ({
 
 /** All that a command has said where it failed. */
 const refusalOf = (command: Promise<unknown>): Promise<string> =>
-  command.then(
-    () => "it was taken",
-    formatFailure,
-  );
+  command.then(() => "it was taken", formatFailure);
 
 describe("experiments on a network of four validators", () => {
   const fixture = useCluster("chaos");
@@ -84,7 +82,19 @@ describe("experiments on a network of four validators", () => {
     expect((await completed("dies")).end).toMatch(/^Inconclusive, RunnerFailed: .*exit code 137/);
   });
 
-  it("can be aborted, and changed in no other way", async () => {
+  /** Sets spec.latency, and waits until each member has so many faults. */
+  async function setLatency(latency: object | null, faults: number): Promise<void> {
+    await kubectl("patch", "tcn/demo", "--type=merge", "-p", JSON.stringify({ spec: { latency } }));
+    await waitFor(`each member has ${faults} faults`, WAIT_MS, async () => {
+      const counts = [...(await network().nodeStatuses()).values()].map((one) => one.faults.length);
+      return counts.filter((count) => count === faults).length === 4
+        ? { done: undefined }
+        : { waiting: counts.join() };
+    });
+  }
+
+  it("measure the latency of the spec, can be aborted, and changed in no other way", async () => {
+    await setLatency({ preset: "aws-13", regions: [{ name: "London" }, { name: "Tokyo" }] }, 1);
     await apply("long", { steps: [step("slow", "10m", { network: { delay: "20ms" } })] });
     await until("long", "jsonpath={.status.step.name}=slow");
     const patch = (spec: object) =>
@@ -92,9 +102,11 @@ describe("experiments on a network of four validators", () => {
     const steps = [step("slow", "9m", { network: { delay: "20ms" } })];
     expect(await refusalOf(patch({ steps }))).toContain("only abort can be changed");
     await patch({ abort: true });
-    expect((await completed("long")).end).toMatch(/^Inconclusive, Aborted: the run was stopped/);
-    const statuses = [...(await network().nodeStatuses()).values()];
-    expect(statuses.map(({ faults }) => faults)).toEqual([[], [], [], []]);
+    const { end, injection } = await completed("long");
+    expect(end).toMatch(/^Inconclusive, Aborted: the run was stopped/);
+    // The table has 104 ms each way, and no machine can make that shorter.
+    expect(Number.parseFloat(injection?.[0]?.before ?? "")).toBeGreaterThan(200);
+    await setLatency(null, 0);
   });
 
   it("are Passed where the network bears a killed leader and a partition", async () => {

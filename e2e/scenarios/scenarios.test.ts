@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { checkPlan } from "../../node/src/chaos/plan/check-plan.ts";
 import { experimentOf, parseExperiment } from "../../node/src/chaos/plan/parse-experiment.ts";
+import { inRegions } from "../../node/src/chaos/plan/targets.ts";
 import { twinMembers } from "../../node/test/chaos-twin.ts";
 import { experiment } from "./random.ts";
 
@@ -11,13 +12,18 @@ const files = readdirSync(import.meta.dirname).filter((name) => name.endsWith(".
 it.each(files)("%s can be run on four validators, and is called like its file", (file) => {
   const read = parseExperiment(readFileSync(join(import.meta.dirname, file), "utf8"), "");
   expect(read).toMatchObject({ ok: true, value: { name: file.replace(".yaml", "") } });
-  if (read.ok) expect(checkPlan(read.value.spec, twinMembers(4))).toEqual({ ok: true });
+  if (read.ok)
+    expect(checkPlan(read.value.spec, inRegions(read.value.spec, twinMembers(4)))).toEqual({
+      ok: true,
+    });
 });
 
 it("draws experiments that keep the quorum, by any seed", () => {
   for (let seed = 0; seed < 200; seed++) {
     const made = experimentOf(experiment(seed), "random");
-    expect(made.ok ? checkPlan(made.value.spec, twinMembers(7)) : made).toEqual({ ok: true });
+    expect(
+      made.ok ? checkPlan(made.value.spec, inRegions(made.value.spec, twinMembers(7))) : made,
+    ).toEqual({ ok: true });
   }
   expect(experiment(1)).toEqual(experiment(1));
   expect(experiment(1)).not.toEqual(experiment(2));

@@ -82,7 +82,7 @@ export class ChaosTwin implements ChaosNetwork {
     const answering = members.filter((one) => !this.#away.has(one)).length;
     const rttMs = answering > 0 ? 1 : 500;
     const honest = { signing: answering, convicted: 0, acting: 0, faulty: 0 };
-    return Promise.resolve({ answering, links: answering, rttMs, ...honest });
+    return Promise.resolve({ answering, links: answering, rttMs, trips: [], ...honest });
   }
 
   startLoad(): Promise<RunningLoad> {

@@ -6,6 +6,7 @@
 import { randomBytes, randomUUID } from "node:crypto";
 import type { Logger } from "pino";
 import { experimentReconcile, experimentSources } from "./chaos/experiment.ts";
+import { latencyReconcile } from "./chaos/latency.ts";
 import { askRunner } from "./chaos/runner.ts";
 import type { OperatorConfig } from "./config.ts";
 import { type Clock, type Random, systemClock } from "./kube/clock.ts";
@@ -15,6 +16,7 @@ import { EventRecorder } from "./kube/events.ts";
 import { KubeHttp } from "./kube/http.ts";
 import { LeaderElector } from "./kube/lease.ts";
 import { missingRights } from "./kube/rights.ts";
+import { keyOf } from "./kube/store.ts";
 import { OperatorMetrics } from "./metrics.ts";
 import { httpProbe, NodeCollector, type NodeProbe } from "./reconcile/collector.ts";
 import { networkReconcile } from "./reconcile/network.ts";
@@ -110,6 +112,14 @@ const chaosControllers = (services: ReconcileServices, shared: Shared): Controll
     name: "experiment",
     sources: experimentSources(services.reflectors),
     reconcile: experimentReconcile({ ...services, askRunner }),
+  }),
+  new Controller({
+    ...shared,
+    name: "latency",
+    sources: [
+      { reflector: services.reflectors.TimeCoinNetwork, keysOf: (object) => [keyOf(object)] },
+    ],
+    reconcile: latencyReconcile(services),
   }),
 ];
 

@@ -122,6 +122,27 @@ spec:
                       maximum: 500
                   required:
                     - ratePerSecond
+                regions:
+                  minItems: 1
+                  maxItems: 16
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        minLength: 1
+                        maxLength: 32
+                        description: Name of the region
+                      weight:
+                        default: 1
+                        description: Its share of the validators
+                        type: integer
+                        minimum: 1
+                        maximum: 1000
+                    required:
+                      - name
+                  description: "Where the validators stand. Without it: evenly in the regions of the latency map"
                 steps:
                   minItems: 1
                   maxItems: 32
@@ -161,6 +182,14 @@ spec:
                                   type: string
                                   enum:
                                     - Validator
+                                regions:
+                                  description: Chooses only among the members of these regions
+                                  maxItems: 16
+                                  type: array
+                                  items:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 32
                                 members:
                                   description: Exactly these
                                   minItems: 1
@@ -244,6 +273,56 @@ spec:
                                     - Both
                               required:
                                 - delay
+                            latency:
+                              description: What the targets send takes as long as between their regions
+                              type: object
+                              properties:
+                                preset:
+                                  description: Measured delays between N_Virginia, Canada, N_California, London, Oregon, Ireland,
+                                    Frankfurt, S_Paulo, Tokyo, Mumbai, Sydney, Seoul, Singapore
+                                  type: string
+                                  enum:
+                                    - aws-13
+                                links:
+                                  description: Each replaces what the preset or an earlier link says of its regions
+                                  maxItems: 256
+                                  type: array
+                                  items:
+                                    type: object
+                                    properties:
+                                      from:
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 32
+                                        description: Region of the sender
+                                      to:
+                                        type: string
+                                        minLength: 1
+                                        maxLength: 32
+                                        description: Region of the receiver
+                                      delay:
+                                        description: One way
+                                        type: string
+                                        maxLength: 10
+                                        pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                                      jitter:
+                                        description: The delay varies by so much, up and down
+                                        type: string
+                                        maxLength: 10
+                                        pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                                      lossPermille:
+                                        description: Packets that are sent again
+                                        type: integer
+                                        minimum: 1
+                                        maximum: 500
+                                      symmetric:
+                                        default: true
+                                        description: The way back is the same
+                                        type: boolean
+                                    required:
+                                      - from
+                                      - to
+                                      - delay
                             partition:
                               description: The targets' links are cut
                               type: object
@@ -307,10 +386,10 @@ spec:
                           required:
                             - target
                           x-kubernetes-validations:
-                            - rule: "(has(self.process) ? 1 : 0) + (has(self.network) ? 1 : 0) + (has(self.partition) ? 1 : 0) +
-                                (has(self.clock) ? 1 : 0) + (has(self.disk) ? 1 : 0) +
-                                (has(self.byzantine) ? 1 : 0) == 1"
-                              message: needs exactly one of process, network, partition, clock, disk, byzantine
+                            - rule: "(has(self.process) ? 1 : 0) + (has(self.network) ? 1 : 0) + (has(self.latency) ? 1 : 0) +
+                                (has(self.partition) ? 1 : 0) + (has(self.clock) ? 1 : 0) +
+                                (has(self.disk) ? 1 : 0) + (has(self.byzantine) ? 1 : 0) == 1"
+                              message: needs exactly one of process, network, latency, partition, clock, disk, byzantine
                         description: All at the same time
                     required:
                       - name
@@ -395,6 +474,10 @@ spec:
                 - rule: has(self.load) == has(oldSelf.load) && (!has(self.load) || self.load == oldSelf.load)
                   message: "only abort can be changed: delete the experiment and apply it again"
                   fieldPath: .load
+                - rule: has(self.regions) == has(oldSelf.regions) && (!has(self.regions) || self.regions ==
+                    oldSelf.regions)
+                  message: "only abort can be changed: delete the experiment and apply it again"
+                  fieldPath: .regions
                 - rule: has(self.steps) == has(oldSelf.steps) && (!has(self.steps) || self.steps == oldSelf.steps)
                   message: "only abort can be changed: delete the experiment and apply it again"
                   fieldPath: .steps

@@ -2501,6 +2501,78 @@ spec:
                             x-kubernetes-validations:
                               - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                                 message: a peer is either an ipBlock, or pods by podSelector and namespaceSelector
+                latency:
+                  description: Delays between the validators, as if they stood in these regions. It needs
+                    faultInjection. A change restarts nobody
+                  type: object
+                  properties:
+                    preset:
+                      description: Measured delays between N_Virginia, Canada, N_California, London, Oregon, Ireland,
+                        Frankfurt, S_Paulo, Tokyo, Mumbai, Sydney, Seoul, Singapore
+                      type: string
+                      enum:
+                        - aws-13
+                    links:
+                      description: Each replaces what the preset or an earlier link says of its regions
+                      maxItems: 256
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          from:
+                            type: string
+                            minLength: 1
+                            maxLength: 32
+                            description: Region of the sender
+                          to:
+                            type: string
+                            minLength: 1
+                            maxLength: 32
+                            description: Region of the receiver
+                          delay:
+                            description: One way
+                            type: string
+                            maxLength: 10
+                            pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                          jitter:
+                            description: The delay varies by so much, up and down
+                            type: string
+                            maxLength: 10
+                            pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                          lossPermille:
+                            description: Packets that are sent again
+                            type: integer
+                            minimum: 1
+                            maximum: 500
+                          symmetric:
+                            default: true
+                            description: The way back is the same
+                            type: boolean
+                        required:
+                          - from
+                          - to
+                          - delay
+                    regions:
+                      minItems: 1
+                      maxItems: 16
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            minLength: 1
+                            maxLength: 32
+                            description: Name of the region
+                          weight:
+                            default: 1
+                            description: Its share of the validators
+                            type: integer
+                            minimum: 1
+                            maximum: 1000
+                        required:
+                          - name
+                      description: "Where the validators stand. Without it: evenly in the regions of the latency map"
                 chaos:
                   description: What experiments may do. None runs unless the genesis has faultInjection
                   default:
@@ -2960,6 +3032,10 @@ spec:
             - rule: self.metadata.name.size() <= 24 && self.metadata.name.matches('^[a-z]([a-z0-9-]*[a-z0-9])?$')
               message: the name must start with a letter and have at most 24 lowercase letters, digits and dashes
               fieldPath: .metadata.name
+            - rule: "!has(self.spec.latency) || (has(self.spec.chain.genesis.create.faultInjection) &&
+                self.spec.chain.genesis.create.faultInjection)"
+              message: latency needs chain.genesis.create.faultInjection
+              fieldPath: .spec.latency
             - rule: self.spec.expose.rpc.servedBy == 'All' || self.spec.fullNodes.exists(group, group.replicas >
                 0)
               message: servedBy FullNodes needs a group in fullNodes that has replicas

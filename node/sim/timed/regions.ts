@@ -1,7 +1,7 @@
 // Where the validators of a timed run stand: one delay for all links, or the regions of a table, which
 // are data with a source and a date. Called by the runs that need links.
 
-import { readFileSync } from "node:fs";
+import { PRESETS, placeByWeight } from "../../src/chaos/plan/regions.ts";
 
 /** Mean one-way delay between two validators, by index. */
 export type DelayBetween = (from: number, to: number) => number;
@@ -16,8 +16,7 @@ export interface RegionTable {
   readonly oneWayMs: readonly (readonly number[])[];
 }
 
-export const awsRegions = (): RegionTable =>
-  JSON.parse(readFileSync(new URL("regions-aws.json", import.meta.url), "utf8")) as RegionTable;
+export const awsRegions = (): RegionTable => PRESETS["aws-13"];
 
 export const evenDelay =
   (delayMs: number): DelayBetween =>
@@ -25,8 +24,7 @@ export const evenDelay =
     delayMs;
 
 /**
- * Validators spread over the regions of the table by share: equal shares where none are given. Who comes
- * next stands in the region that is furthest behind its share, so that any number is spread evenly.
+ * Validators spread over the regions of the table by share: equal shares where none are given.
  * @param shares by region name; regions without one have no validator.
  */
 export function placeByShare(
@@ -35,14 +33,7 @@ export function placeByShare(
   shares?: Readonly<Record<string, number>>,
 ): readonly number[] {
   const wanted = regions.map((name) => (shares === undefined ? 1 : (shares[name] ?? 0)));
-  const total = wanted.reduce((sum, share) => sum + share, 0);
-  const placed = regions.map(() => 0);
-  return Array.from({ length: nodes }, (_, index) => {
-    const behind = wanted.map((share, region) => ((index + 1) * share) / total - placed[region]!);
-    const next = behind.indexOf(Math.max(...behind));
-    placed[next]!++;
-    return next;
-  });
+  return placeByWeight(wanted, nodes);
 }
 
 /** The delays between validators that stand in these regions. */

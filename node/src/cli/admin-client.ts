@@ -11,11 +11,10 @@ import { CodedError } from "../types/errors.ts";
 import { refuseCredentials } from "./refuse-credentials.ts";
 import { RemoteError } from "./rpc-client.ts";
 
-export interface AdminTarget {
+export type AdminTarget = {
   readonly url: string;
-  readonly tokenFile: string;
   readonly nodeId: string | undefined;
-}
+} & ({ readonly tokenFile: string } | { readonly token: string });
 
 export interface AdminCall {
   readonly method: "GET" | "PUT" | "POST" | "DELETE";
@@ -105,7 +104,7 @@ async function exchange(socket: TLSSocket, call: AdminCall, token: string): Prom
  * ADMIN_UNREACHABLE or RPC_BAD_ANSWER.
  */
 export async function callAdmin(target: AdminTarget, call: AdminCall): Promise<unknown> {
-  const token = readText(target.tokenFile).trim();
+  const token = "token" in target ? target.token : readText(target.tokenFile).trim();
   const socket = await linkTo(target);
   let answer: unknown;
   try {

@@ -9,7 +9,7 @@ export const MAX_FAULT_MS = 3_600_000;
 /** Whoever watches a process takes it for dead when it stands still for longer. */
 const MAX_PAUSE_MS = 60_000;
 const MAX_SKEW_MS = 86_400_000;
-const MAX_DELAY_MS = 10_000;
+export const MAX_DELAY_MS = 10_000;
 /** Above it a link is as good as cut, and `partition` says that better. */
 const MAX_LOSS_PERMILLE = 500;
 

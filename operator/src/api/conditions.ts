@@ -15,7 +15,7 @@ interface ConditionLaw {
 
 const SPEC_FAULTS = {
   InvalidSpec:
-    "The chain cannot be begun with these parameters or coins. Correct the spec in place.",
+    "The chain cannot be begun with these parameters or coins, or the latency map is wrong. Correct the spec in place.",
   Refused:
     "The API server, a quota or a missing object stands against it. The message has the server's words.",
 } as const;

@@ -65,6 +65,11 @@ export const DEFINITIONS: readonly Definition[] = [
         fieldPath: ".metadata.name",
       },
       {
+        rule: "!has(self.spec.latency) || (has(self.spec.chain.genesis.create.faultInjection) && self.spec.chain.genesis.create.faultInjection)",
+        message: "latency needs chain.genesis.create.faultInjection",
+        fieldPath: ".spec.latency",
+      },
+      {
         rule: "self.spec.expose.rpc.servedBy == 'All' || self.spec.fullNodes.exists(group, group.replicas > 0)",
         message: "servedBy FullNodes needs a group in fullNodes that has replicas",
         fieldPath: ".spec.expose.rpc.servedBy",

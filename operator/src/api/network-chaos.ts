@@ -1,5 +1,6 @@
-/** What a TimeCoinNetwork says of experiments: its owner's policy, and the permit of the one that runs. */
+/** What a TimeCoinNetwork says of experiments: its owner's policy, its latency, and the permit of the one that runs. */
 import { HeldDown } from "@timecoin/node/chaos-runner";
+import { LatencyMap, Regions } from "@timecoin/node/regions";
 import { z } from "zod";
 import { dateTime } from "./schema-parts.ts";
 
@@ -14,6 +15,13 @@ export const ChaosPolicySchema = z
   })
   .prefault({})
   .describe("What experiments may do. None runs unless the genesis has faultInjection");
+
+export const LatencySchema = z
+  .object({ ...LatencyMap.shape, regions: Regions.optional() })
+  .optional()
+  .describe(
+    "Delays between the validators, as if they stood in these regions. It needs faultInjection. A change restarts nobody",
+  );
 
 export const ExperimentPermitSchema = z
   .object({

@@ -7,7 +7,7 @@
 import { z } from "zod";
 import { ExposeSchema } from "./access-spec.ts";
 import { LIFECYCLE_FIELDS, MemberStatesSchema } from "./lifecycle-spec.ts";
-import { ChaosPolicySchema } from "./network-chaos.ts";
+import { ChaosPolicySchema, LatencySchema } from "./network-chaos.ts";
 import { duration, mapByName, rules, text } from "./schema-parts.ts";
 import { FIXED_CLASS, GroupTemplateSchema, TemplateSchema } from "./template-spec.ts";
 import { DisruptionPolicySchema, UpgradeSchema } from "./upgrade-spec.ts";
@@ -238,6 +238,7 @@ export const NetworkSpecSchema = z
       "What the pods and claims of all members look like",
     ),
     expose: ExposeSchema.prefault({}).describe("Who reaches the members from outside"),
+    latency: LatencySchema,
     chaos: ChaosPolicySchema,
     logLevel: z
       .enum(["debug", "info", "warn", "error"])

@@ -7,10 +7,8 @@ import type { ExperimentSpec } from "@timecoin/node/chaos-experiment";
 import { RUNNER_PORT, RunnerAnswer, type RunnerRequest } from "@timecoin/node/chaos-runner";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
-import { parseNode } from "../api/node.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { RUNNER_LABEL } from "../desired/labels.ts";
-import { workloadName } from "../desired/names.ts";
 import { isAlreadyExists } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
@@ -18,11 +16,11 @@ import { permitMsOf } from "../plan/experiments.ts";
 import { podAddressOf, podFactsOf } from "../reconcile/read.ts";
 import { readIfThere } from "../reconcile/read-if-there.ts";
 import type { ReconcileServices } from "../reconcile/services.ts";
-import { childrenOf } from "../reconcile/stores.ts";
 import { runnerJob, runnerName, runnerPolicy } from "./manifests.ts";
 import { endsOf, memberPods } from "./member-pods.ts";
 import { storeReport } from "./report.ts";
 import { finished, inconclusive, type RunState, refused, unfinished } from "./states.ts";
+import { validatorsOf } from "./validators.ts";
 
 const ASK_MS = 5_000;
 const START_MS = 180_000;
@@ -71,13 +69,9 @@ export async function startRunner(
   { chaos, spec, network }: Run,
 ): Promise<RunState> {
   const { http, reflectors, operator, clock } = services;
-  const nodes = childrenOf(reflectors, "TimeCoinNode", network);
-  const members = (network.status.experiment?.members ?? []).map((name) => {
-    const { publicKey, nodeID } = parseNode(nodes.get(workloadName(network.name, name))).status;
-    if (publicKey === undefined || nodeID === undefined)
-      throw new Error(`the TimeCoinNode of ${name} does not show its keys yet`);
-    return { name, publicKey, nodeId: nodeID };
-  });
+  const names = network.status.experiment?.members ?? [];
+  const members = validatorsOf(reflectors, network).filter(({ name }) => names.includes(name));
+  if (members.length < names.length) throw new Error("a TimeCoinNode does not show its keys yet");
   const context = { network, operator };
   const unlessThere = (error: unknown): void => {
     if (!isAlreadyExists(error)) throw error;

@@ -1,7 +1,8 @@
 /**
  * What may reach the members: each other by P2P, the namespace and the operator by RPC, the operator and Prometheus
  * by the operations port, and who the spec names besides. Kubelet probes come from the pod's own node and are always
- * let through. Where the genesis allows faults, the runners of experiments reach the operations and admin ports.
+ * let through. Where the genesis allows faults, the runners of experiments and the operator reach
+ * the operations and admin ports.
  */
 import type { JsonMap, Manifest } from "../api/manifest.ts";
 import type { NetworkSpec } from "../api/network-spec.ts";
@@ -26,7 +27,7 @@ export function networkPolicy(context: BuildContext): Manifest {
   const operatorPods = operatorPodsOf(operator);
   const runners = { podSelector: { matchLabels: { [RUNS_ON_LABEL]: network.name } } };
   const admin = adminPortOf(network.spec.chain.profile);
-  const experiments = { from: [runners], ports: [ports.ops, admin].flatMap(tcp) };
+  const experiments = { from: [runners, operatorPods], ports: [ports.ops, admin].flatMap(tcp) };
   return {
     apiVersion: "networking.k8s.io/v1",
     kind: "NetworkPolicy",

@@ -5,6 +5,7 @@
  * in place (docs/adr/0029).
  */
 import { checkGenesisPlan } from "@timecoin/node/genesis";
+import { mapFault } from "@timecoin/node/regions";
 import type { Verdict } from "../api/condition.ts";
 import type { BuildContext } from "../desired/context.ts";
 import { genesisPlanOf } from "../desired/genesis-config-map.ts";
@@ -49,6 +50,10 @@ export function specFault(facts: Facts): Verdict | undefined {
       return refused("InvalidSpec", `spec.chain.genesis.create: ${fault}; correct it in place`);
     }
   }
+  const { latency } = facts.network.spec;
+  const ofMap = latency && mapFault(latency, latency.regions);
+  if (ofMap !== undefined)
+    return refused("InvalidSpec", `spec.latency: ${ofMap}; correct it in place`);
   const { refusal } = facts;
   return refusal === undefined ? undefined : refused("Refused", refusal);
 }

@@ -19,6 +19,7 @@ export interface NodeAnswer {
   readonly membersHash?: string | undefined;
   /** Validators in any of the last certificates. */
   readonly signedRecently?: readonly string[];
+  readonly faults?: readonly { readonly id: string; readonly endsAtMs: number }[] | undefined;
 }
 
 export interface SafetyAnswer {
@@ -48,6 +49,7 @@ const StatusSchema = z.object({
       signedRecently: z.array(z.string()).max(256).catch([]),
     })
     .optional(),
+  faults: z.array(z.object({ id: z.string(), endsAtMs: z.number() })).optional(),
   self: z.object({ lastSignedHeight: z.int().min(0).nullish(), signState: z.string().nullish() }),
 });
 
@@ -72,6 +74,7 @@ export async function askStatus(
     isStateLost: self.signState === "lost",
     membersHash: validators?.membersHash,
     signedRecently: validators?.signedRecently ?? [],
+    faults: parsed.data.faults,
   };
 }
 

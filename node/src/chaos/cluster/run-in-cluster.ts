@@ -21,6 +21,7 @@ import {
   type RunnerAnswer,
   type RunResult,
 } from "../plan/runner-protocol.ts";
+import { inRegions } from "../plan/targets.ts";
 import { SYSTEM_CLOCK as clock } from "../system-clock.ts";
 import { reportFilesOf } from "../verdict/report-files.ts";
 import { openOperatorPort } from "./operator-port.ts";
@@ -103,12 +104,13 @@ export class ClusterRunner {
   async #run(): Promise<RunResult> {
     const { name, namespace } = this.#assignment;
     const { spec } = orThrow(experimentOf(this.#assignment.spec, name));
-    orThrow(checkPlan(spec, this.#members));
+    const members = inRegions(spec, this.#members);
+    orThrow(checkPlan(spec, members));
     await this.#reachAll();
     const reader = new ChainReader(this.#genesis, this.#members);
     await reader.startFrom(this.#urlOf(this.#members[0]?.name ?? "", "rpc") ?? "");
     const network = new LiveNetwork({
-      members: this.#members,
+      members,
       reader,
       urlOf: this.#urlOf,
       host: this.#pods,

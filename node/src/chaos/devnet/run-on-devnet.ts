@@ -29,6 +29,7 @@ import { NodeFaults } from "../live/node-faults.ts";
 import { checkPlan } from "../plan/check-plan.ts";
 import type { ExperimentSpec } from "../plan/experiment.ts";
 import type { Member } from "../plan/member.ts";
+import { inRegions } from "../plan/targets.ts";
 import { SYSTEM_CLOCK } from "../system-clock.ts";
 import type { Observations } from "../verdict/observations.ts";
 import { DevnetMembers } from "./devnet-members.ts";
@@ -118,7 +119,7 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
     say(`starting ${plan.nodes.length} validators`);
     for (const { name } of plan.nodes) processes.start(name);
     await awaitFirstBlock(plan.nodes, FIRST_BLOCK_MS, signals.stop);
-    const [members, urlOf] = [membersOf(genesis), urlsOf(plan)];
+    const [members, urlOf] = [inRegions(spec, membersOf(genesis)), urlsOf(plan)];
     const faults = new NodeFaults(members, urlOf, devnetPaths(directory).adminToken);
     const reader = new ChainReader(genesis, members);
     const network = new LiveNetwork({ members, reader, urlOf, host: processes, keys, faults });
@@ -140,7 +141,7 @@ export async function runOnDevnet(options: DevnetRunOptions): Promise<Observatio
   try {
     // Names decide who is hit; the keys come later.
     const members = nodes.map(({ name }) => ({ name, publicKey: name, nodeId: name, power: 1 }));
-    orThrow(checkPlan(spec, members));
+    orThrow(checkPlan(spec, inRegions(spec, members)));
     const plan = writePlan(options, nodes);
     options.onAccepted();
     return await runOn(options, plan).catch((error: unknown) => {

@@ -9,12 +9,12 @@ import type { ChaosNetwork, LoadPlan, MemberStatus, RunningLoad } from "../chaos
 import { RpcLoadNetwork } from "../load/rpc-load-network.ts";
 import { startLoad } from "../load/start-load.ts";
 import type { Member } from "../plan/member.ts";
-import { nodeFaultOf } from "../plan/node-fault.ts";
-import type { Hit } from "../plan/prediction.ts";
+import { nodeFaultsOf } from "../plan/node-fault.ts";
+import { cutOff, type Hit } from "../plan/prediction.ts";
 import { askAll } from "../rpc-batch.ts";
 import { SYSTEM_CLOCK } from "../system-clock.ts";
 import type { ChainFacts } from "../verdict/observations.ts";
-import type { Reading } from "../verdict/proof.ts";
+import type { Reading, RoundTrip } from "../verdict/proof.ts";
 import { quantile } from "../verdict/timeline.ts";
 import type { ChainReader, MemberUrl } from "./chain-reader.ts";
 import { type MemberHost, TTL_MARGIN_MS, type UrlOf } from "./member-host.ts";
@@ -72,27 +72,33 @@ export class LiveNetwork implements ChaosNetwork {
   }
 
   async inject(hit: Hit, forMs: number): Promise<void> {
-    const { fault, members } = hit;
-    const told = nodeFaultOf(hit, this.members);
-    const id = `${FAULT_PREFIX}${this.#ids.size + 1}`;
-    this.#ids.set(hit, id);
-    const begin = async ({ name }: Member): Promise<void> => {
-      if (told !== undefined)
-        await this.#faults.begin(name, id, { ttlMs: forMs + TTL_MARGIN_MS, ...told });
-      if (fault.process !== undefined) await this.#host.takeAway(name, fault.process.action, forMs);
+    this.#ids.set(hit, `${FAULT_PREFIX}${this.#ids.size + 1}`);
+    const ttlMs = forMs + TTL_MARGIN_MS;
+    const action = hit.fault.process?.action;
+    const away =
+      action === undefined
+        ? []
+        : hit.members.map(({ name }) => this.#host.takeAway(name, action, forMs));
+    const begin = async (member: Member): Promise<void> => {
+      for (const { id, fault } of this.#told(hit, member))
+        await this.#faults.begin(member.name, id, { ttlMs, ...fault });
     };
-    await allOf(members.map(begin));
+    await allOf([...away, ...hit.members.map(begin)]);
   }
 
   async clear(hit: Hit): Promise<void> {
-    const { fault, members } = hit;
-    const id = this.#ids.get(hit);
-    if (id === undefined) return;
-    const end = async ({ name }: Member): Promise<void> => {
-      if (fault.process === undefined) await this.#faults.end(name, id);
-      else await this.#host.bringBack(name);
+    const end = async (member: Member): Promise<void> => {
+      if (hit.fault.process !== undefined) return await this.#host.bringBack(member.name);
+      for (const { id } of this.#told(hit, member)) await this.#faults.end(member.name, id);
     };
-    await allOf(members.map(end));
+    await allOf(hit.members.map(end));
+  }
+
+  /** The faults that a target has of this hit, with their names there; none before it was injected. */
+  #told(hit: Hit, member: Member) {
+    const id = this.#ids.get(hit);
+    if (id === undefined) return [];
+    return nodeFaultsOf(hit, member, this.members).map((fault, n) => ({ id: `${id}-${n}`, fault }));
   }
 
   async measure(hit: Hit): Promise<Reading> {
@@ -103,11 +109,12 @@ export class LiveNetwork implements ChaosNetwork {
     const seen = witnesses.find((status) => status !== undefined)?.validators;
     const ejected = seen?.ejected.map(({ publicKey }) => publicKey) ?? [];
     const isInside = fault.process === undefined;
-    const rttsMs = isInside ? await this.#roundTrips(hit) : [];
+    const trips = isInside ? await this.#roundTrips(hit) : [];
+    const rttsMs = trips.map(({ rttMs }) => rttMs);
     const id = this.#ids.get(hit);
     const hits =
       isInside && id !== undefined
-        ? await Promise.all(members.map(({ name }) => this.#faults.hits(name, id)))
+        ? await Promise.all(members.map(({ name }) => this.#faults.hits(name, `${id}-0`)))
         : [];
     const among = (keys: readonly string[]): number =>
       members.filter(({ publicKey }) => keys.includes(publicKey)).length;
@@ -117,19 +124,23 @@ export class LiveNetwork implements ChaosNetwork {
       convicted: among(ejected),
       acting: hits.filter((count) => count > 0).length,
       faulty: statuses.filter((status) => status?.faults.some(isOfExperiment)).length,
+      trips,
       links: rttsMs.length,
       rttMs: quantile(rttsMs, 0.5),
     };
   }
 
   /** Of the links that the fault is about, as far as they answer. */
-  async #roundTrips({ fault, members }: Hit): Promise<readonly number[]> {
-    const links = await Promise.all(members.map(({ name }) => this.#faults.links(name)));
-    const inside = new Set(members.map(({ nodeId }) => nodeId));
-    return links
-      .flat()
-      .filter(({ peerId }) => fault.partition === undefined || !inside.has(peerId))
-      .map(({ rttMs }) => rttMs);
+  async #roundTrips(hit: Hit): Promise<readonly RoundTrip[]> {
+    const ofTarget = async (from: Member): Promise<readonly RoundTrip[]> => {
+      const peers =
+        hit.fault.partition === undefined ? this.members : cutOff(hit, from, this.members);
+      return (await this.#faults.links(from.name)).flatMap(({ peerId, rttMs }) => {
+        const to = peers.find(({ nodeId }) => nodeId === peerId);
+        return to === undefined ? [] : [{ from, to, rttMs }];
+      });
+    };
+    return (await Promise.all(hit.members.map(ofTarget))).flat();
   }
 
   async startLoad(plan: LoadPlan): Promise<RunningLoad> {

@@ -5,6 +5,7 @@ import { faultyPower } from "../../crypto/certificate.ts";
 import { fail, ok, type Result } from "../../types/errors.ts";
 import { type ExperimentSpec, ejectsTargets, type Step } from "./experiment.ts";
 import { type Member, powerOf } from "./member.ts";
+import { nodeFaultsOf } from "./node-fault.ts";
 import { type Hit, predict } from "./prediction.ts";
 import { chooseTargets } from "./targets.ts";
 
@@ -36,10 +37,16 @@ export function hitsOf(
     const isInside = fault.process === undefined;
     const chosen = chooseTargets(fault.target, isInside ? { ...choice, busy } : choice);
     if (!chosen.ok) return { ...chosen, reason: `step ${step.name}: ${chosen.reason}` };
-    if (fault.partition !== undefined && chosen.value.length === members.length)
-      return fail("CHAOS_TARGET", `step ${step.name}: nobody is left to be cut off from`);
+    const hit = { fault, members: chosen.value };
+    if (isInside && hit.members.every((one) => nodeFaultsOf(hit, one, members).length === 0)) {
+      const why =
+        fault.partition === undefined
+          ? "the map delays no link of its targets"
+          : "nobody is left to be cut off from";
+      return fail("CHAOS_TARGET", `step ${step.name}: ${why}`);
+    }
     if (!isInside) for (const member of chosen.value) busy.add(member);
-    hits.push({ fault, members: chosen.value });
+    hits.push(hit);
   }
   return ok(hits);
 }

@@ -7,6 +7,7 @@ import { MAX_VALIDATORS } from "../../types/limits.ts";
 import { duration } from "./duration.ts";
 import { exactlyOne } from "./exactly-one.ts";
 import { FaultShapes } from "./fault-shapes.ts";
+import { MAX_REGIONS, mapFault, RegionName, Regions } from "./regions.ts";
 
 const MAX_STEPS = 32;
 const MAX_FAULTS = 16;
@@ -23,6 +24,11 @@ const Target = exactlyOne(
   SELECTORS,
   z.strictObject({
     role: z.literal("Validator").default("Validator").describe("Among whom it chooses"),
+    regions: z
+      .array(RegionName)
+      .max(MAX_REGIONS)
+      .optional()
+      .describe("Chooses only among the members of these regions"),
     members: z
       .array(z.string().max(32))
       .min(1)
@@ -128,6 +134,7 @@ export const ExperimentSpec = z
       "No step begins that would end later. In a cluster it also waits so long for its turn",
     ).prefault("15m"),
     load: Load.optional().describe("Payments during the whole run"),
+    regions: Regions.optional(),
     steps: z.array(Step).min(1).max(MAX_STEPS).describe("One after the other"),
     recovery: z
       .strictObject({ within: duration("All members are back, and the chain goes on") })
@@ -149,6 +156,12 @@ export const ExperimentSpec = z
     for (const name of ["finalityP50", "finalityP99"] as const) {
       if (spec.load === undefined && spec.slo[name] !== undefined)
         refuse(`slo.${name}`, "needs a load: without payments there is nothing to measure");
+    }
+    for (const [place, { faults }] of spec.steps.entries()) {
+      for (const [index, { latency }] of faults.entries()) {
+        const fault = latency && mapFault(latency, spec.regions);
+        if (fault !== undefined) refuse(`steps.${place}.faults.${index}.latency`, fault);
+      }
     }
     if (new Set(spec.steps.map(({ name }) => name)).size < spec.steps.length)
       refuse("steps", "two have the same name");

@@ -3,6 +3,7 @@
 
 import { z } from "zod";
 import { duration, signedDuration } from "./duration.ts";
+import { LatencyMap } from "./regions.ts";
 
 const direction = z
   .enum(["Egress", "Ingress", "Both"])
@@ -34,6 +35,9 @@ export const FaultShapes = {
     })
     .optional()
     .describe("The targets' links are bad"),
+  latency: LatencyMap.optional().describe(
+    "What the targets send takes as long as between their regions",
+  ),
   partition: z
     .strictObject({
       from: z.literal("Rest").default("Rest").describe("The targets stay connected to each other"),

@@ -7,6 +7,7 @@ export interface Member {
   /** Of its node key: how peers know it. */
   readonly nodeId: string;
   readonly power: number;
+  readonly region?: string | undefined;
 }
 
 export const powerOf = (members: readonly Member[]): number =>

@@ -2,25 +2,26 @@
 
 import type { Fault as NodeFault } from "../../faults/fault-spec.ts";
 import type { Member } from "./member.ts";
-import type { Hit } from "./prediction.ts";
+import { cutOff, type Hit } from "./prediction.ts";
+import { latencyRules } from "./regions.ts";
 
-/** What each target is told; undefined where the fault is made from outside of the node. */
-export function nodeFaultOf(
-  { fault, members }: Hit,
+/** What one target is told; nothing where the fault is made from outside of the node. */
+export function nodeFaultsOf(
+  hit: Hit,
+  target: Member,
   all: readonly Member[],
-): NodeFault | undefined {
-  const { network, partition, byzantine, clock, disk } = fault;
-  if (byzantine !== undefined) return { byzantine };
-  if (clock !== undefined) return { clock: { skewMs: clock.skew } };
-  if (disk !== undefined) return { disk: { action: disk.action, delayMs: disk.delay } };
+): readonly NodeFault[] {
+  const { network, latency, partition, byzantine, clock, disk } = hit.fault;
+  if (byzantine !== undefined) return [{ byzantine }];
+  if (clock !== undefined) return [{ clock: { skewMs: clock.skew } }];
+  if (disk !== undefined) return [{ disk: { action: disk.action, delayMs: disk.delay } }];
+  if (latency !== undefined)
+    return latencyRules(latency, target, all).map((rule) => ({ network: rule }));
   if (network !== undefined) {
-    const { delay: delayMs, jitter: jitterMs, lossPermille, direction } = network;
-    return { network: { delayMs, jitterMs, lossPermille, direction } };
+    const { delay: delayMs, jitter: jitterMs, ...rest } = network;
+    return [{ network: { delayMs, jitterMs, ...rest } }];
   }
-  if (partition !== undefined) {
-    const rest = all.filter((member) => !members.includes(member));
-    const peers = rest.map(({ nodeId }) => nodeId);
-    return { partition: { peers, direction: partition.direction } };
-  }
-  return undefined;
+  if (partition === undefined) return [];
+  const peers = cutOff(hit, target, all).map(({ nodeId }) => nodeId);
+  return peers.length === 0 ? [] : [{ partition: { peers, direction: partition.direction } }];
 }

@@ -18,10 +18,21 @@ const TOO_SLOW_MS = 1_000;
 
 /** Whether whom it hits counts as failed. */
 function takesAway({ fault }: Hit): boolean {
-  const { process, byzantine, clock, network, disk } = fault;
+  const { process, byzantine, clock, network, latency, disk } = fault;
   // Whose clock is wrong signs nothing.
   if (process !== undefined || byzantine !== undefined || clock !== undefined) return true;
-  return Math.max(network?.delay ?? 0, disk?.delay ?? 0) >= TOO_SLOW_MS;
+  const links = latency?.links.map(({ delay }) => delay) ?? [];
+  return Math.max(network?.delay ?? 0, disk?.delay ?? 0, ...links) >= TOO_SLOW_MS;
+}
+
+/** The members that a partition parts one of its targets from. */
+export function cutOff(
+  { fault, members }: Hit,
+  target: Member,
+  all: readonly Member[],
+): readonly Member[] {
+  if (fault.partition === undefined || !members.includes(target)) return [];
+  return all.filter((member) => !members.includes(member));
 }
 
 /** Faults that last at the same time. */

@@ -24,7 +24,14 @@ export const Assignment = z.object({
   namespace: z.string(),
   /** Of the TimeCoinChaos object, as it is stored. */
   spec: z.unknown(),
-  members: z.array(z.object({ name: z.string(), publicKey: z.string(), nodeId: z.string() })),
+  members: z.array(
+    z.object({
+      name: z.string(),
+      publicKey: z.string(),
+      nodeId: z.string(),
+      region: z.string().optional(),
+    }),
+  ),
 });
 export type Assignment = z.output<typeof Assignment>;
 

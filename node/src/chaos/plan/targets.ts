@@ -5,8 +5,9 @@ import { toHex } from "../../codec/hex.ts";
 import { faultyPower } from "../../crypto/certificate.ts";
 import { sha256 } from "../../crypto/hash.ts";
 import { fail, ok, type Result } from "../../types/errors.ts";
-import type { Target } from "./experiment.ts";
+import type { ExperimentSpec, Target } from "./experiment.ts";
 import { type Member, powerOf } from "./member.ts";
+import { regionAt, regionsOf } from "./regions.ts";
 
 export interface Choice {
   readonly members: readonly Member[];
@@ -56,9 +57,30 @@ function named(names: readonly string[], { members }: Choice): Result<readonly M
   return fail("CHAOS_TARGET", `the network has no member ${unknown}; it has ${known}`);
 }
 
-function chosen(target: Target, choice: Choice): Result<readonly Member[]> {
-  const { members, leader } = choice;
-  const totalPower = powerOf(members);
+/** The members in the experiment's regions; else where their network has them; else in those of its latency maps. */
+export function inRegions(spec: ExperimentSpec, members: readonly Member[]): readonly Member[] {
+  if (spec.regions === undefined && members.some(({ region }) => region !== undefined))
+    return members;
+  const maps = spec.steps.flatMap(({ faults }) => faults.flatMap(({ latency }) => latency ?? []));
+  const regions = spec.regions ?? regionsOf(...maps);
+  return members.map((member, index) => ({ ...member, region: regionAt(regions, index) }));
+}
+
+/** Shares of the voting power are always those of the whole network. */
+function chosen(target: Target, whole: Choice): Result<readonly Member[]> {
+  const { regions = [] } = target;
+  const empty = regions.find((name) => whole.members.every(({ region }) => region !== name));
+  if (empty !== undefined) return fail("CHAOS_TARGET", `no member stands in region ${empty}`);
+  const members = whole.members.filter(
+    ({ region = "" }) => regions.length === 0 || regions.includes(region),
+  );
+  const choice = { ...whole, members };
+  const { leader } = choice;
+  const totalPower = powerOf(whole.members);
+  if (target.size === "MinBreaking" && powerOf(members) <= faultyPower(totalPower))
+    return fail("CHAOS_TARGET", `${regions.join(", ")}: too few votes to stop the chain`);
+  if (target.leader !== undefined && regions.length > 0)
+    return fail("CHAOS_TARGET", "the leader may stand anywhere, so it takes no regions");
   const ordered = drawn(choice);
   if (target.members !== undefined) return named(target.members, choice);
   if (target.count !== undefined) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { twinMembers } from "../../../test/chaos-twin.ts";
 import { type ExperimentInput, ExperimentSpec } from "../plan/experiment.ts";
-import { nodeFaultOf } from "../plan/node-fault.ts";
+import { nodeFaultsOf } from "../plan/node-fault.ts";
 import { type Hit, predict } from "../plan/prediction.ts";
 import { injectionOf, type Reading } from "./proof.ts";
 
@@ -18,6 +18,9 @@ function hit(fault: FaultInput, count: number): Hit {
   return { fault: parsed, members: MEMBERS.slice(0, count) };
 }
 
+/** What the first target is told. */
+const told = (one: Hit) => one.members.flatMap((target) => nodeFaultsOf(one, target, MEMBERS))[0];
+
 const reading = (change: Partial<Reading>): Reading => ({
   answering: 2,
   links: 10,
@@ -26,6 +29,7 @@ const reading = (change: Partial<Reading>): Reading => ({
   acting: 0,
   faulty: 0,
   rttMs: 2,
+  trips: [],
   ...change,
 });
 
@@ -69,15 +73,15 @@ describe("a fault", () => {
 
   it("is told to the members in milliseconds, with the peers named", () => {
     const delay = { network: { delay: "2s", jitter: "5ms", direction: "Egress" } } as const;
-    expect(nodeFaultOf(hit(delay, 1), MEMBERS)).toEqual({
+    expect(told(hit(delay, 1))).toEqual({
       network: { delayMs: 2_000, jitterMs: 5, direction: "Egress" },
     });
-    expect(nodeFaultOf(hit(CUT, 5), MEMBERS)).toEqual({
+    expect(told(hit(CUT, 5))).toEqual({
       partition: { peers: ["id of node-6", "id of node-7"], direction: "Both" },
     });
-    expect(nodeFaultOf(hit(CLOCK, 1), MEMBERS)).toEqual({ clock: { skewMs: -2_000 } });
-    expect(nodeFaultOf(hit(DISK, 1), MEMBERS)).toEqual({ disk: { action: "Slow", delayMs: 20 } });
-    expect(nodeFaultOf(hit(KILL, 1), MEMBERS)).toBeUndefined();
+    expect(told(hit(CLOCK, 1))).toEqual({ clock: { skewMs: -2_000 } });
+    expect(told(hit(DISK, 1))).toEqual({ disk: { action: "Slow", delayMs: 20 } });
+    expect(told(hit(KILL, 1))).toBeUndefined();
   });
 });
 

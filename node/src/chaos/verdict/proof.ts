@@ -2,9 +2,17 @@
 // what injects it. Pure.
 
 import { ejectsTargets, type Fault, kindOf } from "../plan/experiment.ts";
-import { powerOf } from "../plan/member.ts";
+import { type Member, powerOf } from "../plan/member.ts";
 import type { Hit } from "../plan/prediction.ts";
+import { type LatencyMap, oneWay } from "../plan/regions.ts";
 import type { Injection } from "./observations.ts";
+import { quantile } from "./timeline.ts";
+
+export interface RoundTrip {
+  readonly from: Member;
+  readonly to: Member;
+  readonly rttMs: number;
+}
 
 /** What shows of a fault at the members that it hits. */
 export interface Reading {
@@ -20,6 +28,8 @@ export interface Reading {
   readonly acting: number;
   /** Targets that say that they have a fault. */
   readonly faulty: number;
+  /** Of each of these links. */
+  readonly trips: readonly RoundTrip[];
   /** The median round trip of these links; NaN where there are none. */
   readonly rttMs: number;
 }
@@ -100,7 +110,39 @@ function delayProof({ delay, direction }: NonNullable<Fault["network"]>): Proof 
   };
 }
 
+/** No link may be faster than its delay allows, and most must be slower than before by what the map adds. */
+function latencyProof(map: LatencyMap, targets: readonly Member[]): Proof {
+  const leastMs = (from: Member, to: Member): number => {
+    const { delay, jitter = 0 } = oneWay(map, from.region, to.region);
+    return targets.includes(from) && delay > 0 ? Math.max(1, delay - jitter) : 0;
+  };
+  const addedMs = ({ from, to }: RoundTrip): number => leastMs(from, to) + leastMs(to, from);
+  const shareShown = (before: Reading, now: Reading): number => {
+    const keyOf = ({ from, to }: RoundTrip): string => `${from.name} ${to.name}`;
+    const known = new Map(before.trips.map((trip) => [keyOf(trip), trip.rttMs]));
+    const shares = now.trips.flatMap((trip) => {
+      const beforeMs = known.get(keyOf(trip));
+      return beforeMs === undefined || addedMs(trip) === 0
+        ? []
+        : [(trip.rttMs - beforeMs) / addedMs(trip)];
+    });
+    return quantile(shares, 0.5);
+  };
+  return {
+    metric: "round trips",
+    told: ({ trips }) => {
+      const all = trips.map(({ rttMs }) => rttMs);
+      return all.length === 0 ? "no answer" : `${Math.min(...all)} to ${Math.max(...all)} ms`;
+    },
+    hasBitten: ({ before, during }) =>
+      during.trips.every((trip) => trip.rttMs >= LEAST_SHARE * addedMs(trip)) &&
+      shareShown(before, during) >= LEAST_SHARE,
+    isCleared: ({ before, after }) => after.faulty === 0 && shareShown(before, after) < 0.5,
+  };
+}
+
 function proofOf({ fault, members }: Hit): Proof {
+  if (fault.latency !== undefined) return latencyProof(fault.latency, members);
   if (fault.network !== undefined) return delayProof(fault.network);
   if (fault.byzantine !== undefined)
     return ejectsTargets(fault) ? liarProof(members.length) : silentProof(members.length);

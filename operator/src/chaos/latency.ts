@@ -1,0 +1,107 @@
+/**
+ * Keeps `spec.latency` in the validators (docs/adr/0042). It is a controller of its own, so that a member that does
+ * not answer holds up no pass over its network.
+ */
+import { type AdminCall, callAdmin } from "@timecoin/node/admin-client";
+import { RUNNER_FILES } from "@timecoin/node/chaos-runner";
+import { MAX_FAULT_MS } from "@timecoin/node/fault-spec";
+import { latencyRules, mapFault } from "@timecoin/node/regions";
+import { reasonOf } from "@timecoin/node/types/errors";
+import { parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
+import { hasFaultInjection } from "../desired/chaos-secret.ts";
+import { intentHash } from "../desired/intent-hash.ts";
+import { chaosSecretName } from "../desired/names.ts";
+import { adminPortOf } from "../desired/ports.ts";
+import type { Reconcile } from "../kube/controller.ts";
+import { KINDS } from "../kube/kinds.ts";
+import { eachLimited } from "../reconcile/each-limited.ts";
+import type { NodeAnswer } from "../reconcile/node-probe.ts";
+import type { ReconcileServices } from "../reconcile/services.ts";
+import { memberPods } from "./member-pods.ts";
+import { hostOf } from "./runner.ts";
+import { validatorsOf } from "./validators.ts";
+
+const PREFIX = "latency-";
+const LOOK_MS = 3_000;
+const PARALLEL = 8;
+
+/** What brings a member from the faults that it lists to these rules. Old rules go first: delays would add up. */
+export function latencyCalls(
+  rules: readonly object[],
+  listed: NonNullable<NodeAnswer["faults"]>,
+  nowMs: number,
+): readonly AdminCall[] {
+  const wanted = new Map(rules.map((rule) => [PREFIX + intentHash(rule).slice(0, 16), rule]));
+  const old = listed.filter(({ id }) => id.startsWith(PREFIX) && !wanted.has(id));
+  const lasting = listed.filter(({ endsAtMs }) => endsAtMs - nowMs > MAX_FAULT_MS / 2);
+  const due = [...wanted].filter(([name]) => lasting.every(({ id }) => id !== name));
+  return [
+    ...old.map(
+      ({ id }): AdminCall => ({ method: "DELETE", path: `/faults/${encodeURIComponent(id)}` }),
+    ),
+    ...due.map(
+      ([id, network]): AdminCall => ({
+        method: "PUT",
+        path: `/faults/${id}`,
+        body: { ttlMs: MAX_FAULT_MS, network },
+      }),
+    ),
+  ];
+}
+
+/** The validators that answer and do not have their rules. */
+function workOf(
+  { reflectors, collector, clock }: ReconcileServices,
+  key: string,
+  network: TimeCoinNetwork,
+) {
+  const { latency, chain } = network.spec;
+  // The condition Accepted says what is wrong. The members keep what they have.
+  if (latency !== undefined && mapFault(latency, latency.regions) !== undefined) return [];
+  const validators = validatorsOf(reflectors, network);
+  const pods = memberPods(reflectors, network);
+  return validators.flatMap((member) => {
+    const { uid = "", address } = pods[member.name] ?? {};
+    const listed = collector.answerOf(key, member.name, uid)?.status?.faults;
+    if (address === undefined || listed === undefined) return [];
+    const rules = latency === undefined ? [] : latencyRules(latency, member, validators);
+    const calls = latencyCalls(rules, listed, clock.epochMs());
+    const url = `https://${hostOf(address)}:${adminPortOf(chain.profile)}`;
+    return calls.length === 0 ? [] : [{ ...member, url, calls }];
+  });
+}
+
+export function latencyReconcile(services: ReconcileServices): Reconcile {
+  return async (key) => {
+    const regarding = services.reflectors.TimeCoinNetwork.store.get(key);
+    const parsed = parseNetwork(regarding);
+    if (regarding === undefined || !parsed.ok || !hasFaultInjection(parsed.network)) return {};
+    const { network } = parsed;
+    if (network.spec.operatorClass !== services.operatorClass) return {};
+    const work = workOf(services, key, network);
+    if (work.length === 0) return { requeueAfterMs: LOOK_MS };
+    const secret = {
+      kind: KINDS.Secret,
+      namespace: network.namespace,
+      name: chaosSecretName(network.name),
+    };
+    const token = atob((await services.http.get(secret)).data?.[RUNNER_FILES.token] ?? "");
+    await eachLimited(work, PARALLEL, async ({ name, nodeId, region, url, calls }) => {
+      try {
+        for (const one of calls) await callAdmin({ url, nodeId, token }, one);
+        const reason = region === undefined ? "the spec has no latency" : `it stands in ${region}`;
+        services.journal.did("set the latency of a member", { network: key, member: name, reason });
+      } catch (error) {
+        const note = `${name} did not take spec.latency: ${reasonOf(error)}; tried again later`;
+        services.events.record({
+          regarding,
+          type: "Warning",
+          reason: "LatencyNotSet",
+          action: "SetLatency",
+          note,
+        });
+      }
+    });
+    return { requeueAfterMs: LOOK_MS };
+  };
+}
