@@ -257,10 +257,26 @@ spec:
                                   maxLength: 10
                                   pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
                                 lossPermille:
-                                  description: Packets that are sent again
                                   type: integer
                                   minimum: 1
                                   maximum: 500
+                                  description: "Packets of 1,400 bytes that are lost. As on TCP they are sent again: their frame comes
+                                    later, and so does all behind it"
+                                duplicatePermille:
+                                  type: integer
+                                  minimum: 1
+                                  maximum: 1000
+                                  description: Frames that arrive twice
+                                reorderPermille:
+                                  type: integer
+                                  minimum: 1
+                                  maximum: 1000
+                                  description: Frames that come up to 100 ms later, while those behind them do not wait
+                                bytesPerSecond:
+                                  type: integer
+                                  minimum: 1000
+                                  maximum: 1000000000
+                                  description: What a link carries; consensus frames go first
                                 direction:
                                   default: Both
                                   description: What the targets send, what they receive, or both
@@ -269,8 +285,6 @@ spec:
                                     - Egress
                                     - Ingress
                                     - Both
-                              required:
-                                - delay
                             latency:
                               description: What the targets send takes as long as between their regions
                               type: object
@@ -327,10 +341,12 @@ spec:
                               properties:
                                 from:
                                   default: Rest
-                                  description: The targets stay connected to each other
+                                  description: "Rest: the targets stay connected to each other. AllButNeighbours: each keeps the
+                                    member before it and the one after it"
                                   type: string
                                   enum:
                                     - Rest
+                                    - AllButNeighbours
                                 direction:
                                   default: Both
                                   description: What the targets send, what they receive, or both
@@ -358,15 +374,40 @@ spec:
                                   type: string
                                   enum:
                                     - Slow
-                                  description: What is wrong with them
+                                    - Full
+                                  description: "Full: the node ends at its next write, and is started again when the step is over"
                                 delay:
-                                  description: Time that each durable write takes longer
+                                  description: "With Slow: time that each durable write takes longer"
                                   type: string
                                   maxLength: 10
                                   pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
                               required:
                                 - action
-                                - delay
+                            dns:
+                              description: The targets cannot look up peers. It acts only while they dial one by name
+                              type: object
+                              properties:
+                                action:
+                                  type: string
+                                  enum:
+                                    - Fail
+                                  description: No name has an address
+                              required:
+                                - action
+                            stress:
+                              description: CPU time or memory is taken from the targets
+                              type: object
+                              properties:
+                                cpuPercent:
+                                  type: integer
+                                  minimum: 1
+                                  maximum: 6400
+                                  description: CPU time that is taken away; 100 is one core
+                                memoryBytes:
+                                  type: integer
+                                  minimum: 1
+                                  maximum: 68719476736
+                                  description: Memory that is taken away
                             byzantine:
                               description: The targets lie
                               type: object
@@ -377,8 +418,11 @@ spec:
                                     - Silent
                                     - Equivocate
                                     - DoubleVote
-                                  description: "Silent: it signs nothing. Equivocate: it proposes two blocks. DoubleVote: it votes for
-                                    two. Who signs twice is ejected for good"
+                                    - Delay
+                                    - Nil
+                                    - InvalidProposal
+                                    - FalseHeight
+                                  description: Equivocate and DoubleVote get it ejected for good; Nil and InvalidProposal can
                               required:
                                 - behaviour
                           required:
@@ -386,8 +430,10 @@ spec:
                           x-kubernetes-validations:
                             - rule: "(has(self.process) ? 1 : 0) + (has(self.network) ? 1 : 0) + (has(self.latency) ? 1 : 0) +
                                 (has(self.partition) ? 1 : 0) + (has(self.clock) ? 1 : 0) +
-                                (has(self.disk) ? 1 : 0) + (has(self.byzantine) ? 1 : 0) == 1"
-                              message: needs exactly one of process, network, latency, partition, clock, disk, byzantine
+                                (has(self.disk) ? 1 : 0) + (has(self.dns) ? 1 : 0) +
+                                (has(self.stress) ? 1 : 0) + (has(self.byzantine) ? 1 : 0) == 1"
+                              message: needs exactly one of process, network, latency, partition, clock, disk, dns, stress,
+                                byzantine
                         description: All at the same time
                     required:
                       - name

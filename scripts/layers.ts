@@ -338,7 +338,15 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "e2e/tools/processes",
     "node/sim",
   ],
-  "e2e/scenarios": ["node/src/chaos/plan", "node/sim"],
+  "e2e/scenarios": [
+    "node/src/chaos",
+    "node/src/chaos/verdict",
+    "node/src/config",
+    "node/src/devnet",
+    "node/src/types",
+    "node/src/chaos/plan",
+    "node/sim",
+  ],
   "e2e/cluster": [...TOOLING, "e2e/tools/cluster", "e2e/tools/network"],
 
   // what generates the pages reads the tables of every room

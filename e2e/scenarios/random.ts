@@ -17,12 +17,15 @@ const DRAWS: readonly ((rng: Rng) => readonly FaultInput[])[] = [
   () => [{ target: { leader: "Current" }, process: { action: "Kill" } }],
   () => [{ target: few, process: { action: "Kill" } }],
   () => [{ target: few, process: { action: "Pause" } }],
+  () => [{ target: few, process: { action: "PodDelete" } }],
+  () => [{ target: few, disk: { action: "Full" } }],
+  () => [{ target: everybody, latency: { preset: "aws-13" } }],
   () => [{ target: few, partition: {} }],
-  (rng) => [{ target: everybody, network: { delay: `${1 + rng.int(300)}ms` } }],
+  (rng) => [{ target: everybody, network: { delay: `${20 + rng.int(280)}ms` } }],
   (rng) => [
     {
       target: everybody,
-      network: { delay: `${1 + rng.int(100)}ms`, lossPermille: 1 + rng.int(20) },
+      network: { delay: `${20 + rng.int(80)}ms`, lossPermille: 1 + rng.int(20) },
     },
     { target: few, process: { action: "Kill" } },
   ],

@@ -5,7 +5,8 @@ import { checkPlan } from "../../node/src/chaos/plan/check-plan.ts";
 import { experimentOf, parseExperiment } from "../../node/src/chaos/plan/parse-experiment.ts";
 import { inRegions } from "../../node/src/chaos/plan/targets.ts";
 import { twinMembers } from "../../node/test/chaos-twin.ts";
-import { experiment } from "./random.ts";
+import { experiment as everything } from "./everything.ts";
+import { experiment as random } from "./random.ts";
 
 const files = readdirSync(import.meta.dirname).filter((name) => name.endsWith(".yaml"));
 
@@ -18,13 +19,16 @@ it.each(files)("%s can be run on four validators, and is called like its file", 
     });
 });
 
-it("draws experiments that keep the quorum, by any seed", () => {
-  for (let seed = 0; seed < 200; seed++) {
-    const made = experimentOf(experiment(seed), "random");
-    expect(
-      made.ok ? checkPlan(made.value.spec, inRegions(made.value.spec, twinMembers(7))) : made,
-    ).toEqual({ ok: true });
-  }
-  expect(experiment(1)).toEqual(experiment(1));
-  expect(experiment(1)).not.toEqual(experiment(2));
-});
+it.each([random, everything])(
+  "draws experiments that keep the quorum, by any seed",
+  (experiment) => {
+    for (let seed = 0; seed < 200; seed++) {
+      const made = experimentOf(experiment(seed), "random");
+      expect(
+        made.ok ? checkPlan(made.value.spec, inRegions(made.value.spec, twinMembers(7))) : made,
+      ).toEqual({ ok: true });
+    }
+    expect(experiment(1)).toEqual(experiment(1));
+    expect(experiment(1)).not.toEqual(experiment(2));
+  },
+);

@@ -181,16 +181,20 @@ class ExperimentRun {
     before: readonly Reading[],
     during: readonly Reading[],
   ): Promise<readonly Injection[]> {
-    const { spec, stop } = this.#options;
+    const { spec, stop, network } = this.#options;
     const sinceMs = this.#watcher.nowMs();
     for (;;) {
       const after = await this.#measure(hits);
       const injections = hits.map((hit, place) =>
-        injectionOf(hit, {
-          before: readingAt(before, place),
-          during: readingAt(during, place),
-          after: readingAt(after, place),
-        }),
+        injectionOf(
+          hit,
+          {
+            before: readingAt(before, place),
+            during: readingAt(during, place),
+            after: readingAt(after, place),
+          },
+          predict(hits, network.members),
+        ),
       );
       const isHealed = injections.every((one) => one.isHealed);
       const limitMs = isHealed ? CLEARED_WITHIN_MS : spec.recovery.within;

@@ -50,3 +50,14 @@ it("stops the run where the cluster does not remove a pod", async () => {
   });
   expect(stop.reason).toContain("was not removed");
 });
+
+it("holds down a member that was told to crash, once it has", async () => {
+  const { members, later } = world();
+  const away = members.takeAway("a", "Crash", 1);
+  await later();
+  expect(members.down).toEqual([]);
+  members.see(pod("first", 3));
+  members.see({});
+  await away;
+  expect([members.down.length, members.crashes]).toEqual([1, []]);
+});

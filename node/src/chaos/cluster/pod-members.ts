@@ -3,10 +3,11 @@
 
 import { CodedError } from "../../types/errors.ts";
 import type { RunClock } from "../chaos-network.ts";
-import type { MemberHost } from "../live/member-host.ts";
-import type { ProcessAction } from "../plan/fault-shapes.ts";
+import { CRASH_MS, type MemberHost } from "../live/member-host.ts";
+import type { Absence } from "../plan/experiment.ts";
 import type { HeldDown, RunnerRequest } from "../plan/runner-protocol.ts";
 
+const NEVER = new AbortController().signal;
 const LOOK_MS = 100;
 /** For the cluster to remove or make a pod. */
 const POD_MS = 90_000;
@@ -28,6 +29,8 @@ export class PodMembers implements MemberHost {
   readonly crashes: string[] = [];
   readonly #parts: PodMembersParts;
   readonly #down = new Map<string, HeldDown[number]["action"]>();
+  /** Told to crash, and not yet seen to. */
+  readonly #crashing = new Set<string>();
   #pods: RunnerRequest["pods"] | undefined;
 
   constructor(parts: PodMembersParts) {
@@ -50,14 +53,18 @@ export class PodMembers implements MemberHost {
       const [before, now] = [known[name], pods[name]];
       if (before !== undefined && before.uid !== now?.uid)
         this.#parts.stop.abort(`the pod of ${name} was deleted, and not by this experiment`);
-      else if (now !== undefined && now.ends > (before?.ends ?? 0))
-        this.crashes.push(`${name} ${now.lastEnd}`);
+      else if (now !== undefined && now.ends > (before?.ends ?? 0)) {
+        // The kubelet would start it again at once.
+        if (this.#crashing.delete(name)) this.#down.set(name, "PodDelete");
+        else this.crashes.push(`${name} ${now.lastEnd}`);
+      }
     }
   }
 
-  async takeAway(name: string, action: ProcessAction, forMs: number): Promise<void> {
+  async takeAway(name: string, action: Absence, forMs: number): Promise<void> {
     const { freeze } = this.#parts;
     if (action === "Pause") return await freeze(name, forMs + PAUSE_MARGIN_MS);
+    if (action === "Crash") return await this.#untilCrashed(name);
     if (action === "Kill") await freeze(name, FREEZE_MS);
     this.#down.set(name, action);
     if (action === "PodDelete") await this.#untilPod(name, "removed");
@@ -71,18 +78,25 @@ export class PodMembers implements MemberHost {
     await this.#untilPod(name, "made");
   }
 
+  async #untilCrashed(name: string): Promise<void> {
+    const { clock } = this.#parts;
+    const endMs = clock.nowMs() + CRASH_MS;
+    this.#crashing.add(name);
+    while (this.#crashing.has(name) && clock.nowMs() < endMs) await clock.sleep(LOOK_MS, NEVER);
+    if (!this.#crashing.delete(name)) await this.#untilPod(name, "removed");
+  }
+
   /** A cluster that does not act is no failure of the network, so it stops the run. */
   async #untilPod(name: string, wanted: "removed" | "made"): Promise<void> {
     const { clock, stop } = this.#parts;
     const endMs = clock.nowMs() + POD_MS;
-    const never = new AbortController().signal;
     while ((this.#pods?.[name] === undefined) !== (wanted === "removed")) {
       if (clock.nowMs() > endMs) {
         const reason = `the pod of ${name} was not ${wanted} within ${POD_MS / 1_000} s`;
         stop.abort(reason);
         throw new CodedError("CHAOS_FAULT", reason);
       }
-      await clock.sleep(LOOK_MS, never);
+      await clock.sleep(LOOK_MS, NEVER);
     }
   }
 }

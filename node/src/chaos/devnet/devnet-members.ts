@@ -2,10 +2,11 @@
 // nobody told it to is not started again: that is a finding.
 
 import { type ChildProcess, spawn } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
 import { endOf, type NodeProcess } from "../../devnet/node-process.ts";
 import { type StopOptions, stopNodes } from "../../devnet/node-starter.ts";
-import { type MemberHost, TTL_MARGIN_MS } from "../live/member-host.ts";
-import type { ProcessAction } from "../plan/fault-shapes.ts";
+import { CRASH_MS, type MemberHost, TTL_MARGIN_MS } from "../live/member-host.ts";
+import type { Absence } from "../plan/experiment.ts";
 
 interface Place {
   process: NodeProcess;
@@ -47,10 +48,15 @@ export class DevnetMembers implements MemberHost {
     );
   }
 
-  async takeAway(name: string, action: ProcessAction, forMs: number): Promise<void> {
+  async takeAway(name: string, action: Absence, forMs: number): Promise<void> {
     if (action === "Pause") return this.#pause(name, forMs + TTL_MARGIN_MS);
     const place = this.#place(name);
     place.isHeldDown = true;
+    if (action === "Crash") {
+      const ended = place.process.exited.then(() => true);
+      place.isHeldDown = await Promise.race([ended, sleep(CRASH_MS, false, { ref: false })]);
+      return;
+    }
     place.process.kill(action === "Kill" ? "SIGKILL" : "SIGTERM");
     await place.process.exited;
   }

@@ -8,6 +8,7 @@ import { allOf } from "../all-of.ts";
 import type { ChaosNetwork, LoadPlan, MemberStatus, RunningLoad } from "../chaos-network.ts";
 import { RpcLoadNetwork } from "../load/rpc-load-network.ts";
 import { startLoad } from "../load/start-load.ts";
+import { absenceOf } from "../plan/experiment.ts";
 import type { Member } from "../plan/member.ts";
 import { nodeFaultsOf } from "../plan/node-fault.ts";
 import { cutOff, type Hit } from "../plan/prediction.ts";
@@ -74,7 +75,7 @@ export class LiveNetwork implements ChaosNetwork {
   async inject(hit: Hit, forMs: number): Promise<void> {
     this.#ids.set(hit, `${FAULT_PREFIX}${this.#ids.size + 1}`);
     const ttlMs = forMs + TTL_MARGIN_MS;
-    const action = hit.fault.process?.action;
+    const action = absenceOf(hit.fault);
     const away =
       action === undefined
         ? []
@@ -88,7 +89,7 @@ export class LiveNetwork implements ChaosNetwork {
 
   async clear(hit: Hit): Promise<void> {
     const end = async (member: Member): Promise<void> => {
-      if (hit.fault.process !== undefined) return await this.#host.bringBack(member.name);
+      if (absenceOf(hit.fault) !== undefined) return await this.#host.bringBack(member.name);
       for (const { id } of this.#told(hit, member)) await this.#faults.end(member.name, id);
     };
     await allOf(hit.members.map(end));
@@ -108,7 +109,7 @@ export class LiveNetwork implements ChaosNetwork {
     const witnesses = await Promise.all(others.map((member) => this.#nodeStatus(member)));
     const seen = witnesses.find((status) => status !== undefined)?.validators;
     const ejected = seen?.ejected.map(({ publicKey }) => publicKey) ?? [];
-    const isInside = fault.process === undefined;
+    const isInside = absenceOf(fault) === undefined;
     const trips = isInside ? await this.#roundTrips(hit) : [];
     const rttsMs = trips.map(({ rttMs }) => rttMs);
     const id = this.#ids.get(hit);

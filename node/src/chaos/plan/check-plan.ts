@@ -3,7 +3,7 @@
 
 import { faultyPower } from "../../crypto/certificate.ts";
 import { fail, ok, type Result } from "../../types/errors.ts";
-import { type ExperimentSpec, ejectsTargets, type Step } from "./experiment.ts";
+import { absenceOf, type ExperimentSpec, ejectsTargets, type Step } from "./experiment.ts";
 import { type Member, powerOf } from "./member.ts";
 import { nodeFaultsOf } from "./node-fault.ts";
 import { type Hit, predict } from "./prediction.ts";
@@ -29,12 +29,13 @@ export function hitsOf(
   const hits: Hit[] = [];
   const busy = new Set<Member>();
   const places = [...step.faults.entries()];
-  const isOfProcess = ([, { process }]: (typeof places)[number]): boolean => process !== undefined;
+  const isOfProcess = ([, fault]: (typeof places)[number]): boolean =>
+    absenceOf(fault) !== undefined;
   const ordered = [...places.filter(isOfProcess), ...places.filter((place) => !isOfProcess(place))];
   for (const [index, fault] of ordered) {
     const place = placeOf(step, repetition, index);
     const choice = { members, seed: spec.seed, place, leader };
-    const isInside = fault.process === undefined;
+    const isInside = absenceOf(fault) === undefined;
     const chosen = chooseTargets(fault.target, isInside ? { ...choice, busy } : choice);
     if (!chosen.ok) return { ...chosen, reason: `step ${step.name}: ${chosen.reason}` };
     const hit = { fault, members: chosen.value };

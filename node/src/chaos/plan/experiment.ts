@@ -6,7 +6,7 @@ import { z } from "zod";
 import { MAX_VALIDATORS } from "../../types/limits.ts";
 import { duration } from "./duration.ts";
 import { exactlyOne } from "./exactly-one.ts";
-import { FaultShapes } from "./fault-shapes.ts";
+import { FaultShapes, type ProcessAction } from "./fault-shapes.ts";
 import { MAX_REGIONS, mapFault, RegionName, Regions } from "./regions.ts";
 
 const MAX_STEPS = 32;
@@ -56,8 +56,21 @@ const FAULT_KINDS = Object.keys(FaultShapes) as readonly (keyof typeof FaultShap
 export type FaultKind = keyof typeof FaultShapes;
 
 /** Its targets sign what excludes each other, and are no validators any more afterwards. */
-export const ejectsTargets = ({ byzantine }: Fault): boolean =>
-  byzantine !== undefined && byzantine.behaviour !== "Silent";
+export const signsTwice = ({ byzantine }: Fault): boolean =>
+  byzantine?.behaviour === "Equivocate" || byzantine?.behaviour === "DoubleVote";
+
+/** That can happen to its targets: their own certificates show what they voted for in truth. */
+export const ejectsTargets = (fault: Fault): boolean =>
+  signsTwice(fault) ||
+  fault.byzantine?.behaviour === "Nil" ||
+  fault.byzantine?.behaviour === "InvalidProposal";
+
+/** Crash: the node ends by itself, as a fault inside it makes it. */
+export type Absence = ProcessAction | "Crash";
+
+/** Why its targets answer nobody during the step; undefined where they go on running. */
+export const absenceOf = ({ process, disk }: Fault): Absence | undefined =>
+  disk?.action === "Full" ? "Crash" : process?.action;
 
 const Fault = exactlyOne(FAULT_KINDS, z.strictObject({ target: Target, ...FaultShapes }));
 export type Fault = z.output<typeof Fault>;
@@ -150,7 +163,7 @@ export const ExperimentSpec = z
     const ejecting = spec.steps.findIndex(({ faults }) => faults.some(ejectsTargets));
     const isLast = ejecting === spec.steps.length - 1 && spec.steps[ejecting]?.repeat === 1;
     if (ejecting >= 0 && !isLast)
-      refuse(`steps.${ejecting}`, "ejects validators, so it must be the last one, and run once");
+      refuse(`steps.${ejecting}`, "can eject validators, so it must be the last one, and run once");
     if (spec.steps.some((step) => step.for > MAX_STEP_MS))
       refuse("steps", "one is longer than 50 minutes");
     for (const name of ["finalityP50", "finalityP99"] as const) {

@@ -2,8 +2,18 @@
 // peers named. Pure; part of experiment.ts.
 
 import { z } from "zod";
+import { MAX_DELAY_MS, FAULT_KINDS as NODE_FAULTS } from "../../faults/fault-spec.ts";
 import { duration, signedDuration } from "./duration.ts";
 import { LatencyMap } from "./regions.ts";
+
+const delayOf = (what: string) =>
+  duration(what)
+    .refine((ms) => ms <= MAX_DELAY_MS, `must be at most ${MAX_DELAY_MS}ms`)
+    .optional()
+    .describe(what);
+
+const { lossPermille, duplicatePermille, reorderPermille, bytesPerSecond } =
+  NODE_FAULTS.network.shape;
 
 const direction = z
   .enum(["Egress", "Ingress", "Both"])
@@ -24,12 +34,19 @@ export const FaultShapes = {
     .describe("The targets are away until the step is over"),
   network: z
     .strictObject({
-      delay: duration("Time that each message takes longer"),
+      delay: delayOf("Time that each message takes longer"),
       jitter: duration("The delay varies by so much, up and down").optional(),
-      lossPermille: z.int().min(1).max(500).optional().describe("Packets that are sent again"),
+      lossPermille,
+      duplicatePermille,
+      reorderPermille,
+      bytesPerSecond,
       direction,
     })
-    .refine(({ delay, jitter = 0 }) => jitter <= delay, {
+    .refine(
+      (fault) => Object.keys(fault).length > 1,
+      "says nothing that is to happen, such as delay",
+    )
+    .refine(({ delay = 0, jitter = 0 }) => jitter <= delay, {
       message: "is more than the delay",
       path: ["jitter"],
     })
@@ -40,7 +57,12 @@ export const FaultShapes = {
   ),
   partition: z
     .strictObject({
-      from: z.literal("Rest").default("Rest").describe("The targets stay connected to each other"),
+      from: z
+        .enum(["Rest", "AllButNeighbours"])
+        .default("Rest")
+        .describe(
+          "Rest: the targets stay connected to each other. AllButNeighbours: each keeps the member before it and the one after it",
+        ),
       direction,
     })
     .optional()
@@ -51,18 +73,29 @@ export const FaultShapes = {
     .describe("The targets' clocks are wrong"),
   disk: z
     .strictObject({
-      action: z.literal("Slow").describe("What is wrong with them"),
-      delay: duration("Time that each durable write takes longer"),
+      action: z
+        .enum(["Slow", "Full"])
+        .describe(
+          "Full: the node ends at its next write, and is started again when the step is over",
+        ),
+      delay: delayOf("With Slow: time that each durable write takes longer"),
+    })
+    .refine(({ action, delay }) => (action === "Slow") === (delay !== undefined), {
+      message: "belongs to Slow, which needs it",
+      path: ["delay"],
     })
     .optional()
     .describe("The targets' disks are bad"),
+  dns: z
+    .strictObject({ action: z.literal("Fail").describe("No name has an address") })
+    .optional()
+    .describe("The targets cannot look up peers. It acts only while they dial one by name"),
+  stress: NODE_FAULTS.stress.optional().describe("CPU time or memory is taken from the targets"),
   byzantine: z
     .strictObject({
-      behaviour: z
-        .enum(["Silent", "Equivocate", "DoubleVote"])
-        .describe(
-          "Silent: it signs nothing. Equivocate: it proposes two blocks. DoubleVote: it votes for two. Who signs twice is ejected for good",
-        ),
+      behaviour: NODE_FAULTS.byzantine.shape.behaviour.describe(
+        "Equivocate and DoubleVote get it ejected for good; Nil and InvalidProposal can",
+      ),
     })
     .optional()
     .describe("The targets lie"),

@@ -11,7 +11,9 @@ export function nodeFaultsOf(
   target: Member,
   all: readonly Member[],
 ): readonly NodeFault[] {
-  const { network, latency, partition, byzantine, clock, disk } = hit.fault;
+  const { network, latency, partition, byzantine, clock, disk, dns, stress } = hit.fault;
+  if (dns !== undefined) return [{ dns }];
+  if (stress !== undefined) return [{ stress }];
   if (byzantine !== undefined) return [{ byzantine }];
   if (clock !== undefined) return [{ clock: { skewMs: clock.skew } }];
   if (disk !== undefined) return [{ disk: { action: disk.action, delayMs: disk.delay } }];

@@ -2,7 +2,7 @@
 // voting power run, are honest, and reach each other. The verdict holds the network to exactly that. Pure.
 
 import { quorumPower } from "../../crypto/certificate.ts";
-import type { Fault } from "./experiment.ts";
+import { absenceOf, type Fault } from "./experiment.ts";
 import { type Member, powerOf } from "./member.ts";
 
 export type Prediction = "SafeAndLive" | "SafeMayHalt";
@@ -18,9 +18,9 @@ const TOO_SLOW_MS = 1_000;
 
 /** Whether whom it hits counts as failed. */
 function takesAway({ fault }: Hit): boolean {
-  const { process, byzantine, clock, network, latency, disk } = fault;
+  const { byzantine, clock, network, latency, disk } = fault;
   // Whose clock is wrong signs nothing.
-  if (process !== undefined || byzantine !== undefined || clock !== undefined) return true;
+  if (absenceOf(fault) !== undefined || byzantine !== undefined || clock !== undefined) return true;
   const links = latency?.links.map(({ delay }) => delay) ?? [];
   return Math.max(network?.delay ?? 0, disk?.delay ?? 0, ...links) >= TOO_SLOW_MS;
 }
@@ -32,18 +32,29 @@ export function cutOff(
   all: readonly Member[],
 ): readonly Member[] {
   if (fault.partition === undefined || !members.includes(target)) return [];
-  return all.filter((member) => !members.includes(member));
+  if (fault.partition.from === "Rest") return all.filter((member) => !members.includes(member));
+  const near = [0, 1, all.length - 1];
+  return all.filter((_, place) => !near.includes(Math.abs(place - all.indexOf(target))));
 }
 
 /** Faults that last at the same time. */
 export function predict(hits: readonly Hit[], members: readonly Member[]): Prediction {
   const away = new Set(hits.filter(takesAway).flatMap((hit) => hit.members));
   const present = members.filter((member) => !away.has(member));
-  const cuts = hits.filter(({ fault }) => fault.partition !== undefined);
-  /** Members reach each other where every cut has both on the same side. */
-  const sideOf = (member: Member): string =>
-    cuts.map((cut) => (cut.members.includes(member) ? "in" : "out")).join();
-  const sides = [...Map.groupBy(present, sideOf).values()];
+  const lost = new Map(
+    present.map((one) => [one, new Set(hits.flatMap((hit) => cutOff(hit, one, members)))]),
+  );
+  const isLinked = (a: Member, b: Member): boolean => !lost.get(a)?.has(b) && !lost.get(b)?.has(a);
   const needed = quorumPower(powerOf(members));
-  return sides.some((side) => powerOf(side) >= needed) ? "SafeAndLive" : "SafeMayHalt";
+  // Members pass on what others cannot send each other, so it is enough that a quorum is connected.
+  const unseen = new Set(present);
+  for (const first of unseen) {
+    unseen.delete(first);
+    const side = [first];
+    for (const member of side)
+      for (const other of unseen)
+        if (isLinked(member, other) && unseen.delete(other)) side.push(other);
+    if (powerOf(side) >= needed) return "SafeAndLive";
+  }
+  return "SafeMayHalt";
 }

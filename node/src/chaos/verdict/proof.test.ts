@@ -65,6 +65,12 @@ describe("a fault", () => {
     [LIAR, {}, { convicted: 1, faulty: 1 }, [false, false]],
     [CLOCK, { acting: 2 }, {}, [true, true]],
     [DISK, { acting: 1 }, { faulty: 1 }, [false, false]],
+    [{ disk: { action: "Full" } }, { answering: 0 }, {}, [true, true]],
+    [{ disk: { action: "Full" } }, { acting: 2 }, {}, [false, true]],
+    [{ dns: { action: "Fail" } }, {}, {}, [false, true]],
+    [{ stress: { cpuPercent: 50 } }, { acting: 2 }, {}, [true, true]],
+    [{ network: { duplicatePermille: 5 } }, { acting: 1 }, {}, [false, true]],
+    [{ byzantine: { behaviour: "Nil" } }, { acting: 2 }, {}, [true, true]],
     [CUT, { links: 0 }, {}, [true, true]],
     [CUT, { links: 1 }, { links: 9, faulty: 1 }, [false, false]],
   ] as const)("%j with %j during and %j after it is %j", (fault, during, after, expected) => {
@@ -96,6 +102,13 @@ describe("predict", () => {
       true,
       false,
     ]);
+  });
+
+  it("lets a ring lose one member, and not two that part it", () => {
+    const ring = hit({ partition: { from: "AllButNeighbours" } }, 7);
+    expect(told(ring)?.partition?.peers).toEqual(MEMBERS.slice(2, 6).map(({ nodeId }) => nodeId));
+    const opposite = { ...hit(KILL, 1), members: MEMBERS.slice(3, 4) };
+    expect([live(ring, opposite), live(ring, opposite, hit(KILL, 1))]).toEqual([true, false]);
   });
 
   it("adds up what happens at the same time", () => {

@@ -1,9 +1,9 @@
 // The proof that a fault did what it should: the same thing is measured before, during and after it, from outside of
 // what injects it. Pure.
 
-import { ejectsTargets, type Fault, kindOf } from "../plan/experiment.ts";
+import { absenceOf, kindOf, signsTwice } from "../plan/experiment.ts";
 import { type Member, powerOf } from "../plan/member.ts";
-import type { Hit } from "../plan/prediction.ts";
+import type { Hit, Prediction } from "../plan/prediction.ts";
 import { type LatencyMap, oneWay } from "../plan/regions.ts";
 import type { Injection } from "./observations.ts";
 import { quantile } from "./timeline.ts";
@@ -97,9 +97,8 @@ const ownProof = (targets: number): Proof => ({
   isCleared: isListedNoMore,
 });
 
-/** What a round trip takes longer by this fault alone. */
-function delayProof({ delay, direction }: NonNullable<Fault["network"]>): Proof {
-  const addedMs = direction === "Both" ? 2 * delay : delay;
+/** @param addedMs what a round trip takes longer by this fault alone. */
+function delayProof(addedMs: number): Proof {
   const isLater = ({ before, during }: Readings): boolean =>
     during.rttMs - before.rttMs >= LEAST_SHARE * addedMs;
   return {
@@ -141,17 +140,24 @@ function latencyProof(map: LatencyMap, targets: readonly Member[]): Proof {
   };
 }
 
-function proofOf({ fault, members }: Hit): Proof {
+function proofOf({ fault, members }: Hit, prediction: Prediction): Proof {
   if (fault.latency !== undefined) return latencyProof(fault.latency, members);
-  if (fault.network !== undefined) return delayProof(fault.network);
-  if (fault.byzantine !== undefined)
-    return ejectsTargets(fault) ? liarProof(members.length) : silentProof(members.length);
+  const { delay, direction } = fault.network ?? {};
+  if (delay !== undefined) return delayProof(direction === "Both" ? 2 * delay : delay);
+  if (signsTwice(fault)) return liarProof(members.length);
+  // A chain that stands still has no new certificate that could lack a signature.
+  if (fault.byzantine?.behaviour === "Silent" && prediction === "SafeAndLive")
+    return silentProof(members.length);
   if (fault.partition !== undefined) return CUT_PROOF;
-  return fault.process === undefined ? ownProof(members.length) : awayProof(members.length);
+  return absenceOf(fault) === undefined ? ownProof(members.length) : awayProof(members.length);
 }
 
-export function injectionOf(hit: Hit, readings: Readings): Injection {
-  const { metric, told, hasBitten, isCleared, isHealed } = proofOf(hit);
+export function injectionOf(
+  hit: Hit,
+  readings: Readings,
+  prediction: Prediction = "SafeAndLive",
+): Injection {
+  const { metric, told, hasBitten, isCleared, isHealed } = proofOf(hit, prediction);
   return {
     kind: kindOf(hit.fault),
     members: hit.members.map(({ name }) => name),

@@ -1,0 +1,13 @@
+# As many leaders as may fail show two different blocks. There must be no fork, and they must be ejected.
+apiVersion: timecoin.dev/v1alpha1
+kind: TimeCoinChaos
+metadata: { name: equivocation }
+spec:
+  baseline: 5s
+  load: { ratePerSecond: 20 }
+  steps:
+    - name: two-blocks
+      for: 20s
+      faults:
+        - target: { size: MaxTolerated }
+          byzantine: { behaviour: Equivocate }

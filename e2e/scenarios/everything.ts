@@ -1,0 +1,47 @@
+// Everything at once, drawn by the seed. In each step all members are far apart and have bad links, one has a slow disk
+// and one little CPU time, and as many as may fail do fail. A quorum is always left, so blocks must go on.
+
+import type { ExperimentInput } from "@timecoin/node/chaos-experiment";
+import { newRng } from "../../node/sim/world/rng.ts";
+
+type StepInput = ExperimentInput["steps"][number];
+
+const STEPS = 3;
+
+const FAILURES: readonly Omit<StepInput["faults"][number], "target">[] = [
+  { process: { action: "Kill" } },
+  { process: { action: "Pause" } },
+  { disk: { action: "Full" } },
+  { partition: {} },
+  { partition: { direction: "Egress" } },
+  { clock: { skew: "-5s" } },
+  { byzantine: { behaviour: "Silent" } },
+  { byzantine: { behaviour: "Delay" } },
+];
+
+export function experiment(seed: number): ExperimentInput {
+  const rng = newRng(seed, "everything");
+  const steps = Array.from(
+    { length: STEPS },
+    (_, place): StepInput => ({
+      name: `step-${place + 1}`,
+      for: `${15 + rng.int(10)}s`,
+      faults: [
+        { target: { size: "MaxTolerated" }, ...rng.pick(FAILURES) },
+        { target: { all: true }, latency: { preset: "aws-13" } },
+        {
+          target: { all: true },
+          network: {
+            lossPermille: 1 + rng.int(10),
+            duplicatePermille: 50 + rng.int(50),
+            reorderPermille: 50 + rng.int(50),
+          },
+        },
+        { target: { count: 1 }, disk: { action: "Slow", delay: `${5 + rng.int(30)}ms` } },
+        { target: { count: 1 }, stress: { cpuPercent: 10 + rng.int(30) } },
+      ],
+    }),
+  );
+  const load = { ratePerSecond: 20, conflictingPermille: 50, invalidPermille: 50 };
+  return { seed, baseline: "3s", load, steps };
+}

@@ -1,0 +1,18 @@
+# As many members as may fail lack CPU time and memory. Then their disk is full: they must end, and come back whole.
+apiVersion: timecoin.dev/v1alpha1
+kind: TimeCoinChaos
+metadata: { name: exhausted }
+spec:
+  baseline: 5s
+  load: { ratePerSecond: 20 }
+  steps:
+    - name: starved
+      for: 10s
+      faults:
+        - target: { size: MaxTolerated }
+          stress: { cpuPercent: 100, memoryBytes: 67108864 }
+    - name: full
+      for: 10s
+      faults:
+        - target: { size: MaxTolerated }
+          disk: { action: Full }

@@ -1,0 +1,14 @@
+# One member more than the network tolerates signs nothing. The chain may stand still, and must go on afterwards.
+apiVersion: timecoin.dev/v1alpha1
+kind: TimeCoinChaos
+metadata: { name: too-many-silent }
+spec:
+  allowQuorumLoss: true
+  baseline: 5s
+  load: { ratePerSecond: 20 }
+  steps:
+    - name: silent
+      for: 15s
+      faults:
+        - target: { size: MinBreaking }
+          byzantine: { behaviour: Silent }
