@@ -96,7 +96,7 @@ describe("the charts", () => {
     const crds = rendered
       .split(/^---$/m)
       .filter((text) => text.includes("kind: CustomResourceDefinition"));
-    expect(crds).toHaveLength(2);
+    expect(crds).toHaveLength(3);
     for (const crd of crds) expect(crd).toContain("helm.sh/resource-policy: keep");
   });
 

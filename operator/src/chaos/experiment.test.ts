@@ -175,7 +175,7 @@ describe("an experiment that runs", () => {
       "PermitLost",
       () => {
         bench.fake.admission = (object) =>
-          JSON.stringify(object).includes("urgent") ? "no PriorityClass urgent" : undefined;
+          object.spec?.["priorityClassName"] === "urgent" ? "no PriorityClass urgent" : undefined;
         applyNetwork({ template: { scheduling: { priorityClassName: "urgent" } } });
       },
     ],

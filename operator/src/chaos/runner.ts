@@ -4,7 +4,12 @@
  */
 import { isIPv6 } from "node:net";
 import type { ExperimentSpec } from "@timecoin/node/chaos-experiment";
-import { RUNNER_PORT, RunnerAnswer, type RunnerRequest } from "@timecoin/node/chaos-runner";
+import {
+  MAX_ANSWER_BYTES,
+  RUNNER_PORT,
+  RunnerAnswer,
+  type RunnerRequest,
+} from "@timecoin/node/chaos-runner";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
@@ -61,8 +66,6 @@ export async function askRunner(
     return undefined;
   }
 }
-
-const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
 
 export async function startRunner(
   services: ChaosServices,

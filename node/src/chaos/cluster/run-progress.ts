@@ -3,7 +3,13 @@
 import type { BegunStep, StepListener } from "../experiment-run.ts";
 import { kindOf } from "../plan/experiment.ts";
 import { powerOf } from "../plan/member.ts";
-import { MAX_ROWS, MAX_TEXT, type RunProgress, type RunResult } from "../plan/runner-protocol.ts";
+import {
+  MAX_ANSWER_BYTES,
+  MAX_ROWS,
+  MAX_TEXT,
+  type RunProgress,
+  type RunResult,
+} from "../plan/runner-protocol.ts";
 import type { Injection, StepFacts } from "../verdict/observations.ts";
 import type { ReportFiles } from "../verdict/report-files.ts";
 
@@ -39,6 +45,12 @@ function injectedOf(injections: readonly Injection[]): RunResult["injected"] {
   return injections.every(({ isCleared }) => isCleared) ? "AllBit" : "NotCleared";
 }
 
+/** The operator reads no answer above its limit, and the verdict must reach it. */
+const bounded = ([name, text]: readonly [string, string]) =>
+  text.length <= MAX_ANSWER_BYTES / 4
+    ? [name, text]
+    : [`${name}.omitted`, "It is too large for a ConfigMap. Shorten the run.\n"];
+
 export const resultOf = ({ report, files }: ReportFiles): RunResult => ({
   verdict: report.outcome,
   reasons: [...report.reasons],
@@ -49,5 +61,5 @@ export const resultOf = ({ report, files }: ReportFiles): RunResult => ({
     limit,
   })),
   injected: injectedOf(report.steps.flatMap(({ injections }) => injections)),
-  files,
+  files: Object.fromEntries(Object.entries(files).map(bounded)),
 });

@@ -6,6 +6,7 @@ import { z } from "zod";
 import { MAX_VALIDATORS } from "../../types/limits.ts";
 
 export const RUNNER_PORT = 8080;
+export const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
 
 /** In the folder that `time-cli chaos job` is given. */
 export const RUNNER_FILES = {
