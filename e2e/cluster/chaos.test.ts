@@ -76,7 +76,7 @@ describe("experiments on a network of four validators", () => {
 
   it("are Inconclusive where the runner dies, and the member comes back", async () => {
     await apply("dies", { steps: [step("down", "10m", { process: { action: "PodDelete" } })] });
-    await until("dies", "jsonpath={.status.down[0].action}=PodDelete");
+    await until("dies", "jsonpath={.status.down[*].action}=PodDelete");
     const { kube } = fixture();
     await killAllProcesses(kube, await kube.list("pods", "timecoin.dev/experiment=dies"));
     expect((await completed("dies")).end).toMatch(/^Inconclusive, RunnerFailed: .*exit code 137/);
