@@ -57,6 +57,7 @@ describe("/status", () => {
       lastSignedHeight: 40,
       isStateLost: false,
       signedRecently: [],
+      faults: [],
     });
     const lost = { ...STATUS, self: { ...STATUS.self, signState: "lost" } };
     expect(await askStatus(await answering(200, lost), options)).toMatchObject({
