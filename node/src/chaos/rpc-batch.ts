@@ -1,7 +1,7 @@
 // Many questions to a node's RPC at once, as JSON-RPC batches: reading a whole chain takes thousands. Where one
 // question has no result the whole read fails: a hole in it would hide what is looked for.
 
-import { z } from "zod";
+import * as z from "zod";
 import { CodedError, reasonOf } from "../types/errors.ts";
 
 /** What a node takes by default. */

@@ -179,6 +179,13 @@ describe("an experiment that runs", () => {
         applyNetwork({ template: { scheduling: { priorityClassName: "urgent" } } });
       },
     ],
+    ["the network is paused", "PermitLost", () => applyNetwork({ paused: true })],
+    [
+      "a member is fenced",
+      "PermitLost",
+      () =>
+        applyNetwork({ validators: { replicas: 4, members: [{ name: "val-2", state: "Stop" }] } }),
+    ],
     ["the owner forbids it", "PermitLost", () => applyNetwork({ chaos: { policy: "Forbidden" } })],
   ])("is Inconclusive and frees everything where %s", async (_, reason, happen) => {
     answer = KILLING;
@@ -212,6 +219,40 @@ describe("an experiment that runs", () => {
     expect(bench.names("StatefulSet")).toHaveLength(4);
     expect(bench.condition("DisruptionBlocked").reason).toBe("ExperimentRunning");
     expect(bench.object("PodDisruptionBudget", "demo-validators")?.spec?.["minAvailable"]).toBe(4);
+  });
+
+  it("ends where the network is suspended, and brings no member back", async () => {
+    answer = KILLING;
+    await beats(3);
+    applyNetwork({ suspend: true });
+    await beats();
+    expect([reasonOf("Complete"), bench.names("Pod")]).toEqual(["PermitLost", ["runner"]]);
+  });
+
+  it("ends where the ttl of its network is over", async () => {
+    applyNetwork({ ttl: "1m" });
+    bench.change("TimeCoinNetwork", "demo", (network) => ({
+      ...network,
+      metadata: { ...network.metadata, creationTimestamp: rfc3339(0) },
+    }));
+    await beats(3);
+    expect([reasonOf("Complete"), bench.names("Job")]).toEqual(["PermitLost", []]);
+  });
+
+  it("keeps a new image from a member that it kills, and begins no upgrade before its verdict", async () => {
+    const before = networkStatus().upgrade;
+    applyNetwork({ image: { repository: "registry.example/timed", tag: "2.0.0" } });
+    answer = KILLING;
+    await beats(8);
+    answer = RUNNING;
+    await beats();
+    expect([reasonOf("Complete"), bench.cluster.evicted]).toEqual(["Running", ["demo-val-1-0"]]);
+    expect(JSON.stringify(bench.object("Pod", "demo-val-1-0"))).toContain("timed:1.4.0");
+    expect(networkStatus().upgrade).toEqual(before);
+    answer = { ...RUNNING, result: PASSED };
+    await beats(8);
+    expect(networkStatus().upgrade).not.toEqual(before);
+    expect(JSON.stringify(runnerTemplate())).toContain("timed:1.4.0");
   });
 
   it("keeps the next one waiting until it is gone", async () => {

@@ -77,7 +77,7 @@ export function latencyReconcile(services: ReconcileServices): Reconcile {
     const parsed = parseNetwork(regarding);
     if (regarding === undefined || !parsed.ok || !hasFaultInjection(parsed.network)) return {};
     const { network } = parsed;
-    if (network.spec.operatorClass !== services.operatorClass) return {};
+    if (network.spec.operatorClass !== services.operatorClass || network.spec.paused) return {};
     const work = workOf(services, key, network);
     if (work.length === 0) return { requeueAfterMs: LOOK_MS };
     const secret = {

@@ -9,6 +9,7 @@ import { isFenced } from "../api/lifecycle-spec.ts";
 import type { ExperimentPermit } from "../api/network-chaos.ts";
 import type { Disruption } from "../api/network-status.ts";
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
+import { imageName } from "../desired/member-image.ts";
 import { budgetFigures } from "./budget.ts";
 import { acceptedVerdict } from "./checks.ts";
 import {
@@ -18,7 +19,7 @@ import {
   genesisDecision,
   keysToCreate,
 } from "./custody.ts";
-import { budgetUnder, planExperiment } from "./experiments.ts";
+import { budgetUnder, experimentInTheWay, planExperiment } from "./experiments.ts";
 import { type Facts, isStopped, isVoter, type MemberFacts } from "./facts.ts";
 import { failures } from "./failing.ts";
 import {
@@ -83,7 +84,7 @@ function planRunning(all: Facts): Decision {
   const upgrade =
     facts.network.status.experiment === undefined
       ? planUpgrade(facts, health, judged.quorate)
-      : frozenUpgrade(facts);
+      : upgradeBesideExperiment(facts);
   const rollout =
     fault === undefined
       ? rolloutBeside(facts, scaling, judged.quorate, upgrade)
@@ -232,6 +233,14 @@ function completeText({ network: { spec }, members }: Facts, outdated: number): 
       ? "all members run the current spec"
       : `${outdated} members wait until you delete their pods`;
   return [pods, ...fences].join("; ");
+}
+
+function upgradeBesideExperiment(facts: Facts): UpgradeDecision {
+  const { spec, status } = facts.network;
+  const frozen = frozenUpgrade(facts);
+  if (status.upgrade?.stable === imageName(spec.image)) return frozen;
+  const message = `the image has changed; ${experimentInTheWay(facts)}`;
+  return { ...frozen, progress: { status: "True", reason: "RollingOut", message } };
 }
 
 /** Beside an upgrade that is held or rolled back other changes go on, and they are told. */

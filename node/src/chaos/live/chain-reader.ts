@@ -1,7 +1,7 @@
 // Reads what every member holds at the end of a run: its blocks with their certificates, and its state. A member's
 // word is not enough for a certificate: the signatures are verified here.
 
-import { z } from "zod";
+import * as z from "zod";
 import { fromHex } from "../../codec/hex.ts";
 import { voteSignBytes } from "../../codec/sign-bytes.ts";
 import { quorumPower } from "../../crypto/certificate.ts";

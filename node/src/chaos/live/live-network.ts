@@ -1,7 +1,7 @@
 // A network of running nodes as experiments see it, on this machine or in a cluster. Their host kills and pauses them;
 // everything else is asked of the nodes, as any client would.
 
-import { z } from "zod";
+import * as z from "zod";
 import type { KeyPair } from "../../crypto/pure-keys.ts";
 import { type NodeStatus, NodeStatusSchema } from "../../ops/status-schema.ts";
 import { allOf } from "../all-of.ts";

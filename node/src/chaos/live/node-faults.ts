@@ -1,6 +1,6 @@
 // Faults inside the nodes, by the admin API of each: begun, ended, and measured on the links.
 
-import { z } from "zod";
+import * as z from "zod";
 import { type AdminCall, callAdmin } from "../../cli/admin-client.ts";
 import type { Fault as NodeFault } from "../../faults/fault-spec.ts";
 import { CodedError, reasonOf } from "../../types/errors.ts";

@@ -1,7 +1,7 @@
 // Makes the coins of a load out of one large coin of a funded key: split into a few, and these into hundreds each.
 // Two blocks later all are final. What the load does not need stays with the key, for the next one.
 
-import { z } from "zod";
+import * as z from "zod";
 import { encodeTransaction } from "../../codec/chain.ts";
 import { fromHex, toHex } from "../../codec/hex.ts";
 import { addressOf } from "../../crypto/address.ts";

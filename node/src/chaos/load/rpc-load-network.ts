@@ -1,6 +1,6 @@
 // A load's way to the members: their JSON-RPC, over connections that stay open.
 
-import { z } from "zod";
+import * as z from "zod";
 import { CodedError } from "../../types/errors.ts";
 import { askAll, postBatch } from "../rpc-batch.ts";
 import type { FinalSince, LoadNetwork, Submission } from "./load-network.ts";

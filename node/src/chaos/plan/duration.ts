@@ -1,6 +1,6 @@
 // Durations as the custom resources write them: 250ms, 60s, 15m. Pure.
 
-import { z } from "zod";
+import * as z from "zod";
 
 const UNITS_MS = { ms: 1, s: 1_000, m: 60_000 } as const;
 const PATTERN = /^([1-9][0-9]{0,6})(ms|s|m)$/;

@@ -1,6 +1,6 @@
 // Objects that must set exactly one of some fields: the rule for this program, and in CEL for the API server. Pure.
 
-import type { z } from "zod";
+import type * as z from "zod";
 
 export function exactlyOne<Schema extends z.ZodType<Record<string, unknown>>>(
   names: readonly string[],

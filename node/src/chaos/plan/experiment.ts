@@ -2,7 +2,7 @@
 // and a cluster. Strict: a misspelt field is refused. After parsing every duration is a number of milliseconds.
 // Pure; read by parse-experiment.ts. The CRD is generated from it, so every field has a bound and a description.
 
-import { z } from "zod";
+import * as z from "zod";
 import { MAX_VALIDATORS } from "../../types/limits.ts";
 import { duration } from "./duration.ts";
 import { exactlyOne } from "./exactly-one.ts";

@@ -1,7 +1,7 @@
 // The faults of an experiment, one key each, and what a node is told for each: the same in milliseconds and with the
 // peers named. Pure; part of experiment.ts.
 
-import { z } from "zod";
+import * as z from "zod";
 import { MAX_DELAY_MS, FAULT_KINDS as NODE_FAULTS } from "../../faults/fault-spec.ts";
 import { duration, signedDuration } from "./duration.ts";
 import { LatencyMap } from "./regions.ts";

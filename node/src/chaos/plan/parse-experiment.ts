@@ -1,7 +1,7 @@
 // An experiment as people write it: a whole TimeCoinChaos object, or its spec alone. Pure.
 
 import { parse } from "yaml";
-import { z } from "zod";
+import * as z from "zod";
 import { fail, faultsOf, ok, type Result, reasonOf } from "../../types/errors.ts";
 import { ExperimentSpec } from "./experiment.ts";
 

@@ -1,7 +1,7 @@
 // Latency between regions as data (docs/adr/0042): who stands where, and the rules that follow for each member. One
 // schema for experiments and for `spec.latency` of a network. Pure.
 
-import { z } from "zod";
+import * as z from "zod";
 import { MAX_DELAY_MS, type SpecOf } from "../../faults/fault-spec.ts";
 import { duration } from "./duration.ts";
 import AWS from "./regions-aws.json" with { type: "json" };

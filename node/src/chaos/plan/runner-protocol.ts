@@ -2,7 +2,7 @@
 // from a file. The operator posts a RunnerRequest every second, and gets a RunnerAnswer. The two programs may be of
 // different versions, so these schemas only grow. Pure.
 
-import { z } from "zod";
+import * as z from "zod";
 import { MAX_VALIDATORS } from "../../types/limits.ts";
 
 export const RUNNER_PORT = 8080;
