@@ -7,7 +7,8 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { EXCEPTIONS } from "./layer-exceptions.ts";
-import { PURE_ROOMS, ROOMS } from "./layers.ts";
+import { ROOMS } from "./layers.ts";
+import { PURE_ROOMS } from "./pure-rooms.ts";
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 

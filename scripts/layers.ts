@@ -25,23 +25,6 @@ const DRIVER = [
   "state-sync",
 ].map((folder) => `node/src/driver/${folder}`);
 
-/** Rooms without a platform module, a clock, randomness and async; .oxlintrc.json names the same. */
-export const PURE_ROOMS: readonly string[] = [
-  "node/src/types",
-  "node/src/codec",
-  "node/src/consensus",
-  "node/src/genesis",
-  "node/src/ledger",
-  "node/src/mempool",
-  "node/src/sync",
-  "node/src/chaos/plan",
-  "node/src/chaos/verdict",
-  "operator/src/api",
-  "operator/src/desired",
-  "operator/src/plan",
-  "operator/src/status",
-];
-
 /** What the tooling is made of: no room of the product. */
 const TOOLING = [
   "e2e/tools/child-processes.ts",

@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { PURE_ROOMS } from "./layers.ts";
+import { PURE_ROOMS } from "./pure-rooms.ts";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const MAX_LINES = 350;
