@@ -19,7 +19,7 @@ const GUARDS = {
     "false",
   ],
   "the member is back": ["rollout.ts", "if (hasReturned(facts, subject))", "if (true)"],
-  "its signature is new": ["rollout.ts", "lastSignedHeight > firstHeight", "true"],
+  "its signature is new": ["rollout.ts", "hasSignedAnew(subject)", "true"],
   "a permit gives way": ["rollout.ts", "if (givesWay(facts, subject, quorate))", "if (false)"],
   "a pod that does not run goes first": ["rollout.ts", "base.evict !== undefined", "false"],
   "the image is checked": ["preparation.ts", "network.spec.upgrade.prepare", "false"],

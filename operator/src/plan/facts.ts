@@ -181,3 +181,7 @@ export const isVoter = (subject: MemberFacts) =>
 /** Its fence has taken effect: the pod that it has is the one that never starts. */
 export const isStopped = ({ network }: Facts, { member, pod, wanted }: MemberFacts) =>
   isFenced(network.spec, member) && pod !== undefined && pod.templateHash === wanted?.templateHash;
+
+/** Whether the pod that it has now has signed. A node also reports the signatures of its earlier pod. */
+export const hasSignedAnew = ({ answer }: MemberFacts) =>
+  answer !== undefined && (answer.lastSignedHeight ?? 0) > answer.firstHeight;

@@ -12,6 +12,7 @@ import { isAtRisk, riskVerdict } from "./at-risk.ts";
 import {
   type Facts,
   FRESH_MS,
+  hasSignedAnew,
   isStopped,
   isValidator,
   isVoter,
@@ -177,8 +178,7 @@ function hasReturned(facts: Facts, subject: MemberFacts): boolean {
   if (isStopped(facts, subject)) return true;
   if (pod === undefined || pod.deleting || !pod.ready || podOutdated(subject)) return false;
   if (!isVoter(subject)) return true;
-  const { lastSignedHeight = 0, firstHeight = 0 } = subject.answer ?? {};
-  return lastSignedHeight > firstHeight && signingMembers(facts, FRESH_MS).has(member.name);
+  return hasSignedAnew(subject) && signingMembers(facts, FRESH_MS).has(member.name);
 }
 
 function withoutPermit(

@@ -152,3 +152,16 @@ it("tells of a failed canary during a pause, and promises no rollback", () => {
   expect(world.condition("Ready")?.reason).toBe("Degraded");
   expect(world.tags[0]).toBe("good");
 });
+
+it("waits for a new signature of a member that got the image without a permit", () => {
+  const target = `registry.example/timed:${OLD}`;
+  const assigned = [{ image: target, members: ["val-0"] }];
+  const upgrade = { stable: "before", target, stage: "Rolling" as const, assigned };
+  const facts = healthyFacts({ spec: { upgrade: { canary: 0 } }, status: { upgrade } });
+  const members = facts.members.map(({ answer, ...each }) => ({
+    ...each,
+    answer: answer && { ...answer, firstHeight: answer.height },
+  }));
+  expect(plan({ ...facts, members }).upgrade.status?.assigned).toEqual(assigned);
+  expect(plan(facts).upgrade.status?.assigned).not.toEqual(assigned);
+});

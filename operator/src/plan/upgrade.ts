@@ -9,7 +9,7 @@ import type { Check } from "../desired/check-pod.ts";
 import { imageName, imageOf } from "../desired/member-image.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
 import { faultOf, periodOf, slowdownOf } from "./canary.ts";
-import { type Facts, isVoter, type MemberFacts } from "./facts.ts";
+import { type Facts, hasSignedAnew, isVoter, type MemberFacts } from "./facts.ts";
 import { isFailing, takesPart } from "./failing.ts";
 import { type Health, standsStill } from "./health.ts";
 import { preparationOf } from "./preparation.ts";
@@ -148,6 +148,7 @@ const mayBeToBlame = ({ state, given }: Scene) =>
 function isBack({ facts, health }: Scene, subject: MemberFacts): boolean {
   const { disruptions = [] } = facts.network.status;
   if (disruptions.some(({ member }) => member === nameOf(subject))) return false;
+  if (isVoter(subject) && !hasSignedAnew(subject)) return false;
   return isCurrent(subject) && takesPart(health, subject);
 }
 
