@@ -165,3 +165,10 @@ it("waits for a new signature of a member that got the image without a permit", 
   expect(plan({ ...facts, members }).upgrade.status?.assigned).toEqual(assigned);
   expect(plan(facts).upgrade.status?.assigned).not.toEqual(assigned);
 });
+
+it("passes a canary over only once its fence has taken effect", () => {
+  const world = upgraded("good", { hold: true });
+  world.fence(0);
+  world.pass();
+  expect(world.condition("Progressing")?.message).toContain("waits until val-0 is fenced");
+});

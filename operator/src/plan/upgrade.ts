@@ -9,7 +9,7 @@ import type { Check } from "../desired/check-pod.ts";
 import { imageName, imageOf } from "../desired/member-image.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
 import { faultOf, periodOf, slowdownOf } from "./canary.ts";
-import { type Facts, hasSignedAnew, isVoter, type MemberFacts } from "./facts.ts";
+import { type Facts, hasSignedAnew, isStopped, isVoter, type MemberFacts } from "./facts.ts";
 import { isFailing, takesPart } from "./failing.ts";
 import { type Health, standsStill } from "./health.ts";
 import { preparationOf } from "./preparation.ts";
@@ -122,6 +122,10 @@ function rolling(scene: Scene): UpgradeDecision {
   if (away !== undefined) {
     return goesOn(scene, `it waits until ${nameOf(away)} takes part`, { reading: undefined });
   }
+  const fenced = facts.members.find(
+    (each) => isFenced(facts.network.spec, each.member) && !isStopped(facts, each),
+  );
+  if (fenced !== undefined) return goesOn(scene, `it waits until ${nameOf(fenced)} is fenced`);
   const isUnmeasured =
     state.baseline === undefined || (state.canariesPassed ?? 0) < Math.min(canary, canaries);
   if (canary > 0 && state.promoted !== true && isUnmeasured) return measuring(scene, canaries);
