@@ -163,6 +163,7 @@ describe("the chart's rights", () => {
     expect(words).not.toContain("*");
     expect(words).not.toContain("rbac.authorization.k8s.io");
     expect(verbsOf("", "pods")).not.toContain("delete");
-    expect(verbsOf("timecoin.dev", "timecoinnetworks")).toEqual(["get", "list", "watch"]);
+    // It deletes a network whose ttl is over, and can change no spec.
+    expect(verbsOf("timecoin.dev", "timecoinnetworks")).toEqual(["get", "list", "watch", "delete"]);
   });
 });
