@@ -6,9 +6,11 @@ import { createInterface } from "node:readline";
 import { type NodeStatus, NodeStatusSchema } from "@timecoin/node/status";
 import { endWithThisProcess } from "../child-processes.ts";
 import { ToolingError } from "../coded-error.ts";
+import { waitFor } from "../wait-for.ts";
 import { type NetworkHandle, OPS_PORT, RPC_PORT } from "./network-handle.ts";
 
 const CALL_MS = 30_000;
+const ANSWER_MS = 180_000;
 
 export class KubeGateway {
   /** JSON-RPC of the network's ready members, each call to another one. */
@@ -56,13 +58,7 @@ export class KubeGateway {
   /** Up to ten calls at once: each a method and its parameters. */
   async batch<T>(calls: readonly (readonly unknown[])[]): Promise<readonly T[]> {
     const body = calls.map(([method, ...params], id) => ({ jsonrpc: "2.0", id, method, params }));
-    const response = await fetch(this.rpcUrl, {
-      method: "POST",
-      headers: { "content-type": "application/json" },
-      body: JSON.stringify(body),
-      signal: AbortSignal.timeout(CALL_MS),
-    });
-    const answers = (await response.json()) as readonly Answer<T>[];
+    const answers = (await this.#post(JSON.stringify(body))) as readonly Answer<T>[];
     return answers.map(({ result, error }, i) => {
       if (error === undefined) return result as T;
       throw new ToolingError({
@@ -71,6 +67,20 @@ export class KubeGateway {
         place: this.rpcUrl,
         reason: error.message,
       });
+    });
+  }
+
+  /** A member may be starved or just killed; the next try reaches another one. */
+  async #post(body: string): Promise<unknown> {
+    const headers = { "content-type": "application/json" };
+    return await waitFor("a member answers a call", ANSWER_MS, async () => {
+      try {
+        const signal = AbortSignal.timeout(CALL_MS);
+        const response = await fetch(this.rpcUrl, { method: "POST", headers, body, signal });
+        return response.ok ? { done: await response.json() } : { waiting: await response.text() };
+      } catch (error) {
+        return { waiting: String(error) };
+      }
     });
   }
 
