@@ -69,6 +69,16 @@ describe("an invalid spec", () => {
       "spec.expose.rpc.servedBy",
     ],
     ["a ttl on Mainnet", { ttl: "1h", chain: { id: "x", profile: "Mainnet" } }, "spec.ttl"],
+    [
+      "fences that leave no quorum",
+      {
+        validators: {
+          replicas: 4,
+          members: ["val-0", "val-1"].map((name) => ({ name, state: "Stop" })),
+        },
+      },
+      "lift another fence",
+    ],
     ["a time that is none", { restartedAt: "now" }, "spec.restartedAt"],
     ["an unknown field", { validatorz: 4 }, "validatorz"],
     [

@@ -196,10 +196,10 @@ spec:
                         - Hold
                         - Rollback
                     promoted:
-                      description: An image tag that goes on to all members in spite of hold and of an earlier failure. A
-                        member that fails afterwards stops it again
+                      description: An image, as status.upgrade.target names it. It goes on to all members in spite of hold
+                        and of an earlier failure. A member that fails afterwards stops it again
                       type: string
-                      maxLength: 128
+                      maxLength: 512
                 disruption:
                   description: What a planned stop must leave
                   default: {}
@@ -2962,6 +2962,10 @@ spec:
                           - member
                           - action
                       description: Members that have no pod until the step is over
+                    latency:
+                      description: Hash of spec.latency when the run began
+                      type: string
+                      maxLength: 64
                   required:
                     - name
                     - uid
@@ -3024,6 +3028,11 @@ spec:
             - rule: "!has(self.spec.ttl) || self.spec.chain.profile != 'Mainnet'"
               message: a Mainnet must not have a ttl
               fieldPath: .spec.ttl
+            - rule: 3 * self.spec.validators.members.filter(m, m.state == 'Stop').size() <
+                self.spec.validators.replicas
+              message: fewer than a third of the validators may be fenced; lift another fence first, or use
+                spec.suspend to stop all
+              fieldPath: .spec.validators.members
             - rule: self.spec.template.storage.className == oldSelf.spec.template.storage.className ||
                 !has(oldSelf.status) || !has(oldSelf.status.chain)
               message: "spec.template.storage.className must stay as it is once the network has its genesis: a

@@ -30,6 +30,7 @@ export const ExperimentPermitSchema = z
     deadline: dateTime.describe("When the permit ends at the latest"),
     members: z.array(z.string().max(32)).max(100).describe("The validators that it may hit"),
     down: HeldDown,
+    latency: z.string().max(64).optional().describe("Hash of spec.latency when the run began"),
   })
   .describe("The permit of the experiment that runs. Rollouts, scaling and drains wait for it");
 

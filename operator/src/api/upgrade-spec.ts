@@ -30,10 +30,10 @@ export const UpgradeSchema = z.object({
     ),
   promoted: z
     .string()
-    .max(128)
+    .max(512)
     .optional()
     .describe(
-      "An image tag that goes on to all members in spite of hold and of an earlier failure. A member that fails afterwards stops it again",
+      "An image, as status.upgrade.target names it. It goes on to all members in spite of hold and of an earlier failure. A member that fails afterwards stops it again",
     ),
 });
 

@@ -186,6 +186,11 @@ describe("an experiment that runs", () => {
       () =>
         applyNetwork({ validators: { replicas: 4, members: [{ name: "val-2", state: "Stop" }] } }),
     ],
+    [
+      "the latency changes",
+      "PermitLost",
+      () => applyNetwork({ latency: { preset: "aws-13", regions: [{ name: "London" }] } }),
+    ],
     ["the owner forbids it", "PermitLost", () => applyNetwork({ chaos: { policy: "Forbidden" } })],
   ])("is Inconclusive and frees everything where %s", async (_, reason, happen) => {
     answer = KILLING;

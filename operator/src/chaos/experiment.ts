@@ -107,7 +107,7 @@ async function stateOn(services: ChaosServices, run: Run): Promise<RunState> {
   if (refusal !== undefined)
     return hasStarted ? inconclusive("PermitLost", refusal.message) : refused(refusal);
   if (network.status.experiment?.uid !== chaos.uid) {
-    const lost = `network ${network.name} took its permit back: its time was over, its spec changed, or a member's data is at risk`;
+    const lost = `network ${network.name} took its permit back: its time was over, it was paused, suspended, fenced or changed, or a member's data is at risk`;
     return withoutPermit(services, chaos, spec, hasStarted ? lost : whyNoPermit(network));
   }
   try {

@@ -76,12 +76,16 @@ export function finished(reason: CompleteReason, result: RunResult, fields: Chao
 /** Why a network gives no permit, as far as its status shows. */
 export function whyNoPermit({ name, spec, status }: TimeCoinNetwork): string {
   if (spec.paused) return `network ${name} is paused`;
+  const fence = spec.validators.members.find(({ state }) => state === "Stop");
+  if (fence !== undefined) return `${fence.name} of network ${name} is fenced`;
   const { experiment, conditions = [], quorum, validators } = status;
   if (experiment !== undefined) return `experiment ${experiment.name} runs on network ${name}`;
   const obstacle = conditions.find((each) =>
     each.type === "Ready" ? each.status !== "True" : BUSY.has(each.type) && each.status === "True",
   );
   if (obstacle !== undefined) return `network ${name} is not at rest: ${obstacle.message}`;
+  if (status.upgrade?.target !== undefined)
+    return `the upgrade of network ${name} to ${status.upgrade.target} is not finished`;
   if (quorum?.total !== validators?.active)
     return `the chain of network ${name} has validators that are no members of it`;
   return `all validators of network ${name} must be seen to sign`;

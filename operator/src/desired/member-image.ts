@@ -14,3 +14,7 @@ export function imageOf(
   if (upgrade === undefined || upgrade.stable === wanted) return wanted;
   return upgrade.assigned?.find(({ members }) => members.includes(member))?.image ?? upgrade.stable;
 }
+
+/** A promotion names the whole image: another repository or digest under the same tag is another image. */
+export const isPromoted = ({ upgrade, image }: NetworkSpec): boolean =>
+  upgrade.promoted === imageName(image);

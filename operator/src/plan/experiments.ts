@@ -12,6 +12,7 @@ import type { ExperimentPermit } from "../api/network-chaos.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import { hasFaultInjection } from "../desired/chaos-secret.ts";
+import { intentHash } from "../desired/intent-hash.ts";
 import { riskVerdict } from "./at-risk.ts";
 import { type Facts, FRESH_MS, isVoter } from "./facts.ts";
 import { signingMembers } from "./health.ts";
@@ -101,13 +102,23 @@ export function planExperiment(
     return { ...NONE, needsFreshAnswers: true };
   const deadline = rfc3339(nowMs + permitMsOf(next.spec));
   const members = voters.map(({ member }) => member.name);
-  return { ...NONE, permit: { name: next.name, uid: next.uid, deadline, members, down: [] } };
+  const { name, uid } = next;
+  return { ...NONE, permit: { name, uid, deadline, members, down: [], ...latencyOf(network) } };
 }
 
+const latencyOf = ({ spec }: TimeCoinNetwork): Pick<ExperimentPermit, "latency"> =>
+  spec.latency === undefined ? {} : { latency: intentHash(spec.latency) };
+
 /** The open permit with the members that its runner wants down now; undefined where it has ended. */
-function kept(permit: ExperimentPermit, open: readonly TimeCoinChaos[], { nowMs, members }: Facts) {
+function kept(
+  permit: ExperimentPermit,
+  open: readonly TimeCoinChaos[],
+  { nowMs, members, network }: Facts,
+) {
   const holder = open.find(({ uid }) => uid === permit.uid);
   if (holder === undefined || nowMs > Date.parse(permit.deadline)) return undefined;
+  // The verdict would blame the network for delays that it knows nothing of.
+  if (latencyOf(network).latency !== permit.latency) return undefined;
   const down = (holder.status.down ?? []).filter(({ member }) => permit.members.includes(member));
   // After a change of the spec, killing members would be a rollout without its safeguards.
   const wouldUpdate = members.some(

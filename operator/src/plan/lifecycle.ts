@@ -1,6 +1,7 @@
 /** What a pause, a suspension and the start after it leave of a decision (docs/adr/0044). Called by plan.ts. */
 import type { Verdict } from "../api/condition.ts";
 import { durationMs } from "../api/quantity.ts";
+import { imageName, isPromoted } from "../desired/member-image.ts";
 import { riskVerdict } from "./at-risk.ts";
 import { type Facts, isStopped } from "./facts.ts";
 import type { Decision } from "./plan.ts";
@@ -12,6 +13,19 @@ export function withLifecycle(facts: Facts, decision: Decision): Decision {
   const { spec } = facts.network;
   const unpaused = spec.suspend ? suspended(facts, decision) : resuming(facts, decision);
   return spec.paused ? paused(facts, unpaused) : unpaused;
+}
+
+/**
+ * A suspension lasts until an image that was promoted during it has passed its check. Otherwise the members would
+ * start with the old image, and the two versions would run side by side.
+ */
+export function withLastingSuspension(network: Facts["network"]): Facts["network"] {
+  const { spec, status } = network;
+  const { upgrade, conditions = [] } = status;
+  const isDue =
+    isPromoted(spec) && upgrade !== undefined && upgrade.stable !== imageName(spec.image);
+  const isAway = conditions.some(({ reason }) => reason === "Suspended" || reason === "Suspending");
+  return isDue && isAway ? { ...network, spec: { ...spec, suspend: true } } : network;
 }
 
 /** When the network is deleted (epoch); undefined for never. */
@@ -64,8 +78,7 @@ function suspended(facts: Facts, decision: Decision): Decision {
   const risk = riskVerdict(facts);
   const pods = members.filter(({ pod }) => pod !== undefined).length;
   const pending = members.filter(patchPending).map(({ member }) => member.name);
-  const isPromoted = network.spec.upgrade.promoted === network.spec.image.tag;
-  const upgrade = isPromoted && pods === 0 ? decision.upgrade : frozenUpgrade(facts);
+  const upgrade = isPromoted(network.spec) && pods === 0 ? decision.upgrade : frozenUpgrade(facts);
   const message = risk?.message ?? `${pods} pods are still there`;
   const stopping = { status: "True", reason: "Suspending", message } as const;
   const told: Partial<Decision["verdicts"]> =

@@ -28,14 +28,14 @@ describe("a good image", () => {
     expect(world.condition("Progressing")?.reason).toBe("Complete");
   });
 
-  it.each([0, 1, 2])("is held after %i canaries until its own tag is promoted", (canary) => {
-    const world = upgraded("good", { canary, hold: true, promoted: "other" });
+  it.each([0, 1, 2])("is held after %i canaries until its own image is promoted", (canary) => {
+    const world = upgraded("good", { canary, hold: true, promoted: "other.example/timed:good" });
     world.crash(3, 5_000);
     world.run(30);
     expect(world.tags.filter((tag) => tag === "good")).toHaveLength(canary);
     expect(world.condition("Progressing")).toMatchObject({ status: "False", reason: "Held" });
     expect(world.condition("Ready")?.status).toBe("True");
-    world.change({ upgrade: { canary, hold: true, promoted: "good" } });
+    world.change({ upgrade: { canary, hold: true, promoted: "registry.example/timed:good" } });
     world.run(100);
     expect(world.tags).toEqual(all("good"));
   });
@@ -90,7 +90,7 @@ describe.each([
 
   it("goes on after a promotion only where its members work", () => {
     const world = upgraded(tag);
-    world.change({ upgrade: { promoted: tag } });
+    world.change({ upgrade: { promoted: `registry.example/timed:${tag}` } });
     world.run(200);
     expect(world.tags).toEqual(all(tag === "slow" ? tag : OLD));
   });

@@ -6,7 +6,7 @@ import type { Verdict } from "../api/condition.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { Pace, UpgradeStatus } from "../api/upgrade-status.ts";
 import type { Check } from "../desired/check-pod.ts";
-import { imageName, imageOf } from "../desired/member-image.ts";
+import { imageName, imageOf, isPromoted } from "../desired/member-image.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
 import { faultOf, periodOf, slowdownOf } from "./canary.ts";
 import { type Facts, hasSignedAnew, isStopped, isVoter, type MemberFacts } from "./facts.ts";
@@ -84,7 +84,7 @@ function hasAbandonedImage(network: Facts["network"], subject: MemberFacts): boo
 /** The state as the spec leaves it: another image begins anew, and a promotion takes back one verdict. */
 function stateFor({ network }: Facts, before: UpgradeStatus, target: string): Scene["state"] {
   const { stable, assigned = [], baseline, failure } = before;
-  const promoted = network.spec.upgrade.promoted === network.spec.image.tag;
+  const promoted = isPromoted(network.spec);
   // Beside an abandoned image the chain may be slow already.
   const kept = { stable, target, assigned, promoted, ...(assigned.length > 0 ? { baseline } : {}) };
   if (before.target !== target) return { ...kept, stage: "Preparing" };

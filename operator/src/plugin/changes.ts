@@ -1,6 +1,6 @@
 /** The commands that ask the operator for something. Each is one patch; the arbiter decides when a pod stops. */
 import { rfc3339 } from "../api/rfc3339.ts";
-import { imageName } from "../desired/member-image.ts";
+import { imageName, isPromoted } from "../desired/member-image.ts";
 import { workloadName } from "../desired/names.ts";
 import { PluginError } from "./errors.ts";
 import type { Output } from "./output.ts";
@@ -44,13 +44,13 @@ export function promote(view: View): Promise<Output> {
   if (status.upgrade === undefined || status.upgrade.stable === imageName(spec.image)) {
     throw new PluginError("PLUGIN_USAGE", `network ${name} has no upgrade to promote`);
   }
-  if (spec.upgrade.promoted === tag && status.upgrade.failure !== undefined) {
+  if (isPromoted(spec) && status.upgrade.failure !== undefined) {
     const message = `${tag} has failed in network ${name} after its promotion. To try once more, hold it and promote it again`;
     throw new PluginError("PLUGIN_USAGE", message);
   }
   return change(
     view,
-    { spec: { upgrade: { promoted: tag } } },
+    { spec: { upgrade: { promoted: imageName(spec.image) } } },
     `${tag} goes to all members once it has passed its check`,
   );
 }
@@ -65,8 +65,8 @@ export async function restart(view: View, member: string | undefined): Promise<O
   return asked(view, `${member} restarts once the chain can spare it`);
 }
 
-export function fence(view: View, name: string, isLifted: boolean): Promise<Output> {
-  const { spec, resourceVersion } = view.network;
+export async function fence(view: View, name: string, isLifted: boolean): Promise<Output> {
+  const { spec } = view.network;
   const others = spec.validators.members.filter((each) => each.name !== name);
   // The fence of a validator that has left can still be lifted.
   const isListed = others.length < spec.validators.members.length;
@@ -75,10 +75,11 @@ export function fence(view: View, name: string, isLifted: boolean): Promise<Outp
   }
   const members = isLifted ? others : [...others, { name, state: "Stop" }];
   // The patch replaces the whole list, so it must not go over somebody else's fence.
-  const patch = { metadata: { resourceVersion }, spec: { validators: { members } } };
-  return change(
-    view,
-    patch,
-    `${name} ${isLifted ? "may run" : "stops once the chain can spare it"}`,
-  );
+  const path = "/spec/validators/members";
+  const patch = JSON.stringify([
+    { op: "test", path, value: spec.validators.members },
+    { op: "add", path, value: members },
+  ]);
+  await view.kubectl.run(["patch", NETWORKS, view.network.name, "--type=json", `--patch=${patch}`]);
+  return asked(view, `${name} ${isLifted ? "may run" : "stops once the chain can spare it"}`);
 }

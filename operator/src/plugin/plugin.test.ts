@@ -29,11 +29,12 @@ async function run(args: readonly string[]): Promise<string> {
   const [verb, plurals = "", name = "", , patch = ""] = args;
   calls.push(`${verb} ${plurals}`);
   if (verb === "patch") {
-    await bench.patchForeign(
-      "TimeCoinNetwork",
-      name,
-      JSON.parse(patch.replace("--patch=", "")) as JsonObject,
-    );
+    const sent = JSON.parse(patch.replace("--patch=", "")) as JsonObject | JsonObject[];
+    // The one JSON patch is that of the fences; its last step sets their list.
+    const merge = Array.isArray(sent)
+      ? { spec: { validators: { members: sent.at(-1)?.["value"] ?? [] } } }
+      : sent;
+    await bench.patchForeign("TimeCoinNetwork", name, merge);
   }
   const items = Object.values(KINDS)
     .filter(({ plural }) => plurals.split(",").includes(plural))

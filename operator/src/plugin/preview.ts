@@ -5,7 +5,7 @@
 import type { Verdict } from "../api/condition.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
-import { imageName } from "../desired/member-image.ts";
+import { imageName, isPromoted } from "../desired/member-image.ts";
 import { mayStop } from "../plan/arbiter.ts";
 import { riskVerdict } from "../plan/at-risk.ts";
 import { type Facts, isVoter, type MemberFacts } from "../plan/facts.ts";
@@ -86,7 +86,7 @@ function upgradeSteps(now: Facts, end: Facts): readonly Step[] {
   const workers = new Set(isPrepared ? [] : preparationOf(now).checks.map(({ worker }) => worker));
   const order = upgradeOrder(now, healthOf(now));
   const canaries = order.filter(isVoter).slice(0, spec.upgrade.canary);
-  const isHeld = spec.upgrade.hold && spec.upgrade.promoted !== spec.image.tag;
+  const isHeld = spec.upgrade.hold && !isPromoted(spec);
   const outdated = new Set(outdatedMembers(end).map(({ member }) => member.name));
   const whyOf = (each: MemberFacts) => {
     if (canaries.includes(each)) return `${image}, as a canary`;

@@ -19,6 +19,7 @@ export function showStatus({ network, members }: View): Output {
     ["margin", margin],
     ["height", chain?.height && `${chain.height} at ${chain.observedAt}`],
     ["rpc", endpoints?.rpc],
+    ["experiment", status.experiment?.name],
     ["expires", expiresAt],
   ].filter(([, value]) => value !== undefined);
   const tree = groups.flatMap((group, i) => {

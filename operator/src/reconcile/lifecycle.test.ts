@@ -49,10 +49,19 @@ describe("spec.suspend", () => {
     expect(bench.names("Pod")).toContain("demo-val-1-0");
   });
 
+  it("lasts until a promoted image is checked, also where it is ended at once", async () => {
+    await apply({ suspend: true });
+    await apply({ image, upgrade: { promoted: "registry.example/timed:2" } });
+    expect(status()).toMatchObject({ version: { current: "2" } });
+    expect(bench.cluster.evicted).toHaveLength(4);
+    expect(reasons()).toEqual(["Ready", "CommitsFresh", "Complete"]);
+  });
+
   it.each([
-    ["2", "2"],
+    ["registry.example/timed:2", "2"],
+    ["other.example/timed:2", "1.4.0"],
     [undefined, "1.4.0"],
-  ])("with a new image and the promoted tag %s starts all with %s", async (promoted, current) => {
+  ])("with a new image and the promoted image %s starts all with %s", async (promoted, current) => {
     await apply({ suspend: true, image, upgrade: { promoted } });
     await apply({ image, upgrade: { promoted, hold: true, canary: 0 } });
     expect(status()).toMatchObject({ version: { current } });

@@ -11,6 +11,7 @@ import type {
   TerminalError,
 } from "../kube/controller.ts";
 import type { KubeError } from "../kube/errors.ts";
+import { withLastingSuspension } from "../plan/lifecycle.ts";
 import { type Decision, plan, refusedBy, scaleRefusedBy } from "../plan/plan.ts";
 import { isToldRefused } from "../plan/spec-checks.ts";
 import { applyAll } from "./apply.ts";
@@ -39,7 +40,7 @@ export function networkReconcile(services: ReconcileServices): Reconcile {
       services.observer.forgotten(key);
       return {};
     }
-    return reconcileNetwork(services, network, object);
+    return reconcileNetwork(services, withLastingSuspension(network), object);
   };
 }
 
