@@ -45,6 +45,8 @@ const versionFlags = ["component-base/version", "client-go/pkg/version"].flatMap
   return Object.entries(values).map(([name, value]) => `-X k8s.io/${part}.${name}=${value}`);
 });
 const ldflags = ["-s", "-w", ...versionFlags].join(" ");
+/** Inlining takes about a third of the compiler's time. Only Go's standard library keeps it. */
+const gcflags = ["-gcflags=all=-dwarf=false -l", "-gcflags=std=-dwarf=false"];
 
 /** Where the programs of this recipe are. */
 function programFolder(): string {
@@ -52,6 +54,7 @@ function programFolder(): string {
     goMod: goModOf([]),
     coredns: keyOfFiles({ "main.go": corednsSource }),
     packages: JSON.stringify(packages),
+    gcflags,
     ldflags,
     platform: [process.platform, process.arch],
   });
@@ -126,7 +129,7 @@ async function countPackages(source: string, names: readonly Program[]): Promise
 async function build(source: string, names: readonly Program[]): Promise<void> {
   const output = join(source, "output");
   mkdirSync(output, { recursive: true });
-  const flags = ["-v", "-mod=mod", "-ldflags", ldflags, "-o", `${output}/`];
+  const flags = ["-v", "-mod=mod", ...gcflags, "-ldflags", ldflags, "-o", `${output}/`];
   const paths = names.map((name) => packages[name]);
   const args = ["build", ...flags, ...paths];
   await runGo({ cwd: source, timeoutMs: buildTimeoutMs, log, args });

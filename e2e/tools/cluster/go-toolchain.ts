@@ -57,6 +57,9 @@ export async function runGo(command: GoCommand): Promise<RunResult> {
       CGO_ENABLED: "0",
       // The same for all builds, so that they share what is compiled. The linker drops debug data anyway.
       GOFLAGS: "-buildvcs=false -modcacherw -trimpath -gcflags=all=-dwarf=false",
+      // The compiler collects garbage less often, as long as it has less than this much memory.
+      GOGC: "400",
+      GOMEMLIMIT: "2GiB",
       GOWORK: "off",
       GOCACHE: cachePath("go-build"),
       GOMODCACHE: cachePath("go-mod"),
