@@ -31,6 +31,7 @@ const verdicts = await runMutants({
   ...(values.jobs === undefined ? {} : { jobs: Number(values.jobs) }),
   judged: ({ mutant, killedBy }, done) => {
     if (killedBy === undefined) console.log(`survives: ${mutant.file}:${mutant.line} ${mutant.id}`);
+    else if (/no end after|timed out|Timeout waiting/.test(killedBy)) console.error(`hangs: ${mutant.id}: ${killedBy}`);
     else if (done % 25 === 0) console.error(`${done} of ${mutants.length}`);
   },
 });

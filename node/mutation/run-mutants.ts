@@ -13,13 +13,13 @@ const ROOT = join(import.meta.dirname, "../..");
 interface Stage {
   readonly name: string;
   readonly args: readonly string[];
-  /** A mutant that takes longer hangs: it is killed by that. More than ten times what an idle core needs. */
-  readonly timeoutMs: number;
+  /** A mutant that computes for longer hangs. CPU time counts, so that a busy machine kills no mutant. */
+  readonly cpuSeconds: number;
 }
 
-const TRIAL: Stage = { name: "trial", args: ["node/mutation/trial.ts"], timeoutMs: 10_000 };
+const TRIAL: Stage = { name: "trial", args: ["node/mutation/trial.ts"], cpuSeconds: 40 };
 
-const vitest = (name: string, timeoutMs: number, filters: readonly string[]): Stage => ({
+const vitest = (name: string, cpuSeconds: number, filters: readonly string[]): Stage => ({
   name,
   args: [
     "node_modules/vitest/vitest.mjs",
@@ -28,17 +28,17 @@ const vitest = (name: string, timeoutMs: number, filters: readonly string[]): St
     "node/mutation/vitest.config.ts",
     ...filters,
   ],
-  timeoutMs,
+  cpuSeconds,
 });
 
-const SIMULATOR_TESTS = vitest("simulator tests", 120_000, [
+const SIMULATOR_TESTS = vitest("simulator tests", 300, [
   "node/sim/modes/simulation.test.ts",
   "node/sim/timed/",
 ]);
 
 /** What judges the mutants of a target, the quickest first. */
 function stagesOf({ tests, isSimulated }: Target): readonly Stage[] {
-  const unitTests = vitest("unit tests", 30_000, tests);
+  const unitTests = vitest("unit tests", 60, tests);
   return isSimulated ? [TRIAL, unitTests, SIMULATOR_TESTS] : [unitTests];
 }
 
@@ -84,7 +84,7 @@ export async function checkBaseline(): Promise<string | undefined> {
   await inCopy(async (copy) => {
     killedBy = await killerOf(copy, [
       TRIAL,
-      vitest("unit tests", 60_000, [...new Set(TARGETS.flatMap(({ tests }) => tests))]),
+      vitest("unit tests", 120, [...new Set(TARGETS.flatMap(({ tests }) => tests))]),
       SIMULATOR_TESTS,
     ]);
   });
@@ -115,13 +115,13 @@ async function killerOf(copy: string, stages: readonly Stage[]): Promise<string 
 /** What a stage says against the mutant; undefined where it passes. */
 function failureOf(stage: Stage, copy: string): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, ["--max-old-space-size=768", ...stage.args], {
+    const node = [process.execPath, "--max-old-space-size=768", ...stage.args];
+    // The workers of the test runner inherit the limit.
+    const child = spawn("sh", ["-c", `ulimit -t ${stage.cpuSeconds} && exec "$@"`, "sh", ...node], {
       cwd: copy,
       // CI: no snapshot is ever written by a mutant.
-      env: { ...process.env, CI: "1", NO_COLOR: "1" },
+      env: { ...process.env, CI: "1", NO_COLOR: "1", NODE_COMPILE_CACHE: join(copy, "compiled") },
       stdio: ["ignore", "pipe", "pipe"],
-      timeout: stage.timeoutMs,
-      killSignal: "SIGKILL",
     });
     let output = "";
     const take = (chunk: Buffer): void => {
@@ -132,7 +132,7 @@ function failureOf(stage: Stage, copy: string): Promise<string | undefined> {
     child.once("error", reject);
     child.once("close", (code, signal) => {
       if (code === 0) resolve(undefined);
-      else if (signal === "SIGKILL") resolve(`no end after ${stage.timeoutMs / 1_000} s`);
+      else if (signal === "SIGKILL") resolve(`no end after ${stage.cpuSeconds} s of CPU time`);
       else resolve(firstFailure(output));
     });
   });
@@ -140,6 +140,9 @@ function failureOf(stage: Stage, copy: string): Promise<string | undefined> {
 
 const firstFailure = (output: string): string => {
   const lines = output.split("\n").map((line) => line.trim());
-  const failed = lines.find((line) => /^FAIL\s/.test(line)) ?? lines.find((line) => line !== "");
+  const failed =
+    lines.find((line) => /timed out|Timeout waiting/.test(line)) ??
+    lines.find((line) => /^FAIL\s/.test(line)) ??
+    lines.find((line) => line !== "");
   return (failed ?? "ended without a word").slice(0, 160);
 };

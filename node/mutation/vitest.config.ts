@@ -7,7 +7,7 @@ export default defineConfig({
   root: join(import.meta.dirname, "../.."),
   test: {
     include: ["node/{src,sim}/**/*.test.ts"],
-    testTimeout: 20_000,
+    testTimeout: 180_000,
     maxWorkers: 1,
     // The files share one worker, as starting one for each takes longer than the tests.
     isolate: false,
