@@ -16,7 +16,9 @@ const FAST: readonly SeedRange[] = [
   { nodes: 13, firstSeed: 1, runs: 1_800 },
   { nodes: 15, firstSeed: 1, runs: 700 },
   { nodes: 22, firstSeed: 1, runs: 350 },
-  { nodes: 31, firstSeed: 1, runs: 150 },
+  { nodes: 31, firstSeed: 1, runs: 130 },
+  // Above 31 validators votes go through the leader.
+  { nodes: 34, firstSeed: 1, runs: 20 },
 ];
 
 /** Whole runs by size: together 30,000. Other seeds than the fast ones. */

@@ -31,7 +31,8 @@ const CONNECTIVITY_PLAN: readonly SeedRange[] = [
   { nodes: 7, firstSeed: 1, runs: 4_500 },
   { nodes: 10, firstSeed: 1, runs: 2_000 },
   { nodes: 13, firstSeed: 1, runs: 700 },
-  { nodes: 22, firstSeed: 1, runs: 300 },
+  { nodes: 22, firstSeed: 1, runs: 290 },
+  { nodes: 34, firstSeed: 1, runs: 10 },
 ];
 
 interface Pace {
@@ -97,7 +98,7 @@ export const SIM_COVER_BARS: readonly Benchmark[] = [
   {
     name: "sim.connectivity",
     bar: "0 stuck",
-    what: "20,000 runs with links dead for good and f silent, n = 4 to 22",
+    what: "20,000 runs with links dead for good and f silent, n = 4 to 34",
     measure: measureConnectivity,
   },
 ];

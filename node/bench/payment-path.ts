@@ -14,7 +14,7 @@ import { systemClock } from "../src/adapters/system-clock.ts";
 import { decodeTransaction, encodeTransaction } from "../src/codec/chain.ts";
 import { txSignBytes } from "../src/codec/sign-bytes.ts";
 import { txidOf } from "../src/crypto/ids.ts";
-import { nodeIdOf, publicKeyOf } from "../src/crypto/pure-keys.ts";
+import { nodeIdOf, publicKeyOf, signWithSeed } from "../src/crypto/pure-keys.ts";
 import { buildNode, type ConsensusNode } from "../src/daemon/consensus-node.ts";
 import { genesisState } from "../src/genesis/ledger-start.ts";
 import { type Genesis, genesisHashOf } from "../src/genesis.ts";
@@ -65,6 +65,7 @@ async function startNode(i: number, directory: string): Promise<ConsensusNode> {
       wal: openFileWal({ path: join(directory, `wal-${i}`), genesisHash }),
       transport: new MemoryTransport({ hub, id, nodeKey, role: "validator", address, peers }),
       signer: new MemorySigner({ publicKey: key.publicKey, sign: (bytes) => key.sign(bytes) }),
+      identity: { nodeKey, sign: (bytes) => signWithSeed(nodeSeed(i), bytes) },
       metrics: createMetrics({ runtime: false }),
       log: { debug: ignore, info: ignore, warn: ignore, error: console.error },
     },

@@ -149,6 +149,13 @@ export interface LastingSigner extends Signer {
   forget(height: Height): void;
 }
 
+/** The node key. It signs no vote, so it has no guard. */
+export interface NodeSigner {
+  /** 32 bytes. */
+  readonly nodeKey: Uint8Array;
+  sign(message: Uint8Array): Uint8Array;
+}
+
 export type PeerRole = "validator" | "full";
 
 export interface Peer {

@@ -8,7 +8,7 @@ import { proposalSignBytes, txSignBytes, voteSignBytes } from "../src/codec/sign
 import { leaderOf } from "../src/consensus/proposer.ts";
 import { blockHashOf, txidOf } from "../src/crypto/ids.ts";
 import { openSigningKey, type SigningKey } from "../src/crypto/keys.ts";
-import { nodeIdOf, publicKeyOf } from "../src/crypto/pure-keys.ts";
+import { nodeIdOf, publicKeyOf, signWithSeed } from "../src/crypto/pure-keys.ts";
 import { verifySignature } from "../src/crypto/verify.ts";
 import type { NodeOptions } from "../src/daemon/consensus-node.ts";
 import { ledgerParamsOf } from "../src/genesis/ledger-start.ts";
@@ -326,7 +326,7 @@ export class DriverNetwork {
       config: { ...TEST_CONFIG, consensus: { ...TEST_CONFIG.consensus, ...consensus } },
       name,
       id,
-      nodeKey,
+      identity: { nodeKey, sign: (bytes) => signWithSeed(nodeSeed(i), bytes) },
       address: `${id}@${name}:1`,
       peers: Array.from({ length: this.#options.validators ?? 4 }, (_, other) => other)
         .filter((other) => other !== i)

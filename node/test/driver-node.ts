@@ -14,7 +14,7 @@ import {
 } from "../src/daemon/consensus-node.ts";
 import { genesisState } from "../src/genesis/ledger-start.ts";
 import { type Genesis, genesisHashOf } from "../src/genesis.ts";
-import type { Clock, LastingSigner, Log, SignRequest, TransportEvents } from "../src/ports.ts";
+import type { Clock, LastingSigner, Log, NodeSigner, SignRequest, TransportEvents } from "../src/ports.ts";
 import type { CertifiedBlock, Height } from "../src/types/chain.ts";
 import { invariant } from "../src/types/errors.ts";
 import type { ForkFound } from "../src/types/fork.ts";
@@ -49,7 +49,7 @@ export interface TestNodeOptions {
   readonly config: NodeOptions["config"];
   readonly name: string;
   readonly id: string;
-  readonly nodeKey: Uint8Array;
+  readonly identity: NodeSigner;
   readonly address: string;
   readonly peers: readonly string[];
   /** The validator key; undefined for a full node. */
@@ -140,7 +140,8 @@ export class TestNode {
 
   start(): void {
     invariant(this.#running === undefined, `${this.name} is started once`);
-    const { hub, id, nodeKey, key, address, peers, genesis, config } = this.options;
+    const { hub, id, identity, key, address, peers, genesis, config } = this.options;
+    const { nodeKey } = identity;
     this.#points = 0;
     this.metrics = new RecordedMetrics();
     const role = key === undefined ? "full" : "validator";
@@ -153,6 +154,7 @@ export class TestNode {
         wal: this.#traced(this.wal, ["append", "sync", "reset"]),
         transport: this.#tracedTransport(transport),
         signer: this.#tracedSigner(),
+        identity,
         verify: (...signed) => {
           this.verifications++;
           return verify(...signed);

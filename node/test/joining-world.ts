@@ -3,7 +3,7 @@
 import { expect } from "vitest";
 import { equalBytes } from "../src/codec/bytes.ts";
 import { decodeFrame, encodeFrame, type Message } from "../src/codec/frames.ts";
-import { encodeOutputs } from "../src/codec/output-records.ts";
+import { encodeOutputs } from "./encode-outputs.ts";
 import { LtHash } from "../src/crypto/lthash.ts";
 import type { SnapshotSink } from "../src/driver/state-sync/phase.ts";
 import { StateSync } from "../src/driver/state-sync/state-sync.ts";

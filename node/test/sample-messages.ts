@@ -256,6 +256,12 @@ export const MESSAGES = {
       groups: ROUND_CERTIFICATE.groups.map((group, place) => ({ ...group, round: 7 + place })),
     },
   },
+  heightReports: {
+    type: "heightReports",
+    reports: [
+      { nodeKey: bytes(32, 0x67), height: 1_843, timeMs: 1_700_000_000_000, isAsking: true, signature: bytes(64, 0x68) },
+    ],
+  },
   reach: { type: "reach", missing: [bytes(32, 0x65), bytes(32, 0x66)] },
   status: {
     type: "status",

@@ -35,6 +35,7 @@ const SELDOM = [
   ["getBlocks", "vote"],
   ["blocks", "peers"],
   ["reach", "peers"],
+  ["heightReports", "peers"],
 ] as const;
 
 interface Measured extends Sample {

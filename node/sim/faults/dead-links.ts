@@ -1,7 +1,6 @@
 // Links that are dead for good: all shapes in which the honest validators still reach each other, each
-// over links that stand both ways, while up to f others are silent, mostly f of them. Each keeps links to f + 1
-// validators, silent ones among them: fewer do not let it begin (docs/adr/0013). What is promised then: the
-// chain goes on (docs/consensus.md).
+// over links that stand both ways, while up to f others are silent, mostly f of them. In half of the runs the silent
+// ones have no link at all. What is promised then: the chain begins and goes on (docs/consensus.md).
 
 import { faultyPower } from "../../src/crypto/certificate.ts";
 import { newRng, type Rng } from "../world/rng.ts";
@@ -27,21 +26,15 @@ export function drawDeadLinks(nodes: number, silent: readonly number[], rng: Rng
     rng,
   );
   const standing = new Set(linksOf(honest, rng).flatMap(([a, b]) => [keyOf(a, b), keyOf(b, a)]));
-  const needed = faultyPower(nodes) + 1 - silent.length;
-  for (const member of honest) {
-    const links = () => honest.filter((other) => standing.has(keyOf(member, other)));
-    for (const other of shuffled(honest, rng)) {
-      if (links().length >= needed) break;
-      if (other === member) continue;
-      standing.add(keyOf(member, other)).add(keyOf(other, member));
-    }
-  }
   const kept = rng.pick([0, 0, 0.2, 0.5]);
   const dead: Way[] = [];
   for (const from of honest) {
     for (const to of honest) {
       if (from !== to && !standing.has(keyOf(from, to)) && !rng.chance(kept)) dead.push([from, to]);
     }
+  }
+  for (const down of rng.chance(0.5) ? silent : []) {
+    for (const other of honest) dead.push([down, other], [other, down]);
   }
   return dead;
 }

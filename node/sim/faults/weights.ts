@@ -1,6 +1,5 @@
-// How often each fault is drawn: in which share of the runs its part of the plan is not empty. A weight of
-// 0 means that the production node does not bear the fault yet: `until` says what must be mended first,
-// and `shows` is the line that shows the harm. Change a weight here, and the corpus may need new seeds.
+// How often each fault is drawn: in which share of the runs its part of the plan is not empty.
+// Change a weight here, and the corpus may need new seeds.
 //
 // Where all of them work at once, each round fails for many reasons, and what a single one does is seldom seen: so
 // some runs are calm. They have few faults, and mostly some of those that need quiet around them.
@@ -12,8 +11,6 @@ export interface Weight {
   readonly share: number;
   /** The same of the calm ones, where it is not the usual CALM_PART of that. */
   readonly calm?: number;
-  readonly until?: string;
-  readonly shows?: string;
 }
 
 /** Share of the runs that are calm. */

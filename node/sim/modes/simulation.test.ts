@@ -4,7 +4,7 @@
 import { describe, expect, it } from "vitest";
 import { isFailure, type RunReport } from "../command/run-report.ts";
 import { CULPRIT_KINDS } from "../faults/culprit-kinds.ts";
-import { FAULT_NAMES, WEIGHTS } from "../faults/weights.ts";
+import { FAULT_NAMES } from "../faults/weights.ts";
 import { type SimulationOptions, simulate } from "./simulation.ts";
 
 const runs = (from: number, count: number, options: Omit<SimulationOptions, "seed"> = {}) =>
@@ -43,7 +43,7 @@ describe("simulate", () => {
     expect(failed(runs(7_000, 2, { kind, nodes: 7, heights: 4 }))).toEqual([]);
   });
 
-  it.each(FAULT_NAMES.filter((name) => WEIGHTS[name].until === undefined))("%s alone", (name) => {
+  it.each(FAULT_NAMES)("%s alone", (name) => {
     expect(failed(runs(400, 2, { only: [name], nodes: 5, heights: 4 }))).toEqual([]);
   });
 

@@ -65,6 +65,7 @@ const ROWS: Readonly<Record<Exclude<MessageType, Unsimulated> | TaskType, true>>
   roundCertificate: true,
   evidence: true,
   reach: true,
+  heightReports: true,
   status: true,
   getBlocks: true,
   blocks: true,

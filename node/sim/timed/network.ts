@@ -9,6 +9,7 @@ import { genesisState } from "../../src/genesis/ledger-start.ts";
 import { type Genesis, genesisHashOf } from "../../src/genesis.ts";
 import type { Transport } from "../../src/ports.ts";
 import type { CertifiedBlock } from "../../src/types/chain.ts";
+import type { ChainHead } from "../../src/types/ledger.ts";
 import { MemoryHub } from "../../test/memory/memory-hub.ts";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { newDisksFor } from "../modes/node-config.ts";
@@ -48,7 +49,7 @@ export interface NetworkOptions {
 export interface NetworkEvents {
   /** A node has entered a round. */
   entered(node: TimedNode, height: number, round: number): void;
-  committed(node: TimedNode, certified: CertifiedBlock): void;
+  committed(node: TimedNode, certified: CertifiedBlock, head: ChainHead): void;
   /** What stands between a node and its links. */
   readonly corrupt?: (
     index: number,
@@ -234,7 +235,7 @@ export class TimedNetwork implements TimedWorld {
     };
     return {
       signed: () => undefined,
-      committed: (_, certified) => this.#events.committed(node(), certified),
+      committed: (_, certified, head) => this.#events.committed(node(), certified, head),
       punished: () => undefined,
       refused: (_, reason) => fail(`was refused a signature: ${reason}`),
       asked: () => undefined,

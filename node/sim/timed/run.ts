@@ -8,6 +8,7 @@ import type { HeightContext } from "../../src/consensus/api.ts";
 import { leaderOf } from "../../src/consensus/proposer.ts";
 import type { CertifiedBlock } from "../../src/types/chain.ts";
 import { payment } from "../world/chain.ts";
+import { Decisions } from "../checks/decisions.ts";
 import { newRng } from "../world/rng.ts";
 import { type Adversary, type AdversaryPlace, adversaryOf } from "./adversary.ts";
 import { type NetworkOptions, TimedNetwork, type TimedNode } from "./network.ts";
@@ -93,8 +94,16 @@ class TimedRun {
     const network = wallets === undefined ? options : { ...options, wallets };
     this.#network = new TimedNetwork(network, rng, {
       entered: (node, height, round) => this.#entered(node, height, round),
-      committed: (node, certified) => this.#committed(node, certified),
+      committed: (node, certified, head) => {
+        if (!this.#culprits.has(node.index))
+          decisions.decides(`validator ${node.index} at height ${head.height}`, certified, head);
+        this.#committed(node, certified);
+      },
       corrupt: (index, world) => adversary.corrupt(index, world),
+    });
+    const { chain } = this.#network;
+    const decisions = new Decisions({ chain, culprits: this.#culprits }, (violation) => {
+      throw new Error(`seed ${options.seed}: ${violation}`);
     });
     this.#clock = new ViewChangeClock(options.nodes);
     this.#honest = this.#network.nodes.filter(({ index }) => !this.#culprits.has(index));

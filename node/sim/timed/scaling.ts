@@ -2,6 +2,7 @@
 // empty blocks at one a second, on links of one delay or in the regions of a table, with a core for each
 // node or cores that all share. Called by command.ts; docs/scaling.md has the figures.
 
+import { FAST_VALIDATORS } from "../../src/genesis.ts";
 import { measuredCosts } from "./costs.ts";
 import { awsRegions, delayInRegions, evenDelay, placeByShare } from "./regions.ts";
 import { type RunOptions, runTimed, type Stretch } from "./run.ts";
@@ -39,9 +40,6 @@ export interface ScalingRow extends ScalingOptions {
   /** How long the simulation itself took. */
   readonly tookSeconds: number;
 }
-
-/** Real networks of few validators may go faster than of many (genesis.ts). */
-const FAST_VALIDATORS = 31;
 
 export function scalingRow(options: ScalingOptions): ScalingRow {
   const startedAtMs = performance.now();

@@ -15,6 +15,7 @@ import type {
   TransactionBody,
   ValidatorSet,
 } from "../../src/types/chain.ts";
+import type { NodeSigner } from "../../src/ports.ts";
 import { invariant } from "../../src/types/errors.ts";
 import { fakeSign } from "./keyring.ts";
 
@@ -60,6 +61,13 @@ export function keyOf({ keys }: Chain, index: number): SigningKey {
   const key = keys[index];
   invariant(key !== undefined, `there is a validator ${index}`);
   return key;
+}
+
+/** The node key of a validator. */
+export function identityOf({ set }: Chain, index: number): NodeSigner {
+  const key = set[index]?.nodeKey;
+  invariant(key !== undefined, `there is a validator ${index}`);
+  return { nodeKey: key, sign: (message) => fakeSign(message, key) };
 }
 
 const chains = new Map<string, Chain>();

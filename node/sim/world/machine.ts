@@ -23,7 +23,7 @@ import type { MemoryHub } from "../../test/memory/memory-hub.ts";
 import { type BatchKeeps, MemoryStore } from "../../test/memory/memory-store.ts";
 import { MemoryTransport } from "../../test/memory/memory-transport.ts";
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
-import { type Chain, keyOf } from "./chain.ts";
+import { type Chain, identityOf, keyOf } from "./chain.ts";
 import type { Disks, NewDisks } from "./disks.ts";
 import type { FrameReader } from "./frame-reader.ts";
 import { lastSigned } from "./history.ts";
@@ -198,6 +198,7 @@ export class Machine {
         came: (peerId, frame) => senders.set(frame, peerId),
       }),
       signer: this.#heard(this.options.forgetful === true ? forgetful(this.#key) : signer),
+      identity: identityOf(chain, this.options.index),
       metrics,
       log: this.#log(),
       verify: fakeVerify,
@@ -276,7 +277,7 @@ export class Machine {
 export function newTransport(options: TransportOptions): MemoryTransport {
   const { chain, index, hub, address, peers } = options;
   const id = chain.nodeIds[index] ?? "";
-  const nodeKey = chain.set[index]?.nodeKey ?? new Uint8Array(32);
+  const { nodeKey } = identityOf(chain, index);
   return new MemoryTransport({ hub, id, nodeKey, role: "validator", address, peers });
 }
 

@@ -31,5 +31,6 @@ export const DOMAINS = {
   usedKey: domain("TIME/used-key/1"),
   payout: domain("TIME/payout/1"),
   hello: domain("TIME/hello/1"),
+  heightReport: domain("TIME/height/1"),
   leaderOrder: domain("TIME/leader/1"),
 } as const;

@@ -3,7 +3,8 @@ import { expect, it } from "vitest";
 import type { Utxo } from "../types/ledger.ts";
 import { MAX_CHUNK_OUTPUTS, OUTPUT_RECORD_BYTES } from "../types/limits.ts";
 import { fromHex, toHex } from "./hex.ts";
-import { decodeOutputs, encodeOutputs } from "./output-records.ts";
+import { encodeOutputs } from "../../test/encode-outputs.ts";
+import { decodeOutputs } from "./output-records.ts";
 
 const sized = (size: number) => fc.uint8Array({ minLength: size, maxLength: size });
 const utxo: fc.Arbitrary<Utxo> = fc.record({

@@ -7,21 +7,6 @@ import type { Utxo } from "../types/ledger.ts";
 import { MAX_CHUNK_OUTPUTS, OUTPUT_RECORD_BYTES } from "../types/limits.ts";
 import { safeInteger } from "./decode.ts";
 
-/** The records of outputs, in their order. */
-export function encodeOutputs(utxos: readonly Utxo[]): Uint8Array {
-  const bytes = new Uint8Array(utxos.length * OUTPUT_RECORD_BYTES);
-  const numbers = new DataView(bytes.buffer);
-  for (const [i, { outPoint, value, address, height }] of utxos.entries()) {
-    const at = i * OUTPUT_RECORD_BYTES;
-    bytes.set(outPoint.txid, at);
-    numbers.setUint32(at + 32, outPoint.index);
-    numbers.setBigUint64(at + 36, value, true);
-    bytes.set(address, at + 44);
-    numbers.setBigUint64(at + 64, BigInt(height), true);
-  }
-  return bytes;
-}
-
 /** @throws CodedError CODEC_MALFORMED where the bytes are no whole records, or too many. */
 export function decodeOutputs(bytes: Uint8Array): readonly Utxo[] {
   const count = bytes.length / OUTPUT_RECORD_BYTES;

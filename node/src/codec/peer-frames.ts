@@ -1,10 +1,12 @@
-// What peers say of the network around them: addresses, and whose link they do not hear.
+// What peers say of the network around them: addresses, whose link they do not hear, and the heights of others.
 
 import { ByteListType, ContainerType, ListCompositeType } from "@chainsafe/ssz";
 import { CodedError } from "../types/errors.ts";
 import { MAX_PEER_ADDRESS_BYTES, MAX_PEER_ADDRESSES, MAX_VALIDATORS } from "../types/limits.ts";
 import { type FrameCodecs, frameCodec } from "./frame-codec.ts";
-import { bytes32 } from "./schemas.ts";
+import { bytes32, bytes64, HeightReportBodySchema } from "./schemas.ts";
+import { safeInteger } from "./decode.ts";
+import type { HeightReport } from "../types/consensus.ts";
 
 /** The validators whose own link the sender does not hear, by public key (docs/adr/0017). */
 interface ReachMessage {
@@ -18,8 +20,20 @@ interface PeersMessage {
   readonly addresses: readonly string[];
 }
 
-export type NeighbourMessage = ReachMessage | PeersMessage;
+/** Where validators are, for those that have no link to them (docs/adr/0046). */
+interface HeightReportsMessage {
+  readonly type: "heightReports";
+  readonly reports: readonly HeightReport[];
+}
 
+export type NeighbourMessage = ReachMessage | HeightReportsMessage | PeersMessage;
+
+const HeightReportsSchema = new ContainerType({
+  reports: new ListCompositeType(
+    new ContainerType({ nodeKey: bytes32, ...HeightReportBodySchema.fields, signature: bytes64 }),
+    MAX_VALIDATORS,
+  ),
+});
 const ReachSchema = new ContainerType({
   missing: new ListCompositeType(bytes32, MAX_VALIDATORS),
 });
@@ -37,6 +51,12 @@ export const NEIGHBOUR_CODECS: FrameCodecs<NeighbourMessage> = {
     ({ missing }) => ({ missing: [...missing] }),
     ({ missing }) => ({ type: "reach", missing }),
   ),
+  heightReports: frameCodec(
+    { byte: 0x1a, name: "height reports", maxBytes: 32 * 1024 },
+    HeightReportsSchema,
+    ({ reports }) => ({ reports: [...reports] }),
+    ({ reports }) => ({ type: "heightReports", reports: reports.map(reportFromWire) }),
+  ),
   peers: frameCodec(
     { byte: 0x42, name: "peer addresses", maxBytes: 32 * 1024 },
     PeersSchema,
@@ -44,6 +64,12 @@ export const NEIGHBOUR_CODECS: FrameCodecs<NeighbourMessage> = {
     ({ addresses }) => ({ type: "peers", addresses: addresses.map(addressFromWire) }),
   ),
 };
+
+const reportFromWire = (report: HeightReport): HeightReport => ({
+  ...report,
+  height: safeInteger(report.height, "height of a report"),
+  timeMs: safeInteger(report.timeMs, "time of a report"),
+});
 
 function addressFromWire(bytes: Uint8Array): string {
   try {

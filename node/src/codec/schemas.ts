@@ -4,6 +4,7 @@
 
 import {
   BitListType,
+  BooleanType,
   ByteListType,
   ByteVectorType,
   ContainerType,
@@ -205,4 +206,10 @@ export const ValidatorStateSchema = new ContainerType({
   ),
   epochSeed: bytes32,
   nextEpochSeed: bytes32,
+});
+
+export const HeightReportBodySchema = new ContainerType({
+  height: uint64,
+  timeMs: uint64,
+  isAsking: new BooleanType(),
 });

@@ -3,12 +3,12 @@
 // nothing for another (docs/protocol.md#signed-bytes). Golden vectors pin them.
 
 import { type OutPoint, PRECOMMIT, PREVOTE } from "../types/chain.ts";
-import type { Proposal, Vote } from "../types/consensus.ts";
+import type { HeightReport, Proposal, Vote } from "../types/consensus.ts";
 import type { Evidence, SignedStatement } from "../types/evidence.ts";
 import type { RegisterRequest, RotateRequest } from "../types/member-request.ts";
 import { concatBytes } from "./bytes.ts";
 import { DOMAINS } from "./domains.ts";
-import { OutPointSchema, ProposalBodySchema, VoteBodySchema } from "./schemas.ts";
+import { HeightReportBodySchema, OutPointSchema, ProposalBodySchema, VoteBodySchema } from "./schemas.ts";
 
 /** Bytes that a validator signs for a vote: domain ‖ genesis hash ‖ SSZ{type, height, round, hash}. */
 export function voteSignBytes(
@@ -41,6 +41,14 @@ export function statementSignBytes(
   }
   const type = kind === "doublePrevote" ? PREVOTE : PRECOMMIT;
   return voteSignBytes(genesisHash, { type, height, round, blockHash });
+}
+
+/** Bytes that a node key signs for a height report: domain ‖ genesis hash ‖ SSZ{height, time, is asking}. */
+export function heightReportSignBytes(
+  genesisHash: Uint8Array,
+  report: Pick<HeightReport, "height" | "timeMs" | "isAsking">,
+): Uint8Array {
+  return concatBytes(DOMAINS.heightReport, genesisHash, HeightReportBodySchema.serialize(report));
 }
 
 /** Bytes that the owner of an input signs: domain ‖ genesis hash ‖ txid. */

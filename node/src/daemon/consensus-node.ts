@@ -17,7 +17,7 @@ import { DEFAULT_MEMPOOL_LIMITS, Mempool } from "../mempool/mempool.ts";
 import type { LastingSigner } from "../ports.ts";
 import type { Height } from "../types/chain.ts";
 
-type DriverPorts = "clock" | "store" | "wal" | "transport" | "signer" | "metrics" | "log";
+type DriverPorts = "clock" | "store" | "wal" | "transport" | "signer" | "identity" | "metrics" | "log";
 
 export interface NodePorts extends Pick<DriverOptions, DriverPorts | "decode" | "snapshots"> {
   /** Decides every signature that arrives; by default libsodium behind a cache (crypto/verify.ts). */

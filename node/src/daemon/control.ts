@@ -23,7 +23,7 @@ export interface ControlParts {
   readonly transport: WsTransport;
   readonly driver: Driver;
   readonly faults: Faults | undefined;
-  readonly moment: { draining: boolean; readonly stopping: AbortController };
+  readonly lifecycle: { draining: boolean; readonly stopping: AbortController };
 }
 
 export interface Control {
@@ -50,7 +50,7 @@ export async function openControl(parts: ControlParts): Promise<Control> {
 const OPERATOR = "operator";
 
 function adminFacts(parts: ControlParts, reload: () => Result<Reloaded>): AdminFacts {
-  const { log, transport, driver, moment } = parts;
+  const { log, transport, driver, lifecycle } = parts;
   return {
     bans: transport.bans,
     logLevel: () => log.level(),
@@ -75,9 +75,9 @@ function adminFacts(parts: ControlParts, reload: () => Result<Reloaded>): AdminF
       if (isLinked) transport.disconnect(id, "dropped by the operator", 0);
       return isLinked;
     },
-    isDraining: () => moment.draining,
+    isDraining: () => lifecycle.draining,
     setDraining: (isDraining) => {
-      moment.draining = isDraining || moment.stopping.signal.aborted;
+      lifecycle.draining = isDraining || lifecycle.stopping.signal.aborted;
     },
     reload,
   };

@@ -80,7 +80,7 @@ export interface Daemon {
 }
 
 /** Facts of the running process that the status shows. */
-interface Moment {
+interface Lifecycle {
   lastCommitAtMs: number | null;
   draining: boolean;
   started: boolean;
@@ -118,28 +118,28 @@ interface Opened extends OpenChain, Tools {
 async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daemon> {
   const opened = await openAll(options, steps);
   const { config, log, identity, transport } = opened;
-  const moment: Moment = {
+  const lifecycle: Lifecycle = {
     lastCommitAtMs: null,
     draining: false,
     started: false,
     joining: undefined,
     stopping: new AbortController(),
   };
-  let assembled = assemble(opened, moment, options);
+  let assembled = assemble(opened, lifecycle, options);
   const ops = await openOps(opened, {
     status: () => assembled.status(),
     // Who joins by snapshot has started, however long that takes; it is not ready.
-    isStarted: () => moment.started || moment.joining !== undefined,
+    isStarted: () => lifecycle.started || lifecycle.joining !== undefined,
   });
   steps.add("operations listener", () => ops.close(500));
-  const joined = await join(opened, moment, options);
-  if (joined !== undefined) assembled = assemble(joined, moment, options);
+  const joined = await join(opened, lifecycle, options);
+  if (joined !== undefined) assembled = assemble(joined, lifecycle, options);
   const { node, status, facts } = assembled;
   const { admin, reload } = await openControl({
     ...options,
     ...opened,
     driver: node.driver,
-    moment,
+    lifecycle,
   });
   if (admin !== undefined) steps.add("admin listener", () => admin.close(500));
   const { chainId, height, genesisHash, self } = status();
@@ -155,12 +155,12 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
     ? await openRpc({ ...opened, facts, crash: options.onFatal })
     : undefined;
   if (rpc !== undefined) steps.add("RPC listener", () => rpc.close(1_000));
-  moment.started = true;
+  lifecycle.started = true;
   const urls = { ops: ops.url, rpc: rpc?.url, admin: admin?.url };
   log.info({ ...urls, p2p: transport.port }, "node started");
   const stop = async (): Promise<void> => {
-    moment.draining = true;
-    moment.stopping.abort();
+    lifecycle.draining = true;
+    lifecycle.stopping.abort();
     await steps.run();
   };
   return { nodeId: identity.nodeId, opsUrl: ops.url, rpcUrl: rpc?.url, reload, stop };
@@ -169,7 +169,7 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
 /** With the store of a snapshot, where this node joined by one. */
 async function join(
   opened: Opened,
-  moment: Moment,
+  lifecycle: Lifecycle,
   { stopAsked }: DaemonOptions,
 ): Promise<(Opened & Pick<NodeOptions, "signedElsewhere">) | undefined> {
   const { config, held, trust, signer, wal } = opened;
@@ -184,10 +184,10 @@ async function join(
     log: opened.log.child({ part: "sync" }),
     stopping: stopAsked,
     tells: (state) => {
-      moment.joining = state;
+      lifecycle.joining = state;
     },
   });
-  moment.joining = undefined;
+  lifecycle.joining = undefined;
   if (store === opened.store) return undefined;
   held.store = store;
   const joined = { ...opened, store };
@@ -227,7 +227,7 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
 /** The node over what was opened, and what RPC and operations show of it. */
 function assemble(
   opened: Opened & Pick<NodeOptions, "signedElsewhere">,
-  moment: Moment,
+  lifecycle: Lifecycle,
   { env, onFatal }: DaemonOptions,
 ) {
   const { config, log, metrics, genesis, genesisHash, signer, identity, store, transport } = opened;
@@ -249,7 +249,7 @@ function assemble(
     onCommit: (certified) => {
       const { height } = certified.block.header;
       if (opened.trust?.height === height) checkTrust(store, opened.trust);
-      moment.lastCommitAtMs = Date.now();
+      lifecycle.lastCommitAtMs = Date.now();
       upkeep.committed(height);
       signers.add(certified);
       protectValidators(transport, chain);
@@ -268,13 +268,13 @@ function assemble(
     nodeStatus(
       { ...about, signer, chain, driver, signers, sync },
       {
-        lastCommitAtMs: moment.lastCommitAtMs,
-        draining: moment.draining,
-        joining: moment.joining?.() ?? null,
+        lastCommitAtMs: lifecycle.lastCommitAtMs,
+        draining: lifecycle.draining,
+        joining: lifecycle.joining?.() ?? null,
         faults: opened.faults?.shown() ?? [],
       },
     );
-  const stopping = moment.stopping.signal;
+  const stopping = lifecycle.stopping.signal;
   const bans = () => opened.transport.bans.list();
   const isCaughtUp = (): boolean => status().sync.state === "caughtUp";
   return {

@@ -47,7 +47,7 @@ it("says who is ejected, why its key votes no more, and from which height on", (
   const ejected = [
     {
       publicKey: toHex(key.publicKey),
-      nodeId: nodeIdOf(culprit.options.nodeKey),
+      nodeId: nodeIdOf(culprit.options.identity.nodeKey),
       height,
       outFrom: height + 2,
     },

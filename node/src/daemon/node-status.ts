@@ -15,13 +15,8 @@ import type { RecentSigners } from "./recent-signers.ts";
 import type { SyncState } from "./sync-state.ts";
 import { whyNoVote } from "./why-no-vote.ts";
 
-/** The list changes once in many blocks, and probes ask every second. */
-const knownHashes = new WeakMap<readonly Member[], string>();
-
 function membersHashOf(members: readonly Member[]): string {
-  const known = knownHashes.get(members);
-  if (known !== undefined) return known;
-  const hash = membersDigest(
+  return membersDigest(
     members.map(({ validator, from, until, convictedAt }) => ({
       publicKey: toHex(validator.publicKey),
       from: from === NEVER ? undefined : from,
@@ -29,8 +24,6 @@ function membersHashOf(members: readonly Member[]): string {
       convictedAt: convictedAt === 0 ? undefined : convictedAt,
     })),
   );
-  knownHashes.set(members, hash);
-  return hash;
 }
 
 export interface StatusParts {
@@ -47,7 +40,7 @@ export interface StatusParts {
 }
 
 /** What changes over the life of the process besides the chain. */
-export interface StatusMoment {
+export interface ProcessStatus {
   readonly lastCommitAtMs: number | null;
   readonly draining: boolean;
   readonly joining: string | null;
@@ -55,7 +48,7 @@ export interface StatusMoment {
   readonly faults: NodeStatus["faults"];
 }
 
-export function nodeStatus(parts: StatusParts, moment: StatusMoment): NodeStatus {
+export function nodeStatus(parts: StatusParts, lifecycle: ProcessStatus): NodeStatus {
   const { chain, driver, genesis, signers } = parts;
   const { head, validators, selfIndex } = chain;
   const total = totalPowerOf(validators);
@@ -102,11 +95,11 @@ export function nodeStatus(parts: StatusParts, moment: StatusMoment): NodeStatus
     sync: {
       state: parts.sync.state(target, head.height),
       targetHeight: target ?? head.height,
-      joining: moment.joining,
+      joining: lifecycle.joining,
     },
-    lastCommitAtMs: moment.lastCommitAtMs,
-    draining: moment.draining,
-    faults: moment.faults,
+    lastCommitAtMs: lifecycle.lastCommitAtMs,
+    draining: lifecycle.draining,
+    faults: lifecycle.faults,
   };
 }
 

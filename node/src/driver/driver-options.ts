@@ -10,6 +10,7 @@ import type {
   LastingSigner,
   Log,
   Metrics,
+  NodeSigner,
   Snapshots,
   Store,
   Transport,
@@ -34,6 +35,7 @@ export interface DriverOptions {
   readonly snapshots?: Snapshots | undefined;
   /** Undefined for a node without a vote. */
   readonly signer: LastingSigner | undefined;
+  readonly identity: NodeSigner;
   readonly metrics: Metrics;
   readonly log: Log;
   readonly chain: ChainState;

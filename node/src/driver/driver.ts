@@ -175,7 +175,7 @@ export class Driver {
     const { chain, hold } = this.#options;
     const height = chain.head.height + 1;
     const waited = !hold.mayBegin(height);
-    const powerUpTo = this.peers.powerUpTo(chain.head.height);
+    const powerUpTo = this.#watches.reports.powerUpTo(chain.head.height);
     hold.compared(powerUpTo);
     if (!chain.hasVoted) hold.neverVoted(powerUpTo);
     if (waited && hold.mayBegin(height)) this.#begin();
@@ -237,7 +237,7 @@ export class Driver {
     for (const block of blocks) this.#watches.past.decided(block);
     this.#course.pace.decided(blocks.length > 1);
     if (isBrought) hold.learned(height + blocks.length - 1);
-    else hold.decided(height, this.peers.powerUpTo(height));
+    else hold.decided(height, this.#watches.reports.powerUpTo(height));
     if (isBrought) metrics.count("sync_blocks_total", {}, blocks.length);
     chain.commit(blocks, (error) => {
       this.#committing = false;

@@ -43,6 +43,7 @@ import { ClockGuard } from "./watches/clock-guard.ts";
 import { haltOnDivergence } from "./watches/divergence-halt.ts";
 import { haltOnFork } from "./watches/fork-halt.ts";
 import { ForkWatch } from "./watches/fork-watch.ts";
+import { HeightReports } from "./watches/height-reports.ts";
 import { OwnPast } from "./watches/own-past.ts";
 import { PrunedPeers } from "./watches/pruned-peers.ts";
 import { Standstill } from "./watches/standstill.ts";
@@ -113,16 +114,18 @@ function openLinks(options: DriverOptions) {
 
 /** What keeps the key and the chain safe beside consensus. */
 function openWatches(options: DriverOptions, { peers, outbound, punish }: Links, written: Written) {
-  const { clock, chain, store, signer, hold, metrics, log, consensus, pacing } = options;
+  const { clock, chain, store, signer, identity, hold, metrics, log, consensus, pacing } = options;
   const onFork = (found: ForkFound): never => haltOnFork(found, { log, record: options.onFork });
   const { precisionMs } = consensus;
   const voters = () => chain.nextContext();
   const { emptyBlockIntervalMs } = pacing;
   const clocks = new ClockGuard({ clock, peers, hold, metrics, log, precisionMs, voters });
   const offsetMs = () => clocks.offsetMs;
+  const links = { peers, outbound, punish };
   const watches = {
+    reports: new HeightReports({ clock, log, chain, identity, hold, precisionMs, ...links }),
     past: new OwnPast({ chain, signer, hold, log }),
-    forks: new ForkWatch({ clock, chain, store, peers, outbound, metrics, punish, onFork }),
+    forks: new ForkWatch({ clock, chain, store, metrics, onFork, ...links }),
     repair: new BlockRepair({ clock, log, metrics, chain, store, peers, outbound, written }),
     clocks,
     heights: new HeightClaims({ clock, chain, peers, precisionMs, offsetMs, punish }),
@@ -130,8 +133,8 @@ function openWatches(options: DriverOptions, { peers, outbound, punish }: Links,
     pruned: new PrunedPeers({ clock, log, chain, peers }),
   };
   const check = (): void => {
-    const { clocks, forks, repair, standstill, pruned } = watches;
-    for (const watch of [clocks, forks, repair, standstill, pruned]) watch.check();
+    const { clocks, forks, repair, standstill, pruned, reports } = watches;
+    for (const watch of [clocks, forks, repair, standstill, pruned, reports]) watch.check();
   };
   return { ...watches, /** From time to time. */ check };
 }
@@ -331,6 +334,7 @@ function openMessages(
     exchange: course.exchange,
     forks: watches.forks,
     heights: watches.heights,
+    reports: watches.reports,
     repair: watches.repair,
     clocks: watches.clocks,
     compact: made.compact,

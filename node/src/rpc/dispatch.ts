@@ -15,7 +15,7 @@ import { MAX_BODY_VALUES } from "./raw-ids.ts";
 import { type Request, type RequestId, readBody, readRequest, type Version } from "./request.ts";
 import type { Turns } from "./turns.ts";
 
-export interface RpcDependencies {
+export interface DispatchParts {
   readonly facts: NodeFacts;
   readonly log: Log;
   readonly metrics: Metrics;
@@ -86,7 +86,7 @@ async function outcomeOf(
   method: RpcMethod,
   params: unknown,
   context: RequestContext,
-  { facts, log }: RpcDependencies,
+  { facts, log }: DispatchParts,
 ): Promise<Outcome> {
   try {
     return { result: await method.call(facts, params, context) };
@@ -107,7 +107,7 @@ async function run(
   method: RpcMethod,
   request: Request,
   context: RequestContext,
-  dependencies: RpcDependencies,
+  dependencies: DispatchParts,
 ): Promise<string> {
   const { metrics, monotonicMs, turns } = dependencies;
   const startMs = monotonicMs();
@@ -126,7 +126,7 @@ async function run(
 async function answer(
   value: unknown,
   context: RequestContext,
-  dependencies: RpcDependencies,
+  dependencies: DispatchParts,
 ): Promise<string | undefined> {
   const request = readRequest(value);
   if ("reason" in request) {
@@ -149,7 +149,7 @@ async function answer(
 async function batch(
   values: readonly unknown[],
   context: RequestContext,
-  dependencies: RpcDependencies,
+  dependencies: DispatchParts,
 ): Promise<string | undefined> {
   const answers: string[] = [];
   for (const value of values) {
@@ -164,7 +164,7 @@ async function batch(
 export async function dispatch(
   body: string,
   context: RequestContext,
-  dependencies: RpcDependencies,
+  dependencies: DispatchParts,
 ): Promise<string | undefined> {
   const { maxBatch, turns } = dependencies;
   const isSmall = body.length <= SMALL_BODY_CHARACTERS;

@@ -6,12 +6,12 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { type ErrorCode, InvariantError } from "../types/errors.ts";
 import { ANSWER_LIMITS, type AnswerLimits, AnswerRoom } from "./answer-room.ts";
-import { dispatch, type RequestContext, type RpcDependencies } from "./dispatch.ts";
+import { dispatch, type RequestContext, type DispatchParts } from "./dispatch.ts";
 import { errorObject } from "./error-numbers.ts";
 import { BodyReader } from "./read-body.ts";
 import { Turns } from "./turns.ts";
 
-export interface RpcAppOptions extends Omit<RpcDependencies, "turns"> {
+export interface RpcAppOptions extends Omit<DispatchParts, "turns"> {
   readonly maxBodyBytes: number;
   /** Of all bodies on their way together; by default 64 MiB. */
   readonly maxReadingBytes?: number;

@@ -55,3 +55,15 @@ export interface RoundCertificate {
   readonly round: Round;
   readonly groups: readonly VoteGroup[];
 }
+
+/** A validator says where it is, for validators that have no link to it. Signed with its node key. */
+export interface HeightReport {
+  readonly nodeKey: Uint8Array;
+  /** Of its last block. */
+  readonly height: Height;
+  /** Its wall clock, in ms since 1970. */
+  readonly timeMs: number;
+  /** It asks all others for their reports. */
+  readonly isAsking: boolean;
+  readonly signature: Uint8Array;
+}

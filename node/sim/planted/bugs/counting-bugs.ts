@@ -55,7 +55,7 @@ export const COUNTING_BUGS: readonly PlantedBug[] = [
     ),
   ),
   bug(
-    "a quorum is n - f",
+    "a quorum is two thirds, not more",
     edit(
       "crypto/certificate.ts",
       "Math.floor((2 * totalPower) / 3) + 1;",

@@ -160,13 +160,8 @@ function withNumbers(numbers: readonly number[], body: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** One number at a time, so that no record needs a view of its own. */
-const number = new DataView(new ArrayBuffer(8));
-const numberBytes = new Uint8Array(number.buffer);
-
 function putNumber(bytes: Uint8Array, at: number, value: number): void {
-  number.setFloat64(0, value);
-  bytes.set(numberBytes, at);
+  new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).setFloat64(at, value);
 }
 
 function numberAt(body: Uint8Array, index: number): number {

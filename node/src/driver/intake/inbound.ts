@@ -137,6 +137,8 @@ export class Inbound {
   #past(peer: Peer, message: VoterMessage): void {
     if (message.type === "certificate") this.#certificates.past(peer, message.certificate);
     else if (message.type === "proposal") this.#proposals.past(peer, message.proposal);
+    else if (message.type === "compactProposal")
+      this.#proposals.past(peer, message.proposal, message.witnessIds);
     else if (message.type === "vote" && message.vote.height === this.#parts.chain.head.height)
       this.#votes.late(peer, message.vote);
   }

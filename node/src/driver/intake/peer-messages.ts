@@ -20,6 +20,7 @@ import type { DriverPool, TxRelay } from "../peers/tx-relay.ts";
 import type { BlockRepair } from "../watches/block-repair.ts";
 import type { ClockGuard } from "../watches/clock-guard.ts";
 import type { ForkWatch } from "../watches/fork-watch.ts";
+import type { HeightReports } from "../watches/height-reports.ts";
 import type { CompactProposals } from "./compact-proposals.ts";
 import type { OtherMessage } from "./inbound.ts";
 import type { Work } from "./work-lane.ts";
@@ -52,6 +53,7 @@ export interface PeerMessagesParts {
   readonly exchange: EvidenceExchange;
   readonly forks: ForkWatch;
   readonly heights: HeightClaims;
+  readonly reports: Pick<HeightReports, "received">;
   readonly repair: BlockRepair;
   readonly clocks: ClockGuard;
   readonly compact: CompactProposals;
@@ -168,6 +170,9 @@ export class PeerMessages {
       case "reach":
         if (this.#parts.reach.claimed(peer, message.missing)) this.#parts.forwarding.reached(peer);
         return;
+      case "heightReports":
+        this.#parts.reports.received(peer, message.reports);
+        return this.#parts.onCompared();
       case "txIds":
         return relay.announced(peer, message.witnessIds);
       case "getTxs":

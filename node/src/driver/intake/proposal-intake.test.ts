@@ -1,10 +1,12 @@
-// Whose block checks count for T_propose.
+// Which block checks and which late proposals count for T_propose.
 
 import { expect, it } from "vitest";
 import { begun, HEIGHT, validators } from "../../../test/consensus-inputs.ts";
+import { DriverNetwork } from "../../../test/driver-network.ts";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
 import { BLOCK, PROPOSAL } from "../../../test/sample-messages.ts";
+import { frameTypeOf } from "../../codec/frames.ts";
 import { CoreView } from "../../consensus/core-view.ts";
 import { leaderOf } from "../../consensus/proposer.ts";
 import { step } from "../../consensus/step.ts";
@@ -66,4 +68,25 @@ it("only the check of a valid block that is the first of its round counts", () =
   fault = undefined;
   propose(2, 4);
   expect(waitsMs()).toBe(2_000);
+});
+
+it("a compact proposal that comes after its height is measured", () => {
+  let deafId = "";
+  const network = new DriverNetwork({
+    validators: 7,
+    delayMs: (_from, to, frame) =>
+      to === deafId && frame !== undefined && frameTypeOf(frame) === "proposal" ? undefined : 2,
+  });
+  const node = network.at(0);
+  deafId = node.options.id;
+  network.start(...network.nodes.slice(0, 6));
+  const peer = network.loosePeer(6);
+  network.untilHeight(10, node);
+  expect(node.metrics.value("consensus_proposal_seconds")).toBe(0);
+  for (const { block } of node.commits) {
+    const proposal = network.proposalOf(block, block.header.round);
+    peer.send(node, { type: "compactProposal", proposal, witnessIds: [] });
+  }
+  network.untilHeight(12, node);
+  expect(node.metrics.value("consensus_proposal_seconds")).toBeGreaterThan(1);
 });

@@ -60,21 +60,29 @@ export class ProposalIntake {
     this.complete(message);
   }
 
-  /** One that comes too late for its round or its height, but was waited for: how late it is, is measured. */
-  past(peer: Peer, message: ProposalMessage): void {
+  /**
+   * One that was waited for, and comes too late for its round or its height: its delay is measured.
+   * @param witnessIds of a compact proposal.
+   */
+  past(peer: Peer, message: ProposalMessage, witnessIds?: readonly Uint8Array[]): void {
     const { chain, punish, timing } = this.#parts;
     const { proposal } = message;
     const context = chain.contextAt(proposal.height);
     const signer = context.validators[proposal.proposerIndex];
     if (signer === undefined || !timing.awaitsProposal(proposal, signer.publicKey)) return;
-    if (!isRefused(punish, peer, refuseProposal(context, message))) this.#came(proposal);
+    const refusal =
+      witnessIds === undefined ? refuseProposal(context, message) : refuseCompactProposal(context, message, witnessIds);
+    if (!isRefused(punish, peer, refusal)) this.#came(proposal);
   }
 
   /** One of the height in progress, whose block lacks its transactions. */
   compact(peer: Peer, { proposal: message, witnessIds }: CompactProposal): void {
     const { chain, compact, punish } = this.#parts;
     const { proposal } = message;
-    if (!this.#isWanted(peer, proposal)) return;
+    if (!this.#isWanted(peer, proposal)) {
+      this.past(peer, message, witnessIds);
+      return;
+    }
     if (compact.awaits(peer, proposal) || !compact.hasRoom(proposal)) {
       this.#drop("compactProposal");
       return;

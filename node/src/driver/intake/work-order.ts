@@ -44,6 +44,7 @@ const MAY_WAIT: ReadonlySet<MessageType | undefined> = new Set<MessageType>([
   "getTxs",
   "txs",
   "peers",
+  "heightReports",
 ]);
 
 export interface WorkOrderParts {

@@ -86,6 +86,9 @@ const counted = (
 const forwarded = (nodes: readonly TestNode[]): number =>
   counted(nodes, "consensus_forwarded_total");
 
+const reportsSent = (nodes: readonly TestNode[]): number =>
+  counted(nodes, "p2p_messages_total", { direction: "out", type: "heightReports" });
+
 function goesOn(network: DriverNetwork, nodes: readonly TestNode[], heights = 10): void {
   const from = Math.max(...nodes.map(({ height }) => height));
   network.untilHeight(from + heights, ...nodes);
@@ -198,7 +201,57 @@ describe("the chain goes on", () => {
   });
 });
 
+describe("a validator with fewer than f + 1 links", () => {
+  it.each([
+    { links: "a star", n: 4, down: 1, shape: starAround(0) },
+    { links: "a star", n: 10, down: 3, shape: starAround(0) },
+    { links: "a ring", n: 10, down: 3, shape: ringOf(7) },
+  ])("begins a chain in $links of $n with $down down", ({ n, down, shape }) => {
+    const shaped = new ShapedNetwork(n);
+    shaped.reshape(shape);
+    const up = shaped.network.nodes.slice(0, n - down);
+    shaped.network.start(...up);
+    goesOn(shaped.network, up, 3);
+  });
+
+  it("signs again after a restart, and then nobody sends reports any more", () => {
+    const { network, up } = begin(4, { down: 1, shape: starAround(2) });
+    goesOn(network, up, 2);
+    network.at(0).crash();
+    network.start(network.at(0));
+    goesOn(network, up);
+    const before = reportsSent(up);
+    goesOn(network, up);
+    expect(before).toBeGreaterThan(0);
+    expect(reportsSent(up)).toBe(before);
+  });
+
+  it("signs again after the loss of its disks", () => {
+    const { network, up } = begin(4, { down: 0, shape: starAround(2) });
+    network.at(0).crash();
+    network.at(0).wipe();
+    network.start(network.at(0));
+    goesOn(network, up, 25);
+    network.at(3).crash();
+    goesOn(network, up.slice(0, 3), 3);
+  });
+});
+
 describe("what it costs", () => {
+  it("is one answer for each rebroadcast, for a liar that names somebody new in each frame", () => {
+    const { network, up } = begin(7, { down: 3, shape: mesh });
+    const liar = network.loosePeer(6);
+    network.run(5_000);
+    const before = forwarded(up);
+    for (let i = 0; i < 100; i++) {
+      const missing = [...network.set.map(({ publicKey }) => publicKey), new Uint8Array(32).fill(i)];
+      liar.send(network.at(0), { type: "reach", missing });
+    }
+    network.run(10);
+    expect(forwarded(up) - before).toBeGreaterThan(0);
+    expect(forwarded(up) - before).toBeLessThan(20);
+  });
+
   it("is nothing in a mesh without faults: not one frame", () => {
     const { network } = new ShapedNetwork(7);
     network.start();
@@ -206,6 +259,7 @@ describe("what it costs", () => {
     const reach = { direction: "out", type: "reach" };
     expect(counted(network.nodes, "p2p_messages_total", reach)).toBe(0);
     expect(forwarded(network.nodes)).toBe(0);
+    expect(reportsSent(network.nodes)).toBe(0);
   });
 
   it("is nothing forwarded in a mesh with f down", () => {

@@ -4,8 +4,8 @@
 //
 // Nothing here is trusted: whoever receives a forwarded message verifies it like any other. Bounds: the
 // messages that the core takes (wal-news.ts limits the votes of each validator), once for each linked
-// validator that lacks them; what is held of one round, once for each rebroadcast or reach frame that is
-// news. Called by the driver after each input that was news, by the effects and by the peer messages.
+// validator that lacks them; what is held of one round, at most twice for each rebroadcast.
+// Called by the driver after each input that was news, by the effects and by the peer messages.
 
 import type { Message } from "../../codec/frames.ts";
 import { toHex } from "../../codec/hex.ts";
@@ -19,8 +19,8 @@ import type { PeerState } from "./peer-book.ts";
 import { proposalFrame } from "./proposal-frame.ts";
 import type { Reach } from "./reach.ts";
 
-/** A validator has voted lately where it voted in the height in progress or in the one before. */
-const LATELY_HEIGHTS = 1;
+/** A validator has voted recently where it voted in the height in progress or in the one before. */
+const RECENT_HEIGHTS = 1;
 
 export interface ForwardingParts {
   readonly chain: ChainState;
@@ -40,6 +40,8 @@ export class Forwarding {
   /** What others had said in the round that stood still last, and its height. */
   #held: HeldMessages | undefined;
   #heldHeight: Height = 0;
+  /** Peers whose reach frame was answered since then. */
+  readonly #answered = new Set<string>();
   /** The proposal of the last decided block, where it came as one. */
   #decided: ProposalMessage | undefined;
 
@@ -88,13 +90,16 @@ export class Forwarding {
   /** The height stands still in a round of which others have said this. */
   stoodStill(held: HeldMessages): void {
     this.#held = held;
+    this.#answered.clear();
     this.#heldHeight = this.#parts.chain.head.height + 1;
     if (!this.#parts.reach.isPartial) return;
     for (const state of this.#parts.reach.served()) this.#show(state);
   }
 
-  /** This peer lacks somebody new. */
+  /** This peer lacks somebody new. It gets one answer between two rebroadcasts. */
   reached(peer: Peer): void {
+    if (this.#answered.has(peer.id)) return;
+    this.#answered.add(peer.id);
     const state = this.#parts.reach.served().find((served) => served.peer.id === peer.id);
     if (state !== undefined) this.#show(state);
   }
@@ -128,7 +133,7 @@ export class Forwarding {
   #lacksVoter(state: PeerState): boolean {
     const lacked = this.#parts.reach.lackedBy(state);
     if (lacked === "all") return true;
-    const since = this.#parts.chain.head.height + 1 - LATELY_HEIGHTS;
+    const since = this.#parts.chain.head.height + 1 - RECENT_HEIGHTS;
     return [...lacked].some((key) => (this.#votedAt.get(key) ?? 0) >= since);
   }
 
@@ -151,7 +156,7 @@ export class Forwarding {
       const key = this.#keyOf(index);
       return key !== undefined && index !== state.validatorIndex && reach.lacks(state, key);
     };
-    // Whom nobody hears may have missed the last block, and cannot ask for it.
+    // A validator that nobody hears may have missed the last block, and cannot ask for it.
     if (this.#decided !== undefined && reach.lackedBy(state) === "all")
       this.#send(state.peer.id, this.#frameOf({ message: this.#decided }));
     const { proposal, votes } = held;

@@ -17,18 +17,18 @@ const peerOf = (byte: number): Peer => ({
 });
 
 describe("the peer book", () => {
-  it("follows the set: who left is no validator's link, the others have their new places and power", () => {
+  it("follows the set: who left is no validator's link, the others have their new places", () => {
     const peers = new PeerBook(setOf(1, 2, 3, 4));
     for (const byte of [1, 2, 3, 9]) peers.connected(peerOf(byte));
     const status = { height: 5, baseHeight: 1, blockHash: key(0) };
     for (const byte of [1, 2, 3]) peers.claim(`p${byte}`, status);
     const places = () => peers.all().map(({ validatorIndex }) => validatorIndex);
     expect(places()).toEqual([0, 1, 2, undefined]);
-    expect(peers.powerUpTo(5)).toBe(6);
+    expect([...peers.claimedHeights().keys()]).toEqual([0, 1, 2]);
     peers.follow(setOf(1, 3, 4));
     expect(places()).toEqual([0, undefined, 1, undefined]);
     expect(peers.validators().map(({ peer }) => peer.id)).toEqual(["p1", "p3"]);
-    expect(peers.powerUpTo(5)).toBe(4);
+    expect([...peers.claimedHeights().keys()]).toEqual([0, 1]);
     peers.connected(peerOf(4));
     expect(peers.get("p4")?.validatorIndex).toBe(2);
   });

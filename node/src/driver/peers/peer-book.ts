@@ -120,14 +120,13 @@ export class PeerBook {
     if (state !== undefined) state.decidedHeight = Math.max(state.decidedHeight, height);
   }
 
-  /** Power of the linked validators that say they have no block above `height`. */
-  powerUpTo(height: number): number {
-    let power = 0;
-    for (const { validatorIndex, claimed, height: claim } of this.#peers.values()) {
-      if (validatorIndex === undefined || !claimed || claim > height) continue;
-      power += this.#validators[validatorIndex]?.power ?? 0;
+  /** The heights that linked validators claim, by validator index. */
+  claimedHeights(): Map<number, Height> {
+    const heights = new Map<number, Height>();
+    for (const { validatorIndex, claimed, height } of this.#peers.values()) {
+      if (validatorIndex !== undefined && claimed) heights.set(validatorIndex, height);
     }
-    return power;
+    return heights;
   }
 
   pinged(peerId: string, nonce: number, atMs: number): void {

@@ -8,7 +8,7 @@ import {
   states,
   TOP,
 } from "../../../test/joining-world.ts";
-import { encodeOutputs } from "../../codec/output-records.ts";
+import { encodeOutputs } from "../../../test/encode-outputs.ts";
 import { LtHash } from "../../crypto/lthash.ts";
 import { utxoElement } from "../../ledger/state-root.ts";
 import type { CertifiedBlock, Height } from "../../types/chain.ts";

@@ -123,6 +123,12 @@ export class SignHold {
     return this.#pause;
   }
 
+  /** The power of other validators whose heights it still waits for; 0 where it waits for none. */
+  get awaitedPower(): number {
+    if (this.#isLost && !this.#caughtUp) return this.#othersNeeded();
+    return this.#isCompared ? 0 : this.#comparedNeeded();
+  }
+
   /** The first height that may be signed, as far as heights hold it. */
   get signsFrom(): Height {
     return Math.max(this.#pastFrom, this.#forgottenHeight + 1, this.#floor + 1);

@@ -18,7 +18,7 @@ import type { Hello, OwnHello } from "./hello.ts";
 import { exchangeHello } from "./hello-exchange.ts";
 import { type NodeIdentity, peerKeyOf } from "./node-identity.ts";
 
-export interface DialContext {
+export interface DialParts {
   readonly identity: NodeIdentity;
   readonly clock: Clock;
   readonly timeoutMs: number;
@@ -41,7 +41,7 @@ export type DialOutcome = Result<Channel, LinkEnd>;
 /** Dials; `done` is called once, also after abort(). */
 export function dialPeer(
   address: PeerAddress,
-  context: DialContext,
+  context: DialParts,
   done: (outcome: DialOutcome) => void,
 ): { abort(): void } {
   const { identity, clock, timeoutMs, knownTimeoutMs = timeoutMs } = context;
@@ -89,7 +89,7 @@ export function dialPeer(
   return { abort: () => giveUp("PEER_CLOSED", "given up") };
 }
 
-function isKnown(raw: Socket, { groupsOf, isExpected }: DialContext): boolean {
+function isKnown(raw: Socket, { groupsOf, isExpected }: DialParts): boolean {
   const ip = groupsOf(raw.remoteAddress);
   return ip.isCluster || isExpected?.(ip) === true;
 }
@@ -97,7 +97,7 @@ function isKnown(raw: Socket, { groupsOf, isExpected }: DialContext): boolean {
 /** TLS on a connection that stands. */
 function beginTls(
   raw: Socket,
-  context: DialContext,
+  context: DialParts,
   secured: (socket: TLSSocket) => void,
 ): TLSSocket {
   const flight = isKnown(raw, context) ? undefined : new FirstFlight(raw, { isListener: false });
@@ -135,7 +135,7 @@ interface ProvenSocket {
   readonly raw: Socket;
   readonly key: Uint8Array;
   readonly address: PeerAddress;
-  readonly context: DialContext;
+  readonly context: DialParts;
 }
 
 function upgrade(proven: ProvenSocket, settle: (outcome: DialOutcome) => void): void {

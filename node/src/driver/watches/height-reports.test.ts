@@ -1,0 +1,97 @@
+// Which reports end the wait of a validator. It is one of four, and its only link leads to a liar.
+
+import { describe, expect, it } from "vitest";
+import { DriverNetwork } from "../../../test/driver-network.ts";
+import { ZERO_HASH } from "../../codec/bytes.ts";
+import { heightReportSignBytes } from "../../codec/sign-bytes.ts";
+import type { HeightReport } from "../../types/consensus.ts";
+import { HeightReports, type HeightReportsParts } from "./height-reports.ts";
+
+function waiting(forMs = 5_000) {
+  const network = new DriverNetwork({});
+  const node = network.at(0);
+  const reportOf = (index: number, fields: Partial<HeightReport> = {}): HeightReport => {
+    const { identity } = network.at(index).options;
+    const body = { height: 0, timeMs: network.clock.nowMs(), isAsking: false, ...fields };
+    const signature = identity.sign(heightReportSignBytes(network.genesisHash, body));
+    return { ...body, nodeKey: identity.nodeKey, signature };
+  };
+  const old = reportOf(1);
+  network.start(node);
+  const liar = network.loosePeer(3);
+  network.until("linked", () => liar.links.length === 1);
+  liar.send(node, { type: "status", status: { height: 0, baseHeight: 0, blockHash: ZERO_HASH } });
+  network.run(forMs);
+  const signsAfter = (reports: readonly HeightReport[], from = liar): boolean => {
+    from.send(node, { type: "heightReports", reports });
+    network.run(20);
+    return node.node.driver.signing.refusal === undefined;
+  };
+  return { network, liar, old, reportOf, signsAfter };
+}
+
+describe("a height report", () => {
+  it("counts beside the word of a link", () => {
+    const { reportOf, signsAfter } = waiting();
+    expect(signsAfter([reportOf(1)])).toBe(true);
+  });
+
+  it("does not count where it was signed before the start", () => {
+    const { old, signsAfter } = waiting();
+    expect(signsAfter([old])).toBe(false);
+  });
+
+  it("does not count before the validator has asked", () => {
+    const { reportOf, signsAfter } = waiting(1_000);
+    expect(signsAfter([reportOf(1)])).toBe(false);
+  });
+
+  it("does not count where its signer is further, and an older one does not take its place", () => {
+    const { network, reportOf, signsAfter } = waiting();
+    const earlier = reportOf(1);
+    network.run(10);
+    expect(signsAfter([reportOf(1, { height: 1 })])).toBe(false);
+    expect(signsAfter([earlier])).toBe(false);
+  });
+
+  it("does not count a linked validator twice, nor the validator itself", () => {
+    const { reportOf, signsAfter } = waiting();
+    expect(signsAfter([reportOf(3), reportOf(0)])).toBe(false);
+  });
+
+  it("from the far future hides no later one", () => {
+    const { network, reportOf, signsAfter } = waiting();
+    expect(signsAfter([reportOf(1, { timeMs: network.clock.nowMs() + 3_600_000 })])).toBe(false);
+    expect(signsAfter([reportOf(1)])).toBe(true);
+  });
+
+  it("that was changed costs its sender the link", () => {
+    const { liar, reportOf, signsAfter } = waiting();
+    expect(signsAfter([{ ...reportOf(1, { height: 9 }), height: 0 }])).toBe(false);
+    expect(liar.links).toEqual([]);
+  });
+
+  it("is not taken from a peer that is no validator", () => {
+    const { network, reportOf, signsAfter } = waiting();
+    const stranger = network.loosePeer();
+    network.until("linked", () => stranger.links.length === 1);
+    expect(signsAfter([reportOf(1)], stranger)).toBe(false);
+  });
+
+  it("is passed on twice a second at most, however many come", () => {
+    const { network, liar, reportOf, signsAfter } = waiting();
+    const before = liar.heard.length;
+    for (let i = 0; i < 45; i++) signsAfter([reportOf(3, { isAsking: true })]);
+    network.run(100);
+    expect(liar.heard.slice(before).filter(({ type }) => type === "heightReports")).toHaveLength(2);
+  });
+});
+
+it("counts power, not validators", () => {
+  const parts = {
+    clock: { monotonicMs: () => 0 },
+    chain: { validators: [{ power: 10 }, { power: 3 }, { power: 5 }] },
+    peers: { claimedHeights: () => new Map([7, 7, 8].entries()) },
+  };
+  expect(new HeightReports(parts as unknown as HeightReportsParts).powerUpTo(7)).toBe(13);
+});
