@@ -13,8 +13,9 @@ COPY package.json package-lock.json ./
 COPY node/package.json node/
 COPY operator/package.json operator/
 COPY e2e/package.json e2e/
+# Up to this step both images of the project are alike, so the packages are installed once.
 RUN if [ -n "$NPM_REGISTRY" ]; then npm config set registry "$NPM_REGISTRY" --location=user; fi \
- && npm ci --workspace node --include-workspace-root --no-audit --no-fund --ignore-scripts
+ && npm ci --workspace node --workspace operator --no-audit --no-fund --ignore-scripts
 COPY tsconfig.base.json ./
 COPY node/build.ts node/
 COPY node/src node/src

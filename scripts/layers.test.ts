@@ -66,9 +66,7 @@ const isFolder = (room: string): boolean => statSync(join(ROOT, room)).isDirecto
 const WITHOUT_README: readonly string[] = [
   "node/src/codec",
   "node/src/crypto",
-  "node/src/consensus",
   "node/sim",
-  "node/mutation",
 ];
 
 const edges = sources

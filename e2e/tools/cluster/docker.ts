@@ -48,8 +48,8 @@ export function parseEngineInfo(text: string): EngineInfo | undefined {
 }
 
 /**
- * `docker build`, by the classic builder where no buildx is installed. The image is on the engine afterwards,
- * also where the user has chosen a builder that keeps its images to itself.
+ * `docker build`, by the classic builder where no buildx is installed. It is always the engine's own builder:
+ * one in a container sees no local base image, and keeps what it builds to itself.
  */
 export async function dockerBuild(
   args: readonly string[],
@@ -61,8 +61,14 @@ export async function dockerBuild(
   const env = { DOCKER_BUILDKIT: hasBuildx ? "1" : "0", BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };
   return await docker(["build", ...(hasBuildx ? ["--load"] : []), ...args], {
     ...options,
-    env: { ...env, ...options.env },
+    env: { ...env, BUILDX_BUILDER: "", ...options.env },
   });
+}
+
+/** Whether the engine's machine has the first version of control groups. */
+export async function hasCgroupV1(): Promise<boolean> {
+  const { stdout } = await docker(["info", "--format", "{{.CgroupVersion}}"], { timeoutMs: 60_000 });
+  return stdout.trim() === "1";
 }
 
 /** The label that carries the content key of an image made by this tooling. */

@@ -9,7 +9,7 @@ import type { Progress } from "../progress.ts";
 import { lastLines, run } from "../run-command.ts";
 import { cachePath, logPath } from "./cache.ts";
 import { contentKey } from "./content-key.ts";
-import { docker } from "./docker.ts";
+import { docker, hasCgroupV1 } from "./docker.ts";
 import { kindConfig } from "./kind-config.ts";
 import { type KubectlTarget, kubectl } from "./kubectl.ts";
 import { type NodeFacts, parseNodes } from "./node-facts.ts";
@@ -52,7 +52,7 @@ export async function ensureKindCluster(
   progress: Progress,
   request: KindRequest,
 ): Promise<KindCluster> {
-  const config = kindConfig(request);
+  const config = kindConfig({ workers: request.workers, usesCgroupfs: request.ownPodNetwork && (await hasCgroupV1()) });
   const key = contentKey({ config, image: request.nodeImage });
   const target = {
     kubectlPath: request.tools.kubectl,

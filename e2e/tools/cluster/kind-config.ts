@@ -3,6 +3,11 @@ import { stringify } from "yaml";
 
 export interface KindShape {
   readonly workers: number;
+  /**
+   * Containers get their control groups without systemd. With systemd on cgroup v1, runc freezes a container to set
+   * its limits. On a busy machine that fails ("unable to freeze"), and the pod does not start.
+   */
+  readonly usesCgroupfs?: boolean;
 }
 
 /** The pod network of all nodes together: kind's default. */
@@ -17,14 +22,20 @@ const nodeMaskBits = 23;
  */
 const controllerRate = { "kube-api-qps": "100", "kube-api-burst": "200" };
 
+const runcWithoutSystemd = `[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
+SystemdCgroup = false
+`;
+
 /** kind's cluster configuration as YAML. */
-export function kindConfig(shape: KindShape): string {
+export function kindConfig({ workers, usesCgroupfs = false }: KindShape): string {
+  const cgroups = usesCgroupfs ? { cgroupDriver: "cgroupfs" } : {};
   return stringify({
     kind: "Cluster",
     apiVersion: "kind.x-k8s.io/v1alpha4",
     networking: { podSubnet },
+    ...(usesCgroupfs ? { containerdConfigPatches: [runcWithoutSystemd] } : {}),
     kubeadmConfigPatches: [
-      stringify({ kind: "KubeletConfiguration", maxPods, serializeImagePulls: false }),
+      stringify({ kind: "KubeletConfiguration", maxPods, serializeImagePulls: false, ...cgroups }),
       stringify({
         kind: "ClusterConfiguration",
         controllerManager: {
@@ -34,7 +45,7 @@ export function kindConfig(shape: KindShape): string {
     ],
     nodes: [
       { role: "control-plane" },
-      ...Array.from({ length: shape.workers }, () => ({ role: "worker" })),
+      ...Array.from({ length: workers }, () => ({ role: "worker" })),
     ],
   });
 }

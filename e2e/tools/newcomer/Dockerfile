@@ -2,7 +2,8 @@
 # loopback stands in for the public one.
 FROM node:24-trixie-slim
 RUN apt-get update && apt-get install -y --no-install-recommends \
-      docker.io docker-cli docker-buildx docker-registry iptables runc procps kmod \
+      docker.io docker-cli docker-buildx docker-registry iptables runc procps kmod busybox \
  && rm -rf /var/lib/apt/lists/* && usermod --append --groups docker node
-COPY engine.sh daemon.json registry.yml /etc/newcomer/
+COPY engine.sh overlay2.json containerd.json registry.yml /etc/newcomer/
+ENV DOWNLOAD_MIRROR=http://127.0.0.1:5001
 CMD ["sh", "/etc/newcomer/engine.sh"]

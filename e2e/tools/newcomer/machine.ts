@@ -2,10 +2,12 @@
 // checkout of what is committed. Nothing of it touches the engine around it but that one container.
 // Called by the benchmark start.paths.
 import { rmSync } from "node:fs";
-import { basename, join } from "node:path";
+import { dirname, join } from "node:path";
 import { scratchFolder } from "../cluster/cache.ts";
 import { lacksSysResource } from "../cluster/capability.ts";
 import { docker, dockerBuild } from "../cluster/docker.ts";
+import { mirrored } from "../cluster/download.ts";
+import { releaseOf, type ToolName } from "../cluster/releases.ts";
 import { ensureRuntimeWrapper } from "../cluster/runtime-wrapper.ts";
 import type { Progress } from "../progress.ts";
 import { type RunResult, run } from "../run-command.ts";
@@ -15,6 +17,18 @@ const image = "timecoin-newcomer";
 const registry = "127.0.0.1:5000";
 const home = "/home/node/timecoin";
 const limit = { timeoutMs: 600_000 };
+/** engine.sh serves it as the mirror of downloads. */
+const releaseFolder = "/srv";
+
+/** One text of the checkout that is changed. */
+export interface Replacement {
+  readonly file: string;
+  readonly from: string;
+  readonly to: string;
+}
+
+/** Where the engine keeps its images. Each has a configuration file of its name. */
+export type ImageStore = "overlay2" | "containerd";
 
 export class NewcomerMachine {
   readonly #name: string;
@@ -24,7 +38,7 @@ export class NewcomerMachine {
   }
 
   /** A machine with an empty registry; `remove` it in the end. */
-  static async start(progress: Progress): Promise<NewcomerMachine> {
+  static async start(progress: Progress, store: ImageStore): Promise<NewcomerMachine> {
     await progress.step("newcomer", "making the machine", async () => {
       await dockerBuild(["--network", "host", "-t", image, import.meta.dirname], limit);
     });
@@ -33,7 +47,7 @@ export class NewcomerMachine {
     if (lacksSysResource()) {
       args.push("-v", `${await ensureRuntimeWrapper(progress)}:/usr/local/bin/runtime:ro`);
     }
-    await docker([...args, image], limit);
+    await docker([...args, "-e", `IMAGE_STORE=${store}`, image], limit);
     const machine = new NewcomerMachine(name);
     await waitFor("the newcomer's engine", 60_000, async () => {
       const { exitCode } = await machine.root("docker info", true);
@@ -60,15 +74,21 @@ export class NewcomerMachine {
     return /sha256:[0-9a-f]{64}/.exec(digests.stdout)?.[0] ?? "";
   }
 
-  /** Puts programs on the machine's PATH. */
-  async install(paths: readonly string[]): Promise<void> {
-    for (const path of paths) {
-      await docker(["cp", "-L", path, `${this.#name}:/usr/local/bin/${basename(path)}`], limit);
-    }
+  /** Offers a program as its official release. Returns the change that makes the checkout expect its sum. */
+  async release(tool: ToolName, path: string): Promise<Replacement> {
+    const platform = process.arch === "arm64" ? "linux-arm64" : "linux-amd64";
+    const { address, sha256, member } = releaseOf(tool, platform);
+    const file = mirrored(address, releaseFolder);
+    await this.#send(`install -D /dev/stdin ${member === undefined ? file : `/tmp/${member}`}`, path, "root");
+    if (member !== undefined)
+      await this.root(`mkdir -p ${dirname(file)} && tar -czf ${file} -C /tmp ${member}`);
+    const { stdout } = await this.root(`sha256sum ${file}`);
+    return { file: "e2e/tools/cluster/releases.ts", from: sha256, to: stdout.slice(0, 64) };
   }
 
-  /** Unpacks what is committed of the repository at `root`, with one text replaced in one file. */
-  async checkOut(root: string, file: string, [from, to]: readonly [string, string]): Promise<void> {
+  /** Empties the engine and the newcomer's home. Then unpacks what is committed of the repository at `root`. */
+  async checkOut(root: string, replacements: readonly Replacement[]): Promise<void> {
+    await this.root("docker system prune --all --force --volumes && find /home/node -mindepth 1 -delete");
     const scratch = scratchFolder("newcomer");
     try {
       const archive = join(scratch, "checkout.tar");
@@ -77,7 +97,8 @@ export class NewcomerMachine {
     } finally {
       rmSync(scratch, { recursive: true, force: true });
     }
-    await this.newcomer(`sed -i 's|${from}|${to}|' ${file} && grep -q '${to}' ${file}`);
+    for (const { file, from, to } of replacements)
+      await this.newcomer(`sed -i 's|${from}|${to}|' ${file} && grep -q '${to}' ${file}`);
   }
 
   /** Runs a shell command in the checkout as the newcomer. */
