@@ -62,13 +62,6 @@ function importsOf(path: string): string[] {
 
 const isFolder = (room: string): boolean => statSync(join(ROOT, room)).isDirectory();
 
-/** READMEs that are missing or open otherwise. */
-const WITHOUT_README: readonly string[] = [
-  "node/src/codec",
-  "node/src/crypto",
-  "node/sim",
-];
-
 const edges = sources
   .filter((path) => !isTest(path))
   .flatMap((from) => importsOf(from).map((to) => ({ from, to })));
@@ -118,7 +111,7 @@ describe("the layers", () => {
 
   it("give every room a README that opens with what always holds", () => {
     const rooms = Object.keys(ROOMS).filter(
-      (room) => isFolder(room) && !WITHOUT_README.includes(room),
+      (room) => isFolder(room),
     );
     const silent = rooms.filter((room) => {
       const path = join(ROOT, room, "README.md");

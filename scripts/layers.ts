@@ -209,6 +209,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/src/crypto/testing",
     "node/src/daemon",
     "node/src/devnet",
+    "node/src/faults",
     "node/sim",
     "node/test",
   ],

@@ -10,6 +10,7 @@ import { PURE_ROOMS } from "./pure-rooms.ts";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const MAX_LINES = 350;
+const MAX_MODULES = 25;
 const MAX_SUBJECT = 72;
 
 /** Every file that git tracks or would track. */
@@ -38,6 +39,12 @@ describe("tidy", () => {
   it(`keeps every source file under ${MAX_LINES} lines`, () => {
     const long = product.filter((path) => read(path).split("\n").length > MAX_LINES);
     expect(long).toEqual([]);
+  });
+
+  it(`keeps at most ${MAX_MODULES} modules side by side, their tests not counted`, () => {
+    const modules = sources.filter((path) => !path.endsWith(".test.ts"));
+    const crowded = [...Map.groupBy(modules, dirname)].filter(([, all]) => all.length > MAX_MODULES);
+    expect(crowded.map(([folder]) => folder)).toEqual([]);
   });
 
   it("opens every module with a comment that says what it is for", () => {

@@ -1,7 +1,7 @@
 // The file of the consensus figures as text: JSON with one line for each cell and each verdict, so that
 // a new measurement shows in a review as the lines that it changed.
 
-import type { ConsensusFigures } from "./consensus-page.ts";
+import type { ConsensusFigures } from "./consensus/consensus-page.ts";
 
 const lines = (rows: readonly string[], indent: string): string =>
   rows.map((row) => `\n${indent}  ${row}`).join(",") + (rows.length === 0 ? "" : `\n${indent}`);

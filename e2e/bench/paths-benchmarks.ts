@@ -3,7 +3,7 @@
 // start.mishaps: the same with an unusual engine and an impatient user.
 
 import { join } from "node:path";
-import { ensurePrograms } from "../tools/cluster/components.ts";
+import { ensurePrograms } from "../tools/cluster/packages/components.ts";
 import { versions } from "../tools/cluster/versions.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { type ImageStore, NewcomerMachine } from "../tools/newcomer/machine.ts";
@@ -75,7 +75,7 @@ const STEPS = [
   "tools: fetching",
   "cluster: creating",
   "images: loading",
-  "operator: installing",
+  "helm: installing",
   "network: waiting",
 ];
 

@@ -5,12 +5,12 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism, cpus } from "node:os";
 import { fromRoot } from "../tools/network/product-images.ts";
-import { CONSENSUS_BENCHMARKS } from "./consensus-benchmarks.ts";
-import { type ConsensusFigures, consensusPage, type RecordedVerdict } from "./consensus-page.ts";
-import { DRIVER_BENCHMARKS } from "./driver-benchmarks.ts";
+import { CONSENSUS_BENCHMARKS } from "./consensus/consensus-benchmarks.ts";
+import { type ConsensusFigures, consensusPage, type RecordedVerdict } from "./consensus/consensus-page.ts";
+import { DRIVER_BENCHMARKS } from "./consensus/driver-benchmarks.ts";
 import { figuresText } from "./figures-file.ts";
 import { runProgram } from "./own-program.ts";
-import { SIM_BENCHMARKS } from "./sim-benchmarks.ts";
+import { SIM_BENCHMARKS } from "./consensus/sim-benchmarks.ts";
 
 const JSON_FILE = fromRoot("docs/benchmarks/consensus.json");
 const PAGE = fromRoot("docs/benchmarks/consensus.md");

@@ -30,7 +30,7 @@ import {
   VALIDATORS,
   walletOf,
 } from "./ledger-fixtures.ts";
-import { NaiveLedger, naiveEvidenceRoot, naiveTxRoot, type RootlessBlock } from "./naive-ledger.ts";
+import { NaiveLedger, naiveEvidenceRoot, naiveTxRoot, type RootlessBlock } from "./naive/naive-ledger.ts";
 import { plannedEvidence, plannedTx, spoil } from "./planned-blocks.ts";
 
 /** One chain under both ledgers. */

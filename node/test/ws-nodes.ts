@@ -13,7 +13,7 @@ import type { PeerLimits } from "../src/adapters/ws-transport/limits.ts";
 import type { WsTransportOptions } from "../src/adapters/ws-transport/transport-options.ts";
 import { openWsTransport, type WsTransport } from "../src/adapters/ws-transport/ws-transport.ts";
 import type { Log, Metrics } from "../src/ports.ts";
-import { RecordedEvents, type TestNode } from "./transport-conformance.ts";
+import { RecordedEvents, type TestNode } from "./conformance/transport-conformance.ts";
 
 export interface LogLine {
   readonly level: string;

@@ -1,6 +1,6 @@
 // docs/reference/rpc.md: every JSON-RPC method of the node.
 
-import { HTTP_LIMITS } from "../../node/src/adapters/http-server.ts";
+import { HTTP_LIMITS } from "../../node/src/adapters/http/http-server.ts";
 import { ANSWER_LIMITS } from "../../node/src/rpc/answer-room.ts";
 import { numberTable } from "../../node/src/rpc/error-numbers.ts";
 import type { RpcMethod } from "../../node/src/rpc/method.ts";

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { cachedFolder } from "../../tools/cluster/cache.ts";
-import { runGo } from "../../tools/cluster/go-toolchain.ts";
+import { runGo } from "../../tools/cluster/packages/go-toolchain.ts";
 import type { Progress } from "../../tools/progress.ts";
 
 export const COMETBFT_VERSION = "0.38.26";

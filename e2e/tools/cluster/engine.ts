@@ -8,12 +8,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { ToolingError } from "../coded-error.ts";
 import type { Progress } from "../progress.ts";
 import { lastLines } from "../run-command.ts";
-import { canInstallPackages, ensurePackages } from "./apt-packages.ts";
+import { canInstallPackages, ensurePackages } from "./packages/apt-packages.ts";
 import { cachePath, logPath } from "./cache.ts";
 import { lacksSysResource } from "./capability.ts";
 import { askEngine, docker, type EngineInfo } from "./docker.ts";
 import { isSameProcess, type ProcessIdentity, processIdentity } from "./process-identity.ts";
-import { ensureRuntimeWrapper } from "./runtime-wrapper.ts";
+import { ensureRuntimeWrapper } from "./packages/runtime-wrapper.ts";
 
 const startTimeoutMs = 90_000;
 const stopTimeoutMs = 90_000;

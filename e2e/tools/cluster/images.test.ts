@@ -4,12 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { aptSources, nodeDockerfile as nodeBaseDockerfile } from "./base-images.ts";
+import { aptSources, nodeDockerfile as nodeBaseDockerfile } from "./packages/base-images.ts";
 import { baseNames, inputFiles } from "./build-image.ts";
 import { fullImageName } from "./load-image.ts";
-import { nodeDockerfile } from "./node-image.ts";
-import { policyManifest } from "./policy-manifest.ts";
-import { storageManifest } from "./storage-manifest.ts";
+import { nodeDockerfile } from "./packages/node-image.ts";
+import { policyManifest } from "./packages/policy-manifest.ts";
+import { storageManifest } from "./packages/storage-manifest.ts";
 
 describe("names", () => {
   it.each([

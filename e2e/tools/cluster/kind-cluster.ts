@@ -14,7 +14,7 @@ import { kindConfig } from "./kind-config.ts";
 import { type KubectlTarget, kubectl } from "./kubectl.ts";
 import { type NodeFacts, parseNodes } from "./node-facts.ts";
 import { haveHeartbeats } from "./node-heartbeats.ts";
-import { applyPodNetwork } from "./pod-network.ts";
+import { applyPodNetwork } from "./packages/pod-network.ts";
 import { portTaken, takenAddress } from "./port-clash.ts";
 
 const createTimeoutMs = 600_000;

@@ -4,7 +4,7 @@
 // Called by cluster.ts before anything is built, so that a build's bases are there when its key is made.
 import { ToolingError } from "../coded-error.ts";
 import type { Progress } from "../progress.ts";
-import { canInstallPackages } from "./apt-packages.ts";
+import { canInstallPackages } from "./packages/apt-packages.ts";
 import { docker, imageId, imageKey } from "./docker.ts";
 import { baseImageNames } from "./versions.ts";
 

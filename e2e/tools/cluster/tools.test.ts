@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { buildGroups, outputName } from "./components.ts";
+import { buildGroups, outputName } from "./packages/components.ts";
 import { checksums, type Platform, platformOf, releaseOf, type ToolName } from "./releases.ts";
 import { fits, unpack } from "./tools.ts";
 

@@ -6,7 +6,7 @@ import { ToolingError } from "../coded-error.ts";
 import type { Progress } from "../progress.ts";
 import { run } from "../run-command.ts";
 import { cachedFolder, logPath } from "./cache.ts";
-import { builtProgram, ensurePrograms } from "./components.ts";
+import { builtProgram, ensurePrograms } from "./packages/components.ts";
 import { download, mirrored } from "./download.ts";
 import { platformOf, type Release, releaseOf, type ToolName } from "./releases.ts";
 

@@ -8,7 +8,7 @@ import { lacksSysResource } from "../cluster/capability.ts";
 import { docker, dockerBuild } from "../cluster/docker.ts";
 import { mirrored } from "../cluster/download.ts";
 import { releaseOf, type ToolName } from "../cluster/releases.ts";
-import { ensureRuntimeWrapper } from "../cluster/runtime-wrapper.ts";
+import { ensureRuntimeWrapper } from "../cluster/packages/runtime-wrapper.ts";
 import type { Progress } from "../progress.ts";
 import { type RunResult, run } from "../run-command.ts";
 import { waitFor } from "../wait-for.ts";

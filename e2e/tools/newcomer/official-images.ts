@@ -4,11 +4,11 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { scratchFolder } from "../cluster/cache.ts";
 import { withCacheLock } from "../cluster/cache-lock.ts";
-import { buildImage } from "../cluster/component-images.ts";
+import { buildImage } from "../cluster/packages/component-images.ts";
 import { keyLabel } from "../cluster/docker.ts";
 import { ensureEngine } from "../cluster/engine.ts";
-import { makeFromPackages } from "../cluster/from-packages.ts";
-import { cniConflist } from "../cluster/pod-network.ts";
+import { makeFromPackages } from "../cluster/packages/from-packages.ts";
+import { cniConflist } from "../cluster/packages/pod-network.ts";
 import { baseImageNames } from "../cluster/versions.ts";
 import type { Progress } from "../progress.ts";
 

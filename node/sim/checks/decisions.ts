@@ -5,7 +5,7 @@ import { equalBytes } from "../../src/codec/bytes.ts";
 import { toHex } from "../../src/codec/hex.ts";
 import type { CertifiedBlock, Height, ValidatorSet } from "../../src/types/chain.ts";
 import type { BlockCommit, ChainHead } from "../../src/types/ledger.ts";
-import { wishIn } from "../../test/naive-wishes.ts";
+import { wishIn } from "../../test/naive/naive-wishes.ts";
 import type { Chain } from "../world/chain.ts";
 import { commitFault } from "./commit-proof.ts";
 import { SecondLedger } from "./second-ledger.ts";

@@ -7,8 +7,8 @@ import { ledgerParamsOf } from "../../src/genesis/ledger-start.ts";
 import type { Block } from "../../src/types/chain.ts";
 import { invariant } from "../../src/types/errors.ts";
 import type { BlockCommit } from "../../src/types/ledger.ts";
-import { hexOf } from "../../test/naive-bytes.ts";
-import { NaiveLedger } from "../../test/naive-ledger.ts";
+import { hexOf } from "../../test/naive/naive-bytes.ts";
+import { NaiveLedger } from "../../test/naive/naive-ledger.ts";
 import type { Chain } from "../world/chain.ts";
 import { fakeVerify } from "../world/keyring.ts";
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import type { SignRequest } from "../../src/ports.ts";
-import { walConformance } from "../../test/wal-conformance.ts";
+import { walConformance } from "../../test/conformance/wal-conformance.ts";
 import { chainOf, keyOf } from "./chain.ts";
 import { ProcessDeath, ProcessGate } from "./process-gate.ts";
 import { QuickDisks } from "./quick-disks.ts";

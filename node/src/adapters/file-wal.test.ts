@@ -5,7 +5,7 @@ import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { ALL_CRASHES, DiskCrash, MemoryDisk } from "../../test/memory/memory-disk.ts";
 import { MemoryWal } from "../../test/memory/memory-wal.ts";
-import { walConformance } from "../../test/wal-conformance.ts";
+import { walConformance } from "../../test/conformance/wal-conformance.ts";
 import type { Wal } from "../ports.ts";
 import { CodedError } from "../types/errors.ts";
 import { openFileWal } from "./file-wal.ts";

@@ -5,7 +5,7 @@
 import { connect, type TLSSocket } from "node:tls";
 import * as z from "zod";
 import { readText } from "../adapters/local-files.ts";
-import { request } from "../adapters/node-http.ts";
+import { request } from "../adapters/http/node-http.ts";
 import { nodeIdOf } from "../crypto/pure-keys.ts";
 import { CodedError } from "../types/errors.ts";
 import { refuseCredentials } from "./refuse-credentials.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { NODE } from "../../test/fake-node-facts.ts";
-import { type HttpListener, listenHttp } from "../adapters/http-server.ts";
+import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { openNodeIdentity } from "../adapters/ws-transport/handshake/node-identity.ts";
 import { nodeIdOf } from "../crypto/pure-keys.ts";
 import { runCli } from "./program.ts";

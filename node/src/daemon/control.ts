@@ -2,7 +2,7 @@
 // API itself, which is open only where a token file is configured. What this changes lasts until the
 // process ends, except bans. Opened by daemon.ts.
 
-import type { HttpListener } from "../adapters/http-server.ts";
+import type { HttpListener } from "../adapters/http/http-server.ts";
 import type { NodeLog } from "../adapters/log.ts";
 import { parsePeerAddress } from "../adapters/ws-transport/addresses/peer-address.ts";
 import type { NodeIdentity } from "../adapters/ws-transport/handshake/node-identity.ts";

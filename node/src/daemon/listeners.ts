@@ -2,7 +2,7 @@
 // port and its own places for connections, so that none is filled by the clients of another. Opened by
 // daemon.ts and control.ts.
 
-import { type HttpListener, listenHttp } from "../adapters/http-server.ts";
+import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import type { NodeLog } from "../adapters/log.ts";
 import type { PromMetrics } from "../adapters/metrics.ts";
 import { systemClock, threadCpuMs } from "../adapters/system-clock.ts";

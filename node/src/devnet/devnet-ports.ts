@@ -4,7 +4,7 @@
 // port of it from before the check until its end, so that two that start at once never share one.
 
 import { createServer, type Server } from "node:net";
-import { listenError } from "../adapters/listen-errors.ts";
+import { listenError } from "../adapters/http/listen-errors.ts";
 import { DEFAULT_PORTS } from "../config.ts";
 import { type AddressScheme, adminPortOf, type NodePlan, planNodes } from "./devnet-plan.ts";
 

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";
-import { type HttpListener, listenHttp } from "../adapters/http-server.ts";
+import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { createAdminApp } from "../ops/admin-app.ts";
 import type { AdminFacts } from "../ops/admin-facts.ts";
 import { BearerToken } from "../ops/bearer-token.ts";

@@ -4,7 +4,7 @@ import { lookup } from "node:dns";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { conformanceWorld } from "../../test/memory/memory-world.ts";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";
-import { RecordedEvents, transportConformance } from "../../test/transport-conformance.ts";
+import { RecordedEvents, transportConformance } from "../../test/conformance/transport-conformance.ts";
 import { until, WsNodes, type WsTestNode } from "../../test/ws-nodes.ts";
 import { systemClock } from "../adapters/system-clock.ts";
 import { decodeFrame, encodeFrame } from "../codec/frames.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type HttpListener, listenHttp } from "../adapters/http-server.ts";
+import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import type { Ban, Bans } from "../types/bans.ts";
 import { fail, ok } from "../types/errors.ts";
 import type { LogLevel } from "../types/log-level.ts";

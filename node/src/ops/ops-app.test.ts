@@ -1,7 +1,7 @@
 import type { RequestListener } from "node:http";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { fakeStatus } from "../../test/fake-status.ts";
-import { type HttpListener, listenHttp } from "../adapters/http-server.ts";
+import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { createMetrics, type PromMetrics } from "../adapters/metrics.ts";
 import { createOpsApp } from "./ops-app.ts";
 import { type NodeStatus, NodeStatusSchema } from "./status-schema.ts";

@@ -3,7 +3,7 @@ import { connect } from "node:net";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { FakeNode, fakeHash } from "../../test/fake-node-facts.ts";
-import { type HttpListener, listenHttp } from "../adapters/http-server.ts";
+import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { toHex } from "../codec/hex.ts";
 import { InvariantError } from "../types/errors.ts";
 import { createRpcApp } from "./rpc-app.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { commit, initialise, nextCommit } from "../store-commits.ts";
-import { storeConformance } from "../store-conformance.ts";
+import { storeConformance } from "../conformance/store-conformance.ts";
 import { MemoryStore } from "./memory-store.ts";
 
 storeConformance("MemoryStore", () => Promise.resolve(new MemoryStore()));

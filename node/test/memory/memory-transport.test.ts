@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { transportConformance } from "../transport-conformance.ts";
+import { transportConformance } from "../conformance/transport-conformance.ts";
 import type { MemoryHubOptions } from "./memory-hub.ts";
 import { conformanceWorld, type MemoryNode, memoryWorld } from "./memory-world.ts";
 import { SeededRandom } from "./seeded-random.ts";

@@ -3,7 +3,7 @@
 import { expect } from "vitest";
 import { nodeIdOf, publicKeyOf } from "../../src/crypto/pure-keys.ts";
 import type { Transport } from "../../src/ports.ts";
-import { RecordedEvents, type TestNode, type TransportWorld } from "../transport-conformance.ts";
+import { RecordedEvents, type TestNode, type TransportWorld } from "../conformance/transport-conformance.ts";
 import { MemoryHub, type MemoryHubOptions } from "./memory-hub.ts";
 import { MemoryTransport } from "./memory-transport.ts";
 import { VirtualClock } from "./virtual-clock.ts";

@@ -13,7 +13,7 @@ import {
   walletOf,
 } from "../../../test/ledger-fixtures.ts";
 import { close, commit, initialise, nextCommit } from "../../../test/store-commits.ts";
-import { storeConformance } from "../../../test/store-conformance.ts";
+import { storeConformance } from "../../../test/conformance/store-conformance.ts";
 import { CodedError } from "../../types/errors.ts";
 import type { Utxo } from "../../types/ledger.ts";
 import { storeError } from "./errors.ts";

@@ -11,7 +11,7 @@ import {
   rawTls,
   rawWebSocket,
 } from "../../../test/raw-peer.ts";
-import { transportConformance } from "../../../test/transport-conformance.ts";
+import { transportConformance } from "../../../test/conformance/transport-conformance.ts";
 import { identityOf, logged, until, WsNodes, type WsTestNode } from "../../../test/ws-nodes.ts";
 import { MAX_FRAME_BYTES } from "../../types/limits.ts";
 import { encodeHello, type Hello, PROTOCOL_VERSION } from "./handshake/hello.ts";

@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import type { Server } from "node:http";
 import { json } from "node:stream/consumers";
-import { createServer } from "../../adapters/node-http.ts";
+import { createServer } from "../../adapters/http/node-http.ts";
 import { RUNNER_PORT, type RunnerAnswer, RunnerRequest } from "../plan/runner-protocol.ts";
 
 const MAX_REQUEST_BYTES = 256 * 1024;

@@ -6,7 +6,7 @@
 // Made by the listener and the dialler.
 
 import type { Socket } from "node:net";
-import { SocketFront } from "../../socket-front.ts";
+import { SocketFront } from "../../http/socket-front.ts";
 
 /**
  * From the moment at which the other side can send its certificate to the end of the handshake, with the request for

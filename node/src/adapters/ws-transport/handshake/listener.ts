@@ -13,7 +13,7 @@ import { TLSSocket } from "node:tls";
 import { WebSocketServer } from "ws";
 import { nodeIdOf } from "../../../crypto/pure-keys.ts";
 import { CodedError } from "../../../types/errors.ts";
-import { createServer as createHttpServer } from "../../node-http.ts";
+import { createServer as createHttpServer } from "../../http/node-http.ts";
 import { formatPeerAddress } from "../addresses/peer-address.ts";
 import type { PendingHandshake, PendingHandshakes } from "../admission/pending-handshakes.ts";
 import type { CloseReason, LinkEnd } from "../close-code.ts";

@@ -1,0 +1,220 @@
+// operator.calm: how little the operator sends and says for a network that cannot be made, because a Service has its
+// name. operator.rest: the same for one in which nothing happens. operator.starved: how often a condition turns while
+// fifty members have too little CPU.
+
+import { setTimeout as delay } from "node:timers/promises";
+import { docker } from "../../tools/cluster/docker.ts";
+import { KubeAccess } from "../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import { type InstalledProduct, OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
+import { PREPARED_CLASS, PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
+import { smallNetwork } from "../../tools/network/small-network.ts";
+import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import { OWN_CLUSTER, onOwnCluster, SETTLED_MS } from "./workers.ts";
+
+const WATCHED_MS = 600_000;
+const MEMBERS = 50;
+const STARTED_MS = 1_800_000;
+const SAMPLE_MS = 2_000;
+/** Of 100 ms, for each worker with all its pods. */
+const STARVED_MS = 40;
+
+/** One a minute, and whichever minute the watch begins in. */
+const REST_WRITES = 11;
+const REFUSED_REQUESTS = 20;
+const REFUSED_LINES = 20;
+const CHANGES = 10;
+
+const METRICS = `fetch("http://127.0.0.1:8080/metrics").then((r) => r.text()).then((t) => console.log(t))`;
+
+const operatorOf = ({ cluster }: KubeAccess) => new KubeAccess(cluster, OPERATOR_NAMESPACE);
+
+/** Requests to the API server so far, watches left out, by verb and resource. */
+async function requests(kube: KubeAccess): Promise<ReadonlyMap<string, number>> {
+  const exec = ["exec", "deployment/timecoin-operator", "--", "node", "-e", METRICS];
+  const { stdout } = await operatorOf(kube).run(exec, { timeoutMs: 120_000 });
+  const counts = new Map<string, number>();
+  const line = /api_request_duration_seconds_count{verb="(\w+)",resource="([\w/]+)",.*} (\d+)/g;
+  for (const [, verb, resource, count] of stdout.matchAll(line)) {
+    const name = `${verb} ${resource}`;
+    counts.set(name, (counts.get(name) ?? 0) + Number(count));
+  }
+  return counts;
+}
+
+interface Sent {
+  readonly reads: number;
+  readonly writes: number;
+}
+
+/** What the operator sends beside its Lease, once the first minute is over. */
+async function sentIn(
+  watchedMs: number,
+  { kube, say }: { readonly kube: KubeAccess; readonly say: Say },
+): Promise<Sent> {
+  await delay(60_000);
+  const before = await requests(kube);
+  await delay(watchedMs);
+  const after = await requests(kube);
+  const sent = [...after]
+    .map(([name, count]) => ({ name, count: count - (before.get(name) ?? 0) }))
+    .filter(({ name, count }) => count > 0 && !name.endsWith(" leases"));
+  say(sent.map(({ name, count }) => `${count} ${name}`).join(", "));
+  const isRead = ({ name }: { readonly name: string }) => /^(get|list) /.test(name);
+  const sum = (list: typeof sent) => list.reduce((total, { count }) => total + count, 0);
+  const reads = sum(sent.filter(isRead));
+  return { reads, writes: sum(sent) - reads };
+}
+
+type Place = Parameters<typeof sentIn>[1];
+
+/** A network that cannot be made: all requests for it, and all that is said of it. */
+async function refused(
+  place: Place,
+  product: InstalledProduct,
+  watchedMs: number,
+): Promise<{ readonly requests: number; readonly lines: number }> {
+  const { kube } = place;
+  const metadata = { name: "taken-rpc" };
+  await kube.apply({
+    apiVersion: "v1",
+    kind: "Service",
+    metadata,
+    spec: { ports: [{ port: 80 }] },
+  });
+  await kube.apply(smallNetwork("taken", product));
+  const network = new NetworkHandle(kube, "taken");
+  await network.waitForCondition("Accepted", "False", SETTLED_MS);
+  const { reads, writes } = await sentIn(watchedMs, place);
+  const since = `--since=${Math.round(watchedMs / 1_000)}s`;
+  const { stdout } = await operatorOf(kube).run(["logs", "deployment/timecoin-operator", since]);
+  await network.delete();
+  const lines = stdout.split("\n").filter((line) => line.includes("taken")).length;
+  return { requests: reads + writes, lines };
+}
+
+/** A network of four in which nothing happens. */
+async function atRest(place: Place, product: InstalledProduct, watchedMs: number): Promise<Sent> {
+  await place.kube.apply(smallNetwork("calm", product));
+  const network = new NetworkHandle(place.kube, "calm");
+  await network.waitForCondition("Ready", "True", SETTLED_MS);
+  await network.waitForCondition("Progressing", "False", SETTLED_MS);
+  const sent = await sentIn(watchedMs, place);
+  await network.delete();
+  return sent;
+}
+
+/** Gives each worker so much CPU; undefined for all. */
+async function limitWorkers(ofHundredMs: number | undefined): Promise<void> {
+  const quota = ofHundredMs === undefined ? -1 : ofHundredMs * 1_000;
+  for (let i = 1; i <= OWN_CLUSTER.workers; i++) {
+    const worker = `${OWN_CLUSTER.name}-worker${i === 1 ? "" : i}`;
+    await docker(["update", "--cpu-period=100000", `--cpu-quota=${quota}`, worker], {
+      timeoutMs: 60_000,
+    });
+  }
+}
+
+const conditionsOf = async (network: NetworkHandle): Promise<ReadonlyMap<string, string>> => {
+  const status = (await network.object())?.status as
+    | { readonly conditions?: readonly { readonly type: string; readonly status: string }[] }
+    | undefined;
+  return new Map((status?.conditions ?? []).map(({ type, status }) => [type, status]));
+};
+
+/** How often a condition of the starved network turns. */
+async function starved(
+  { kube, say }: { readonly kube: KubeAccess; readonly say: Say },
+  product: InstalledProduct,
+  { watchedMs, members }: { readonly watchedMs: number; readonly members: number },
+): Promise<number> {
+  const network = new NetworkHandle(kube, "starved");
+  const template = {
+    resources: { requests: { cpu: "10m", memory: "96Mi" }, limits: { memory: "512Mi" } },
+    storage: { size: "1Gi", className: PREPARED_CLASS },
+  };
+  const validators = { replicas: members };
+  await kube.apply(smallNetwork("starved", product, { validators, template }));
+  await network.waitForCondition("Ready", "True", STARTED_MS);
+  say(`${members} members are Ready`);
+  await limitWorkers(STARVED_MS);
+  try {
+    const endMs = performance.now() + watchedMs;
+    let changes = 0;
+    let before = await conditionsOf(network);
+    while (performance.now() < endMs) {
+      await delay(SAMPLE_MS);
+      const now = await conditionsOf(network);
+      const turned = [...now].filter(([type, status]) => before.get(type) !== status);
+      for (const [type, status] of turned) say(`${type} turned ${status}`);
+      changes += turned.length;
+      before = now;
+    }
+    return changes;
+  } finally {
+    await limitWorkers(undefined);
+  }
+}
+
+async function measureCalm(say: Say, scale: number): Promise<Measurement> {
+  return await onOwnCluster("calm-figures", async (kube, product) => {
+    const watchedMs = WATCHED_MS * scale;
+    const { requests, lines } = await refused({ kube, say }, product, watchedMs);
+    return {
+      figure: `${requests} requests, ${lines} lines`,
+      pass: scale === 1 && requests < REFUSED_REQUESTS && lines < REFUSED_LINES,
+      detail: `in ${seconds(watchedMs)}, for a network that cannot be made`,
+    };
+  });
+}
+
+async function measureRest(say: Say, scale: number): Promise<Measurement> {
+  return await onOwnCluster("rest-figures", async (kube, product) => {
+    const watchedMs = WATCHED_MS * scale;
+    const { writes, reads } = await atRest({ kube, say }, product, watchedMs);
+    return {
+      figure: `${writes} writes`,
+      pass: scale === 1 && writes <= REST_WRITES,
+      detail: `in ${seconds(watchedMs)}, beside the Lease; and ${reads} reads`,
+    };
+  });
+}
+
+async function measureStarved(say: Say, scale: number): Promise<Measurement> {
+  return await onOwnCluster("starved-figures", async (kube, product) => {
+    const watchedMs = WATCHED_MS * scale;
+    const members = Math.max(4, Math.round(MEMBERS * scale));
+    const volumes = await PreparedVolumes.make(kube, members);
+    try {
+      const changes = await starved({ kube, say }, product, { watchedMs, members });
+      return {
+        figure: `${changes} changes`,
+        pass: scale === 1 && changes < CHANGES,
+        detail: `conditions of ${members} members on workers with ${STARVED_MS} % of a CPU each, in ${seconds(watchedMs)}`,
+      };
+    } finally {
+      await volumes.remove();
+    }
+  });
+}
+
+export const OPERATOR_CALM_BENCHMARKS: readonly Benchmark[] = [
+  {
+    name: "operator.calm",
+    bar: "in 10 minutes < 20 requests and < 20 log lines",
+    what: "a network that cannot be made",
+    measure: measureCalm,
+  },
+  {
+    name: "operator.rest",
+    bar: "in 10 minutes at most 11 writes",
+    what: "a network in which nothing happens",
+    measure: measureRest,
+  },
+  {
+    name: "operator.starved",
+    bar: "< 10 condition changes in 10 minutes",
+    what: "50 members on workers that have too little CPU for them",
+    measure: measureStarved,
+  },
+];

@@ -1,0 +1,75 @@
+// The node of the control plane, as its administrator has it: stops parts of Kubernetes, and puts an older state of
+// etcd back. Used by operator.control-plane.
+
+import { docker } from "../../tools/cluster/docker.ts";
+import type { KubeAccess } from "../../tools/network/kube-access.ts";
+import { waitFor } from "../../tools/wait-for.ts";
+import { OWN_CLUSTER, SETTLED_MS } from "./workers.ts";
+
+type Part = "etcd" | "kube-apiserver" | "kube-controller-manager" | "kube-scheduler";
+
+const ALL: readonly Part[] = [
+  "kube-apiserver",
+  "etcd",
+  "kube-controller-manager",
+  "kube-scheduler",
+];
+const MANIFESTS = "/etc/kubernetes/manifests";
+const ETCD = "/var/lib/etcd";
+const COPY = "/root/etcd-before";
+
+const on = async (node: string, command: readonly string[], allowFailure = false) =>
+  await docker(["exec", node, ...command], { timeoutMs: 120_000, allowFailure });
+
+const CONTROL_PLANE = `${OWN_CLUSTER.name}-control-plane`;
+
+export const onNode = async (...command: readonly string[]): Promise<string> =>
+  (await on(CONTROL_PLANE, command)).stdout;
+
+/** Does something while parts of the control plane do not run. Ends once the API server answers again. */
+export async function withoutParts<T>(
+  kube: KubeAccess,
+  parts: readonly Part[],
+  act: () => Promise<T>,
+): Promise<T> {
+  for (const part of parts) await onNode("mv", `${MANIFESTS}/${part}.yaml`, "/root/");
+  try {
+    for (const part of parts) {
+      await waitFor(`${part} ends`, SETTLED_MS, async () => {
+        const { exitCode } = await on(CONTROL_PLANE, ["pgrep", "-f", `^${part} `], true);
+        return exitCode === 0 ? { waiting: "it runs" } : { done: undefined };
+      });
+    }
+    return await act();
+  } finally {
+    for (const part of parts) await onNode("mv", `/root/${part}.yaml`, `${MANIFESTS}/`);
+    await waitFor("the API server answers", SETTLED_MS, async () => {
+      const { exitCode } = await kube.run(["get", "--raw", "/readyz"], { allowFailure: true });
+      return exitCode === 0 ? { done: undefined } : { waiting: "it does not" };
+    });
+  }
+}
+
+/**
+ * Puts the state of etcd back to what it was before `meanwhile`. All parts of Kubernetes start anew with it, as its
+ * guide for a restore says. The operator does not.
+ */
+export async function restoreAfter(
+  kube: KubeAccess,
+  meanwhile: () => Promise<void>,
+): Promise<void> {
+  await withoutParts(kube, ALL, () => onNode("cp", "-a", ETCD, COPY));
+  await meanwhile();
+  await withoutParts(kube, ALL, async () => {
+    await onNode("rm", "-rf", `${ETCD}/member`);
+    await onNode("mv", `${COPY}/member`, `${ETCD}/`);
+    await onNode("rm", "-r", COPY);
+  });
+  const workers = [...Array(OWN_CLUSTER.workers).keys()].map((i) => (i === 0 ? "" : `${i + 1}`));
+  const nodes = [CONTROL_PLANE, ...workers.map((number) => `${OWN_CLUSTER.name}-worker${number}`)];
+  for (const node of nodes) await on(node, ["systemctl", "restart", "kubelet"]);
+  // They know pods that are gone, and let none of the others through.
+  for (const kind of ["daemonset", "deployment"]) {
+    await kube.run(["--namespace", "kube-system", "rollout", "restart", kind]);
+  }
+}

@@ -1,0 +1,131 @@
+// operator.drain: one of three workers is drained and comes back, as for an update of its kernel. Then with a validator
+// that serves and signs nothing: its own worker can be drained, and no other, because the rest is needed.
+
+import { followGuide } from "../../tools/network/guides.ts";
+import { KubeAccess } from "../../tools/network/kube-access.ts";
+import { OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
+import { waitFor } from "../../tools/wait-for.ts";
+import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import { onOwnCluster, SETTLED_MS, SpreadNetwork } from "./workers.ts";
+
+const INTERVAL_MS = 5_000;
+const DRAINED_MS = 120_000;
+const REFUSED_MS = 15_000;
+
+const CONFIG = "timecoin.dev/config";
+
+/**
+ * Restarts the container of a member without its validator key. The operator is away meanwhile, else it would mend
+ * that first. Afterwards all objects are as before, so nothing but the member's own answers tells that it signs nothing.
+ */
+async function silence(network: SpreadNetwork, member: string): Promise<void> {
+  const { kube } = network;
+  const operator = new KubeAccess(kube.cluster, OPERATOR_NAMESPACE);
+  const scale = async (replicas: number) => {
+    await operator.run(["scale", "deployment/timecoin-operator", `--replicas=${replicas}`]);
+    await operator.run(["rollout", "status", "deployment/timecoin-operator"], {
+      timeoutMs: SETTLED_MS,
+    });
+  };
+  const name = `demo-${member}-0`;
+  const inPod = async (command: string) =>
+    await kube.run(["exec", name, "--", "sh", "-c", command], { allowFailure: true });
+  const configure = async (config: string) =>
+    await kube.run(["annotate", `pod/${name}`, "--overwrite", `${CONFIG}=${config}`]);
+  await scale(0);
+  try {
+    const config = (await kube.find("pod", name))?.metadata.annotations?.[CONFIG] ?? "";
+    await configure(config.replace(/^ *validatorKeyFile:.*\n/m, ""));
+    await waitFor("the pod has another configuration", SETTLED_MS, async () => {
+      const { exitCode } = await inPod("grep -q validatorKeyFile /etc/timecoin/config.yaml");
+      return exitCode === 1 ? { done: undefined } : { waiting: "not yet" };
+    });
+    await inPod("kill 1");
+    await waitFor(`${member} serves without its key`, SETTLED_MS, async () => {
+      const status = (await network.nodeStatuses()).get(name);
+      return status?.self.publicKey === null ? { done: undefined } : { waiting: "not yet" };
+    });
+    await configure(config);
+  } finally {
+    await scale(1);
+  }
+}
+
+/**
+ * A worker with two of the four: the first finds no other node, because its volume is that worker's disk, and the
+ * second has to stay. The guide tells the way out.
+ */
+async function emptyCrowded(network: SpreadNetwork, say: Say): Promise<void> {
+  const [worker = ""] = await network.workersWith(2);
+  if (await network.drain(worker, REFUSED_MS))
+    throw new Error("two of four validators were drained");
+  const failing = await waitFor("the network says who finds no node", SETTLED_MS, async () => {
+    const { message = "" } = (await network.condition("Ready")) ?? {};
+    const [, member] = /(val-\d) finds no node/.exec(message) ?? [];
+    return member === undefined ? { waiting: message } : { done: { member, message } };
+  });
+  say(`a worker with two validators is not drained: ${failing.message}`);
+  const startedMs = performance.now();
+  const drained = network.drain(worker, SETTLED_MS);
+  const { member } = failing;
+  await followGuide(network.kube, "A drain that does not end", { member, timeoutMs: SETTLED_MS });
+  if (!(await drained)) throw new Error("the guide did not end the drain");
+  say(`drained ${seconds(performance.now() - startedMs)} after the guide's commands`);
+  await network.uncordon(worker);
+  await network.isWell();
+}
+
+async function measureDrain(say: Say): Promise<Measurement> {
+  const measure = async (kube: KubeAccess, product: Parameters<SpreadNetwork["start"]>[0]) => {
+    const network = new SpreadNetwork(kube, "demo");
+    await network.start(product);
+    const height = await network.height();
+    const [worker = "", other = ""] = await network.workersWith(1);
+    const faults: string[] = [];
+    const expectDrain = async (what: string, node: string, isAllowed: boolean) => {
+      const startedMs = performance.now();
+      const isDrained = await network.drain(node, isAllowed ? DRAINED_MS : REFUSED_MS);
+      const outcome = isDrained ? `after ${seconds(performance.now() - startedMs)}` : "not";
+      const soFar = seconds(await network.longestIntervalMs(height));
+      say(`${what}: drained ${outcome}; longest interval so far ${soFar}`);
+      if (isDrained !== isAllowed) faults.push(`${what}: ${outcome}`);
+    };
+    await expectDrain("a worker with one validator", worker, true);
+    await expectDrain("another one beside it", other, false);
+    await network.uncordon(other);
+    await network.uncordon(worker);
+    await network.isWell();
+    const [pod] = (await network.byWorker()).get(worker) ?? [];
+    const member = pod?.metadata.labels?.["timecoin.dev/member"] ?? "";
+    await silence(network, member);
+    await waitFor("the budget leaves out who signs nothing", SETTLED_MS, async () => {
+      const budget = JSON.stringify((await kube.find("pdb", "demo-validators"))?.spec);
+      return budget.includes(`"${member}"`) ? { done: undefined } : { waiting: budget };
+    });
+    await expectDrain("a worker beside a validator that signs nothing", other, false);
+    await network.uncordon(other);
+    await expectDrain("the worker of a validator that signs nothing", worker, true);
+    await network.uncordon(worker);
+    await network.isWell();
+    await emptyCrowded(network, say);
+    const longestMs = await network.longestIntervalMs(height);
+    return {
+      figure: `longest interval ${seconds(longestMs)}`,
+      pass: longestMs <= INTERVAL_MS && faults.length === 0,
+      detail:
+        faults.length === 0
+          ? "each drain took whom the others could spare, and nobody else"
+          : faults.join("; "),
+    };
+  };
+  return await onOwnCluster("drain-figures", measure);
+}
+
+export const OPERATOR_DRAIN_BENCHMARKS: readonly Benchmark[] = [
+  {
+    name: "operator.drain",
+    bar: "no interval over 5 s; a validator that signs nothing does not keep its worker from being drained",
+    what: "kubectl drain of one of three workers, then uncordon",
+    measure: measureDrain,
+  },
+];

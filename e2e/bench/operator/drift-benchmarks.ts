@@ -1,0 +1,156 @@
+// operator.drift: everything that somebody can do to the parts of a running network with kubectl, one edit at a time,
+// first on a network at rest, then while its members are replaced. Each must be refused by the API server or put
+// back. Meanwhile a watcher looks for a network that says Ready beside a member that is not.
+
+import { setTimeout as delay } from "node:timers/promises";
+import { EDITS, partsOf } from "../../tools/network/edits.ts";
+import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import { smallNetwork } from "../../tools/network/small-network.ts";
+import { waitFor } from "../../tools/wait-for.ts";
+import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import { isReady, onOwnCluster } from "./workers.ts";
+
+const LIMIT_MS = 60_000;
+const SETTLED_MS = 300_000;
+/** How often the watcher looks. */
+const SAMPLE_MS = 1_000;
+
+interface Outcome {
+  readonly edit: string;
+  /** Until the part was as before; undefined where the API server refused the edit. */
+  readonly repairedAfterMs: number | undefined;
+}
+
+/** What a rollout changes by itself is not looked at. */
+const steady = (part: string): string =>
+  part.replace(/"cpu":"\d+m"/, "").replace(/"timecoin.dev\/template":"[^"]*"/, "");
+
+const changedParts = (
+  before: ReadonlyMap<string, string>,
+  now: ReadonlyMap<string, string>,
+): readonly string[] =>
+  [...before.keys()].filter(
+    (name) => steady(now.get(name) ?? "") !== steady(before.get(name) ?? ""),
+  );
+
+async function tryEdit(
+  kube: KubeAccess,
+  before: ReadonlyMap<string, string>,
+  edit: readonly string[],
+): Promise<Outcome> {
+  const name = edit.join(" ").slice(0, 110);
+  const { exitCode } = await kube.run(edit, { allowFailure: true });
+  if (exitCode !== 0) return { edit: name, repairedAfterMs: undefined };
+  const startedMs = performance.now();
+  await waitFor(`${name} is put back`, SETTLED_MS, async () => {
+    const changed = changedParts(before, await partsOf(kube));
+    return changed.length === 0 ? { done: undefined } : { waiting: changed.join(", ") };
+  });
+  return { edit: name, repairedAfterMs: performance.now() - startedMs };
+}
+
+/** Looks every second whether the network is Ready while a pod has not been for a minute; the moments it was. */
+class FalseReady {
+  readonly found: string[] = [];
+  readonly #network: NetworkHandle;
+  readonly #unreadySinceMs = new Map<string, number>();
+  #isOver = false;
+
+  constructor(network: NetworkHandle) {
+    this.#network = network;
+  }
+
+  async watch(members: readonly string[]): Promise<void> {
+    while (!this.#isOver) {
+      const pods = new Map((await this.#network.pods()).map((pod) => [pod.metadata.name, pod]));
+      const ready = await this.#network.condition("Ready");
+      for (const name of members) {
+        const isFailing = this.#failsForLong(name, pods.get(name));
+        if (isFailing && ready?.status === "True") this.found.push(name);
+      }
+      await delay(SAMPLE_MS);
+    }
+  }
+
+  end(): void {
+    this.#isOver = true;
+  }
+
+  #failsForLong(name: string, pod: KubeJson | undefined): boolean {
+    if (pod !== undefined && isReady(pod)) {
+      this.#unreadySinceMs.delete(name);
+      return false;
+    }
+    const sinceMs = this.#unreadySinceMs.get(name) ?? performance.now();
+    this.#unreadySinceMs.set(name, sinceMs);
+    return performance.now() - sinceMs > LIMIT_MS;
+  }
+}
+
+/** Starts a rollout where none is on its way. */
+async function keepRolling(network: NetworkHandle, round: number): Promise<void> {
+  if ((await network.condition("Progressing"))?.status === "True") return;
+  const resources = { requests: { cpu: `${51 + (round % 9)}m`, memory: "96Mi" } };
+  const change = JSON.stringify({ spec: { template: { resources } } });
+  await network.kube.run(["patch", `tcn/${network.name}`, "--type=merge", "-p", change]);
+  await network.waitForCondition("Progressing", "True", LIMIT_MS);
+}
+
+async function measureDrift(say: Say, scale: number): Promise<Measurement> {
+  return await onOwnCluster("drift-figures", async (kube, product) => {
+    const network = new NetworkHandle(kube, "demo");
+    await kube.apply(smallNetwork("demo", product));
+    await network.waitForCondition("Ready", "True", SETTLED_MS);
+    await waitFor("the first starts are over", SETTLED_MS, async () => {
+      const sets = JSON.stringify(await kube.list("statefulsets"));
+      return sets.includes("--init") ? { waiting: "a first start" } : { done: undefined };
+    });
+    const before = await partsOf(kube);
+    const pods = (await network.pods()).map(({ metadata }) => metadata.name);
+    const lies = new FalseReady(network);
+    const watching = lies.watch(pods);
+    const outcomes: Outcome[] = [];
+    const edits = EDITS.slice(0, Math.ceil(EDITS.length * scale));
+    for (const isRolling of [false, true]) {
+      for (const [round, edit] of edits.entries()) {
+        if (isRolling) await keepRolling(network, round);
+        const outcome = await tryEdit(kube, before, edit);
+        const { repairedAfterMs } = outcome;
+        const what =
+          repairedAfterMs === undefined ? "refused" : `put back after ${seconds(repairedAfterMs)}`;
+        say(`${isRolling ? "rolling, " : ""}${outcome.edit}: ${what}`);
+        outcomes.push(outcome);
+      }
+      await network.waitForCondition("Ready", "True", SETTLED_MS);
+      await network.waitForCondition("Progressing", "False", SETTLED_MS);
+    }
+    lies.end();
+    await watching;
+    return verdictOf(outcomes, lies.found, scale);
+  });
+}
+
+function verdictOf(
+  outcomes: readonly Outcome[],
+  lies: readonly string[],
+  scale: number,
+): Measurement {
+  const times = outcomes.map(({ repairedAfterMs }) => repairedAfterMs ?? 0);
+  const refused = outcomes.filter(({ repairedAfterMs }) => repairedAfterMs === undefined).length;
+  const worstMs = Math.max(...times);
+  return {
+    figure: `max ${seconds(worstMs)}`,
+    pass: scale === 1 && worstMs <= LIMIT_MS && lies.length === 0,
+    detail: `${outcomes.length} edits and deletions: ${refused} refused, ${outcomes.length - refused} put back; Ready beside a failing member: ${lies.length} times; every key, claim and genesis is there`,
+  };
+}
+
+export const OPERATOR_DRIFT_BENCHMARKS: readonly Benchmark[] = [
+  {
+    name: "operator.drift",
+    bar: "each refused or put back within 60 s, never Ready beside a failing member, nothing lost",
+    what: "edits and deletions of a network's parts, at rest and during rollouts",
+    measure: measureDrift,
+  },
+];

@@ -1,0 +1,95 @@
+// operator.failover: two operators, and the one that leads goes away: by SIGKILL, by an ordinary deletion, and then
+// both. "Acts" is measured by what a user sees: a budget that was deleted at that moment is there again.
+
+import { KubeAccess, type KubeJson } from "../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import { OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
+import { killPodProcesses } from "../../tools/network/pod-processes.ts";
+import { smallNetwork } from "../../tools/network/small-network.ts";
+import { waitFor } from "../../tools/wait-for.ts";
+import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import { onOwnCluster } from "./workers.ts";
+
+const KILLED_MS = 20_000;
+const STOPPED_MS = 2_000;
+const SETTLED_MS = 180_000;
+const BUDGET = "pdb/demo-validators";
+
+async function scaleOperator(operator: KubeAccess, replicas: number): Promise<void> {
+  await operator.run(["scale", "deployment/timecoin-operator", `--replicas=${replicas}`]);
+  await operator.run(["rollout", "status", "deployment/timecoin-operator", "--timeout=170s"], {
+    timeoutMs: SETTLED_MS,
+  });
+}
+
+/** The pod that holds the Lease. */
+async function leaderOf(operator: KubeAccess): Promise<KubeJson> {
+  return await waitFor("an operator leads", SETTLED_MS, async () => {
+    const lease = await operator.find("lease", "timecoin-operator-default");
+    const identity = lease?.spec?.["holderIdentity"];
+    const [holder = ""] = typeof identity === "string" ? identity.split("_", 1) : [];
+    const pod = holder === "" ? undefined : await operator.find("pod", holder);
+    return pod === undefined ? { waiting: `the Lease is of "${holder}"` } : { done: pod };
+  });
+}
+
+/** From the deletion of the budget until it is there again. */
+async function actsAfterMs(kube: KubeAccess): Promise<number> {
+  await kube.run(["delete", BUDGET]);
+  const startedMs = performance.now();
+  await waitFor("the budget is back", SETTLED_MS, async () => {
+    const { stdout } = await kube.run(["get", BUDGET, "--ignore-not-found", "-o", "name"]);
+    return stdout.trim() === "" ? { waiting: "it is not" } : { done: undefined };
+  });
+  return performance.now() - startedMs;
+}
+
+/** Whether blocks are made and a deleted pod comes back while no operator runs. */
+async function livesAlone(network: NetworkHandle): Promise<void> {
+  const heights = [...(await network.nodeStatuses()).values()].map(({ height }) => height);
+  await network.kube.run(["delete", "pod/demo-val-1-0"], { timeoutMs: SETTLED_MS });
+  await waitFor("the deleted pod signs again", SETTLED_MS, async () => {
+    const status = await network.nodeStatus("demo-val-1-0").catch(() => undefined);
+    const signed = status?.self.lastSignedHeight ?? 0;
+    return signed > Math.max(...heights) ? { done: undefined } : { waiting: `signed ${signed}` };
+  });
+}
+
+async function measureFailover(say: Say): Promise<Measurement> {
+  return await onOwnCluster("failover-figures", async (kube, product) => {
+    const operator = new KubeAccess(kube.cluster, OPERATOR_NAMESPACE);
+    const network = new NetworkHandle(kube, "demo");
+    await kube.apply(smallNetwork("demo", product));
+    await network.waitForCondition("Ready", "True", SETTLED_MS);
+    await scaleOperator(operator, 2);
+    try {
+      await killPodProcesses(operator, await leaderOf(operator));
+      const killedMs = await actsAfterMs(kube);
+      say(`leader killed: acts again after ${seconds(killedMs)}`);
+      await scaleOperator(operator, 2);
+      const { metadata } = await leaderOf(operator);
+      await operator.run(["delete", `pod/${metadata.name}`, "--wait=false"]);
+      const stoppedMs = await actsAfterMs(kube);
+      say(`leader stopped: acts again after ${seconds(stoppedMs)}`);
+      await scaleOperator(operator, 0);
+      await livesAlone(network);
+      say("no operator: blocks are made, and a deleted pod came back and signs");
+      return {
+        figure: `killed ${seconds(killedMs)}, stopped ${seconds(stoppedMs)}`,
+        pass: killedMs <= KILLED_MS && stoppedMs <= STOPPED_MS,
+        detail: "until a deleted budget is there again; the network went on without any operator",
+      };
+    } finally {
+      await scaleOperator(operator, 1);
+    }
+  });
+}
+
+export const OPERATOR_FAILOVER_BENCHMARKS: readonly Benchmark[] = [
+  {
+    name: "operator.failover",
+    bar: "leader killed: the other acts within 20 s; stopped: within 2 s; none: the network goes on",
+    what: "the loss of the leading operator, and of both",
+    measure: measureFailover,
+  },
+];

@@ -1,0 +1,90 @@
+// operator.upgrade: the operator is upgraded, taken back, and upgraded again under a running network. The earlier one
+// is that of before the last change of what operators make (operator/test/golden), so members are replaced each time.
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { KubeAccess } from "../../tools/network/kube-access.ts";
+import { installOperator, OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { Progress } from "../../tools/progress.ts";
+import { run } from "../../tools/run-command.ts";
+import { waitFor } from "../../tools/wait-for.ts";
+import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import { onOwnCluster, SETTLED_MS, SpreadNetwork } from "./workers.ts";
+
+const INTERVAL_MS = 10_000;
+const GIT_MS = 60_000;
+
+/** Puts the earlier checkout there; its commit. */
+async function checkOutBefore(folder: string): Promise<string> {
+  const git = async (...args: readonly string[]) =>
+    (await run("git", ["-C", fromRoot(), ...args], { timeoutMs: GIT_MS })).stdout.trim();
+  const change = await git("log", "-1", "--format=%H", "--", "operator/test/golden");
+  const commit = await git("rev-parse", "--short", `${change}^`);
+  const archive = join(folder, "checkout.tar");
+  await git("archive", "--output", archive, commit);
+  await run("tar", ["-xf", archive, "-C", folder], { timeoutMs: GIT_MS });
+  return commit;
+}
+
+/** Installs an operator, and waits until it has seen the network and has nothing left to do. */
+async function settleUnder(network: SpreadNetwork, checkout: string): Promise<void> {
+  const { cluster } = network.kube;
+  await installOperator(cluster, new Progress(), checkout);
+  const operator = new KubeAccess(cluster, OPERATOR_NAMESPACE);
+  await operator.run(["rollout", "status", "deployment/timecoin-operator"], {
+    timeoutMs: SETTLED_MS,
+  });
+  const installedMs = Date.now();
+  await waitFor("the operator has seen the network", SETTLED_MS, async () => {
+    const { observedAt = "" } = ((await network.object())?.status ?? {}) as { observedAt?: string };
+    return Date.parse(observedAt) > installedMs ? { done: undefined } : { waiting: observedAt };
+  });
+  await network.isWell();
+}
+
+async function measureUpgrade(say: Say): Promise<Measurement> {
+  const folder = mkdtempSync(join(tmpdir(), "timecoin-before-"));
+  try {
+    const commit = await checkOutBefore(folder);
+    return await onOwnCluster("upgrade-figures", async (kube, product) => {
+      const network = new SpreadNetwork(kube, "demo");
+      await installOperator(kube.cluster, new Progress(), folder);
+      await network.start(product);
+      const treasures = await network.treasures();
+      const longest: number[] = [];
+      for (const [what, checkout] of [
+        ["upgraded", fromRoot()],
+        [`taken back to ${commit}`, folder],
+        ["upgraded again", fromRoot()],
+      ] as const) {
+        const height = await network.height();
+        const before = new Set((await network.pods()).map(({ metadata }) => metadata.uid));
+        await settleUnder(network, checkout);
+        const replaced = (await network.pods()).filter(({ metadata }) => !before.has(metadata.uid));
+        const longestMs = await network.longestIntervalMs(height);
+        say(`${what}: ${replaced.length} pods replaced, longest interval ${seconds(longestMs)}`);
+        longest.push(longestMs);
+      }
+      const isKept = (await network.treasures()) === treasures;
+      const worstMs = Math.max(...longest);
+      return {
+        figure: `longest interval ${seconds(worstMs)}, ${isKept ? "nothing" : "something"} lost`,
+        pass: isKept && worstMs <= INTERVAL_MS,
+        detail: `from ${commit} to this checkout, back, and up again; each time all validators signed afterwards`,
+      };
+    });
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+export const OPERATOR_UPGRADE_BENCHMARKS: readonly Benchmark[] = [
+  {
+    name: "operator.upgrade",
+    bar: "no interval over 10 s, and the same keys, claims and genesis afterwards",
+    what: "the operator is upgraded, taken back and upgraded again under a running network",
+    measure: measureUpgrade,
+  },
+];

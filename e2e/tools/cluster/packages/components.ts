@@ -1,0 +1,178 @@
+// The programs of the cluster as Go builds from the module proxy. What is missing is built together and kept
+// below the cache, in a folder named by the recipe. The server programs are only needed where no image
+// registry answers; kind, kubectl and helm where they are not to be had otherwise.
+// Called by tools.ts and from-packages.ts.
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
+import { join } from "node:path";
+import type { Progress } from "../../progress.ts";
+import { cachedFolder, cachePath, logPath, scratchFolder } from "../cache.ts";
+import { contentKey, keyOfFiles } from "../content-key.ts";
+import { corednsSource, goModOf, writeModule } from "./go-module.ts";
+import { runGo } from "./go-toolchain.ts";
+import { versions } from "../versions.ts";
+
+/** Each program's main package. */
+const packages = {
+  "kube-apiserver": "k8s.io/kubernetes/cmd/kube-apiserver",
+  "kube-controller-manager": "k8s.io/kubernetes/cmd/kube-controller-manager",
+  "kube-scheduler": "k8s.io/kubernetes/cmd/kube-scheduler",
+  "kube-proxy": "k8s.io/kubernetes/cmd/kube-proxy",
+  kubelet: "k8s.io/kubernetes/cmd/kubelet",
+  kubeadm: "k8s.io/kubernetes/cmd/kubeadm",
+  kubectl: "k8s.io/kubernetes/cmd/kubectl",
+  etcd: "go.etcd.io/etcd/server/v3",
+  coredns: "./coredns",
+  "local-path-provisioner": "github.com/rancher/local-path-provisioner",
+  "kube-network-policies": "sigs.k8s.io/kube-network-policies/cmd",
+  kind: "sigs.k8s.io/kind",
+  helm: "helm.sh/helm/v3/cmd/helm",
+} as const;
+
+export type Program = keyof typeof packages;
+
+/** All that a node image from packages needs. */
+export const nodePrograms = Object.keys(packages).filter(
+  (name): name is Program => name !== "kind" && name !== "helm",
+);
+
+/** Tells a hang, never a machine that has other work: ten minutes become an hour there. */
+const buildTimeoutMs = 14_400_000;
+const log = "programs";
+
+const versionFlags = ["component-base/version", "client-go/pkg/version"].flatMap((part) => {
+  const [major = "", minor = ""] = versions.kubernetes.split(".");
+  const values = { gitVersion: `v${versions.kubernetes}`, gitMajor: major, gitMinor: minor };
+  return Object.entries(values).map(([name, value]) => `-X k8s.io/${part}.${name}=${value}`);
+});
+const ldflags = ["-s", "-w", ...versionFlags].join(" ");
+/** Inlining takes about a third of the compiler's time. Only Go's standard library keeps it. */
+const gcflags = ["-gcflags=all=-dwarf=false -l", "-gcflags=std=-dwarf=false"];
+
+/** Where the programs of this recipe are. */
+function programFolder(): string {
+  const key = contentKey({
+    goMod: goModOf([]),
+    coredns: keyOfFiles({ "main.go": corednsSource }),
+    packages: JSON.stringify(packages),
+    gcflags,
+    ldflags,
+    platform: [process.platform, process.arch],
+  });
+  return cachePath(join("programs", key));
+}
+
+/** The path of a program that was built before, or nothing. */
+export function builtProgram(name: Program): string | undefined {
+  const path = join(programFolder(), name);
+  return existsSync(path) ? path : undefined;
+}
+
+/** The folder with the programs; what is missing is built. Errors: CLUSTER_GO_*. */
+export async function ensurePrograms(
+  progress: Progress,
+  names: readonly Program[],
+): Promise<string> {
+  const missing = names.filter((name) => builtProgram(name) === undefined);
+  if (missing.length > 0) {
+    const source = scratchFolder("programs");
+    try {
+      await buildAll(progress, source, missing);
+    } finally {
+      rmSync(source, { recursive: true, force: true });
+    }
+  }
+  return programFolder();
+}
+
+async function buildAll(
+  progress: Progress,
+  source: string,
+  names: readonly Program[],
+): Promise<void> {
+  const what = names.length === 1 ? (names[0] ?? "") : `${names.length} programs`;
+  const groups = buildGroups(names);
+  let total = 0;
+  await progress.step("programs", `fetching the sources of ${what}`, async () => {
+    await writeModule(source);
+    for (const group of groups) total += await countPackages(source, group);
+  });
+  const compiled = lineCounter(logPath(log));
+  const share = () => Math.min(0.99, compiled() / total);
+  await progress.step(
+    "programs",
+    `building ${what} with Go, once`,
+    async () => {
+      for (const group of groups) await build(source, group);
+    },
+    share,
+  );
+}
+
+/**
+ * One build for all, so that both cores are busy to the end. The provisioner is built for itself: it imports
+ * a library by an old spelling of its name, which Go refuses beside the new one.
+ */
+export function buildGroups(names: readonly Program[]): Program[][] {
+  const isApart = (name: Program) => name === "local-path-provisioner";
+  const groups = [names.filter((name) => !isApart(name)), names.filter(isApart)];
+  return groups.filter((group) => group.length > 0);
+}
+
+/** Fetches every module that the programs need; how many packages there are to compile. */
+async function countPackages(source: string, names: readonly Program[]): Promise<number> {
+  const paths = names.map((name) => packages[name]);
+  const args = ["list", "-mod=mod", "-deps", "-f", "{{.ImportPath}}", ...paths];
+  const { stdout } = await runGo({ cwd: source, timeoutMs: buildTimeoutMs, log, args });
+  return stdout.split("\n").length;
+}
+
+async function build(source: string, names: readonly Program[]): Promise<void> {
+  const output = join(source, "output");
+  mkdirSync(output, { recursive: true });
+  const flags = ["-v", "-mod=mod", ...gcflags, "-ldflags", ldflags, "-o", `${output}/`];
+  const paths = names.map((name) => packages[name]);
+  const args = ["build", ...flags, ...paths];
+  await runGo({ cwd: source, timeoutMs: buildTimeoutMs, log, args });
+  for (const name of names) {
+    renameSync(join(output, outputName(packages[name])), join(programFolder(), name));
+  }
+}
+
+/** What Go calls the program of a package: the last part of its path that is no version. */
+export function outputName(path: string): string {
+  const parts = path.split("/").filter((part) => !/^v\d+$/.test(part));
+  return parts.at(-1) ?? "";
+}
+
+/** Counts the lines that a file grows by: Go names each package that it compiles. */
+function lineCounter(path: string): () => number {
+  const before = existsSync(path) ? statSync(path).size : 0;
+  return () => {
+    const added = existsSync(path) ? readFileSync(path).subarray(before) : Buffer.alloc(0);
+    return added.toString("utf8").split("\n").length - 1;
+  };
+}
+
+/** The files that kind's own node image is made of, out of kind's module. */
+export async function ensureKindFiles(progress: Progress): Promise<string> {
+  const { path } = await cachedFolder("programs", `kind-files-${versions.kind}`, async (to) => {
+    await progress.step(
+      "programs",
+      `fetching the node files of kind ${versions.kind}`,
+      async () => {
+        const source = scratchFolder("kind-files");
+        try {
+          await writeModule(source);
+          const module = `sigs.k8s.io/kind@v${versions.kind}`;
+          const args = ["mod", "download", "-json", module];
+          const { stdout } = await runGo({ cwd: source, timeoutMs: 300_000, log, args });
+          const { Dir } = JSON.parse(stdout) as { Dir: string };
+          cpSync(join(Dir, "images/base/files"), to, { recursive: true });
+        } finally {
+          rmSync(source, { recursive: true, force: true });
+        }
+      },
+    );
+  });
+  return path;
+}

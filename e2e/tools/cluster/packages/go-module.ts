@@ -1,0 +1,90 @@
+// The Go module that all programs of the cluster are built in. One module means one version of each library
+// that they share, so it is fetched and compiled once. Its go.mod is written from versions.ts; what that
+// leaves open follows from the modules themselves, and Go checks every sum. Called by components.ts.
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { runGo } from "./go-toolchain.ts";
+import { versions } from "../versions.ts";
+
+const kubernetesModule = "k8s.io/kubernetes";
+const requirements = {
+  [kubernetesModule]: versions.kubernetes,
+  "go.etcd.io/etcd/server/v3": versions.etcd,
+  "github.com/coredns/coredns": versions.coredns,
+  "github.com/rancher/local-path-provisioner": versions.localPathProvisioner,
+  "sigs.k8s.io/kind": versions.kind,
+  "helm.sh/helm/v3": versions.helm,
+  "sigs.k8s.io/kube-network-policies": versions.kubeNetworkPolicies,
+  ...versions.kubeNetworkPoliciesLibraries,
+};
+
+/**
+ * Modules of which a changed copy is built, because their own text does not fit the libraries that all share:
+ * in `file`, what matches `dropped` is left out.
+ * CoreDNS sets a setting that newer libraries have lost, to its default value.
+ * The policy agent requires other versions than the rest has; with ours it compiles as well.
+ */
+const CHANGED = [
+  {
+    module: "github.com/coredns/coredns",
+    version: versions.coredns,
+    folder: "coredns-source",
+    file: "plugin/kubernetes/object/informer.go",
+    dropped: /^\s*RetryOnError:.*\n/m,
+  },
+  {
+    module: "sigs.k8s.io/kube-network-policies",
+    version: versions.kubeNetworkPolicies,
+    folder: "kube-network-policies-source",
+    file: "go.mod",
+    dropped: /^require \([^)]*^\)\n/gm,
+  },
+] as const;
+
+/** The main package of our own. */
+export const corednsSource = join(import.meta.dirname, "packages/coredns/main.go");
+
+/** The modules that a go.mod requires at v0.0.0: parts of Kubernetes, which are released as v0.MINOR.PATCH. */
+export function placeholderModules(goMod: string): string[] {
+  return [...goMod.matchAll(/^\s*(?:require\s+)?(\S+) v0\.0\.0(?:\s|$)/gm)].map(
+    (match) => match[1] ?? "",
+  );
+}
+
+/** The go.mod, with the released versions of Kubernetes' own parts. */
+export function goModOf(parts: readonly string[]): string {
+  const released = versions.kubernetes.replace(/^1\./, "v0.");
+  return [
+    "module timecoin.dev/cluster",
+    "",
+    "go 1.24.0",
+    "",
+    "require (",
+    ...Object.entries(requirements).map(([module, version]) => `\t${module} v${version}`),
+    ")",
+    "",
+    ...CHANGED.map(({ module, folder }) => `replace ${module} => ./${folder}`),
+    ...parts.map((name) => `replace ${name} => ${name} ${released}`),
+    "",
+  ].join("\n");
+}
+
+/** Writes the module into an empty folder. Errors: CLUSTER_GO_*. */
+export async function writeModule(folder: string): Promise<void> {
+  const goMod = join(folder, "go.mod");
+  // Go answers only inside a module, and ours needs the answer.
+  writeFileSync(goMod, "module timecoin.dev/empty\n\ngo 1.24.0\n");
+  const ask = { cwd: folder, timeoutMs: 300_000, log: "programs" };
+  const kubernetes = `${kubernetesModule}@v${versions.kubernetes}`;
+  const known = await runGo({ ...ask, args: ["list", "-m", "-f", "{{.GoMod}}", kubernetes] });
+  for (const { module, version, folder: copy, file, dropped } of CHANGED) {
+    const args = ["mod", "download", "-json", `${module}@v${version}`];
+    const { Dir } = JSON.parse((await runGo({ ...ask, args })).stdout) as { Dir: string };
+    cpSync(Dir, join(folder, copy), { recursive: true });
+    const changed = join(folder, copy, file);
+    writeFileSync(changed, readFileSync(changed, "utf8").replace(dropped, ""));
+  }
+  writeFileSync(goMod, goModOf(placeholderModules(readFileSync(known.stdout.trim(), "utf8"))));
+  mkdirSync(join(folder, "coredns"));
+  cpSync(corednsSource, join(folder, "packages/coredns/main.go"));
+}

@@ -1,0 +1,110 @@
+// What validators earn, as the naive ledger sees it (naive-ledger.ts): each block's time and signers are kept, and
+// every slot is counted anew from the first block. Shares only types with src/ledger.
+
+import type { LedgerParams } from "../../src/ledger/params.ts";
+import { hexOf, little, sha, tag } from "./naive-bytes.ts";
+import { keysOf, type Person } from "./naive-members.ts";
+
+interface PastBlock {
+  readonly timeMs: number;
+  /** Keys that signed the certificate in it, which is of the block before. */
+  readonly signers: readonly string[];
+  /** Keys that are registered after it. */
+  readonly members: readonly string[];
+}
+
+/** The next block, and what there is before it. */
+export interface PayDay {
+  readonly timeMs: number;
+  readonly proposer: string;
+  readonly feePot: bigint;
+  /** Coins of every kind. */
+  readonly all: bigint;
+  /** Who is registered once the block is applied. */
+  readonly people: readonly Person[];
+}
+
+type Pay = readonly [address: string, value: bigint];
+
+export class NaiveRewards {
+  readonly #rules: LedgerParams;
+  readonly #blocks: PastBlock[];
+
+  constructor(rules: LedgerParams, blocks: readonly PastBlock[] = []) {
+    this.#rules = rules;
+    this.#blocks = [...blocks];
+  }
+
+  copy(): NaiveRewards {
+    return new NaiveRewards(this.#rules, this.#blocks);
+  }
+
+  add(block: PastBlock): void {
+    this.#blocks.push(block);
+  }
+
+  #slotOf(timeMs: number): number {
+    return Math.floor((timeMs - this.#rules.genesisTimeMs) / this.#rules.rewardSlotMs);
+  }
+
+  #partsOf(one: Person): number {
+    return keysOf(one).reduce((sum, key) => sum + this.#countOf(key), 0);
+  }
+
+  /** In the last block's slot. */
+  #countOf(key: string): number {
+    const slot = this.#slotOf(this.#blocks.at(-1)?.timeMs ?? this.#rules.genesisTimeMs);
+    return this.#blocks.filter(
+      ({ timeMs, signers }) => this.#slotOf(timeMs) === slot && signers.includes(key),
+    ).length;
+  }
+
+  /** The last height that a key has signed, as blocks show it; 0 for none. */
+  lastSigned(key: string): number {
+    return Math.max(
+      0,
+      this.#blocks.findLastIndex(({ signers }) => signers.includes(key)),
+    );
+  }
+
+  /** Their part of the validators' state. Who had left the registry when this slot began is forgotten. */
+  bytes(): Buffer {
+    const slot = this.#slotOf(this.#blocks.at(-1)?.timeMs ?? this.#rules.genesisTimeMs);
+    const first = this.#blocks.find(({ timeMs }) => this.#slotOf(timeMs) === slot);
+    const keys = [...new Set(this.#blocks.flatMap(({ signers }) => signers))].sort();
+    const kept = keys.filter((key) => first?.members.includes(key) || this.#countOf(key) > 0);
+    return Buffer.concat(
+      kept.flatMap((key) => [
+        Buffer.from(key, "hex"),
+        little(this.#countOf(key), 4),
+        little(this.lastSigned(key), 8),
+      ]),
+    );
+  }
+
+  /** Who gets what in the next block, and how much of it is new. */
+  due({ timeMs, proposer, feePot, all, people }: PayDay): { pays: Pay[]; minted: bigint } {
+    const last = this.#blocks.at(-1)?.timeMs ?? this.#rules.genesisTimeMs;
+    const earning = people.filter((one) => one.guilty === 0 && this.#partsOf(one) > 0);
+    const room = 2n ** 64n - 1n - all;
+    const minted = this.#rules.slotReward > room ? room : this.#rules.slotReward;
+    const total = feePot + minted;
+    if (this.#slotOf(timeMs) === this.#slotOf(last) || earning.length === 0 || total === 0n)
+      return { pays: [], minted: 0n };
+    const weightOf = (one: Person) => BigInt(this.#partsOf(one) * one.power);
+    const weights = earning.reduce((sum, one) => sum + weightOf(one), 0n);
+    const shares = earning.map((one): Pay => [one.owner, (total * weightOf(one)) / weights]);
+    const paid = shares.reduce((sum, [, value]) => sum + value, 0n);
+    shares.push([people.find((one) => keysOf(one).includes(proposer))?.owner ?? "", total - paid]);
+    const owners = [...new Set(shares.map(([owner]) => owner))].sort();
+    const pays = owners.map((owner): Pay => {
+      const own = shares.filter(([other]) => other === owner);
+      return [owner, own.reduce((sum, [, value]) => sum + value, 0n)];
+    });
+    return { pays: pays.filter(([, value]) => value > 0n), minted };
+  }
+}
+
+/** Where the `index`th coin stands that a block pays out by itself. */
+export const payKey = ([address, value]: Pay, height: number, index: number): string =>
+  `${hexOf(sha(tag("TIME/payout/1"), little(height, 8), little(value, 8), Buffer.from(address, "hex")))}/${index}`;
