@@ -1,8 +1,9 @@
-// Two verified commit certificates for one height and different blocks: more than f validators broke the
-// protocol. This names who (docs/protocol.md#forks). In one round whoever signed both is guilty by that alone, at
-// least f + 1 of them. Over two rounds nobody is guilty by the certificates: who precommitted the one
-// and later the other changed its lock, which is right with a PoLC for the second block, so each is to be
-// asked for it. Pure; the driver calls it before it halts, and the simulator after an f + 1 run.
+// Names the validators behind a fork (docs/protocol.md#forks). Two verified commit certificates for different blocks at
+// one height mean that more than f validators broke the protocol.
+// - Same round: every validator that signed both is guilty. There are at least f + 1 of them.
+// - Different rounds: the certificates prove nobody guilty. A validator that signed both has changed its lock. That is
+//   allowed with a PoLC for the second block, so each such validator must be asked for its PoLC.
+// Pure. The driver calls it before it halts. The simulator calls it after a run with f + 1 faulty validators.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { type Certificate, PRECOMMIT } from "../types/chain.ts";

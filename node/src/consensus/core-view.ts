@@ -1,8 +1,9 @@
-// What may be asked about the height in progress: the only sight of the core's state from outside. Effects
-// say what is to be done. What is held is asked here instead, when a message comes or a peer wants
-// something: effects for that would make each asker keep a copy of the core's rules, and keep it true.
-// Nothing here changes the state, and no answer may be changed or kept beyond the next input, but for
-// blocks, votes and certificates, which nobody ever changes.
+// A read-only view of the height in progress. It is the only way to read the core's state from outside. Effects tell
+// the driver what to do; this view tells it what the core holds. Without the view, each caller would need its own
+// correct copy of the core's rules.
+//
+// Callers must not change an answer, or keep it beyond the next input. Blocks, votes and certificates may be kept,
+// because they never change.
 //
 // Made by the core loop of the driver. Asked by whatever judges, answers or passes on messages, and by the
 // status. From a decision until the next height is entered it speaks of the height that was decided.
@@ -73,7 +74,7 @@ export class CoreView {
     return power;
   }
 
-  /** The own last votes of this height. */
+  /** This node's last votes of this height. */
   get ownVotes(): readonly Vote[] {
     const { ownPrevote, ownPrecommit } = this.#state();
     return [ownPrevote, ownPrecommit].filter((vote) => vote !== undefined);

@@ -1,7 +1,7 @@
-// A polka for a block that is not held (docs/protocol.md#saying-again): the block is asked for, so that it can become
-// the valid value, or be locked on while the round lasts. Asked for once it is plain that the round's
-// proposal does not come by itself, for the highest polka only, once, and again with each rebroadcast.
-// The answer is a proposal like any other; called by settle, after all other rules.
+// Requests the block of a polka when this node lacks it (docs/protocol.md#saying-again). The block can then become the
+// valid value, or be locked on while the round lasts. Only the block of the highest polka is requested. The request
+// waits until it is clear that the round's proposal will not arrive by itself. It is repeated with each rebroadcast.
+// The answer is an ordinary proposal. Called by settle, after all other rules.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";

@@ -1,7 +1,8 @@
-// A proposal arrives. It is judged once, on arrival, as its timeliness is that of arrival. What is
-// under the leader's signature counts against the leader: a bad block, a header that is not its own,
-// a wrong time, a second proposal: prevote nil at once. What is not (who sent it, the PoLC beside it)
-// counts against the sender only: such a message is noted and dropped, and a good copy may follow.
+// Handles a proposal. It is judged once, on arrival, because the time of arrival decides whether it is timely.
+// - A fault in what the leader signed counts against the leader: a bad block, a header that is not its own, a wrong
+//   time, or a second proposal. The node prevotes nil at once.
+// - The leader's signature does not cover the sender or the attached PoLC. A fault there counts against the sender
+//   only. The message is noted and dropped, and a good copy may follow.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { type BlockHeader, type Certificate, PREVOTE, type UnixMs } from "../types/chain.ts";

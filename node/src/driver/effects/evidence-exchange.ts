@@ -1,7 +1,7 @@
-// Evidence on its way into a block: what the core noticed, and what the votes of a decided height show
-// later, is put into the form that anyone can verify, shown to the other validators, and offered to the
-// next block built here. And what follows from it on the links: who was ejected is a peer no longer
-// (docs/protocol.md#evidence, docs/adr/0012). The own key is never accused here: that is for others.
+// Brings evidence into a block (docs/protocol.md#evidence, docs/adr/0012). Evidence comes from the core, or later from
+// the votes of a decided height. It is put into a form that anyone can verify. Then it is sent to the other validators
+// and offered to the next block that this node builds. An ejected validator stops being a peer. A node never accuses
+// its own key: it leaves that to the others.
 
 import { newEvidence } from "../../codec/evidence.ts";
 import { toHex } from "../../codec/hex.ts";

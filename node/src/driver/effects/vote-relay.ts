@@ -3,15 +3,15 @@
 // block goes to the round's leader only, which shows the polka and the commit to all: 5 delays, and a
 // few n messages.
 //
-// A leader that keeps silent costs no more than one T_rebroadcast: nil votes and all that belongs to
-// later rounds go to everybody, and from the first rebroadcast of a height on so does everything in it; or
-// from f + 1 nil prevotes on, as no block of round 0 can be decided then.
-// A precommit also goes to the leader of the next height, which puts all that it holds into its block.
+// A silent leader costs at most one T_rebroadcast. Nil votes and all messages of later rounds go to everybody. After
+// the first rebroadcast of a height, all its messages do. The same holds after f + 1 nil prevotes, because no block of
+// round 0 can be decided then. A precommit also goes to the leader of the next height, which puts all precommits that
+// it holds into its block.
 //
-// A commit certificate goes to validators that are not known to have decided. Where everybody hears everybody they
-// decide by the votes themselves and say so with their next status, so it waits for that first. Who has learned of it from
-// a certificate does not pass it on while votes are relayed: that would be n² again, and whoever the
-// leader left out hears our height from our status and fetches the block.
+// A commit certificate goes to validators that are not known to have decided. In a full mesh they decide from the votes
+// and say so in their next status, so this node waits for that first. While votes are relayed, a node that received the
+// commit certificate does not pass it on: that would be n² messages again. A validator that the leader left out learns
+// our height from our status and fetches the block.
 
 import type { HeightContext } from "../../consensus/api.ts";
 import { isCommit } from "../../consensus/conflict.ts";
@@ -105,7 +105,7 @@ export class VoteRelay {
   }
 
   /**
-   * More than f power prevoted nil: a block can no longer gather q prevotes, and only who sees them all can
+   * More than f power prevoted nil: a block can no longer gather q prevotes, and only a node that sees them all can
    * prove it. So each shows its own, which only the leader has, and the round ends without a rebroadcast.
    */
   #spread(height: Height): void {

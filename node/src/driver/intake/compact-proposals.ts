@@ -1,14 +1,16 @@
-// Compact proposals on their way to a block: transactions come from the pool, what is missing from a
-// peer that showed the proposal, and after a deadline from the others and from validators that have voted
-// for it. Over links that are dead one way, a peer that cannot hear the question is asked last. A
-// block is complete when every id has its transaction; as the ids are those of the header's txRoot, it
-// is then the leader's block, and it goes the way of a whole proposal. One that stays incomplete is
-// never handed on, so never voted for, and costs nobody a link; bodies of other transactions than those
-// asked for cost the sender its link.
+// Rebuilds blocks from compact proposals. Transactions come from the pool. Missing ones are requested from a peer that
+// sent the proposal. After a deadline the node asks the other senders, and validators that voted for the block. A link
+// may work in one direction only, so a peer that cannot hear the request is asked last.
 //
-// Bounds: two proposals a round (a leader that signs more is caught by two), of the rounds near the current
-// one: so the leaders of other rounds cannot take a leader's place; MAX_ASKS questions each; a block's transactions together no more than MAX_BLOCK_BYTES. An answer counts only
-// from the peer that was asked, under the id of its request, and once; it may come after the deadline.
+// A block is complete when every id has its transaction. The ids match the header's txRoot, so it is the leader's
+// block. It is then handled like a whole proposal. An incomplete block is never handed on or voted for, and no peer is
+// punished for it. A peer that sends other transactions than those requested loses its link.
+//
+// Bounds:
+// - Two proposals per round, for rounds near the current one. Two are enough to convict a leader that signs more. The
+//   bound is per round, so one leader cannot use up the places of another.
+// - MAX_ASKS requests per proposal, and MAX_BLOCK_BYTES of transactions per block.
+// - An answer counts once, and only from the peer that was asked, with the id of the request. It may be late.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import { transactionSizeBytes } from "../../codec/chain.ts";
@@ -38,12 +40,12 @@ interface Pending {
   readonly found: (Transaction | undefined)[];
   /** The places in `found` that the pool could not fill. */
   readonly missing: readonly number[];
-  /** Who showed it, by id, the first one first: asked before others. */
+  /** The peers that showed it, by id, the first one first: asked before others. */
   readonly senders: Set<string>;
   /** Asked since everybody had been asked. */
   readonly asked: Set<string>;
   asks: number;
-  /** Who may answer, by request id. */
+  /** The peer that may answer, by request id. */
   readonly open: Map<number, string>;
   timer: Timer | undefined;
 }
@@ -197,8 +199,8 @@ export class CompactProposals {
   }
 
   /**
-   * Who showed it first, then who has voted for the block, and those that cannot hear the question last; all
-   * over again where all were asked.
+   * First the peers that showed it, then those that have voted for the block, and those that cannot hear the question
+   * last; all over again where all were asked.
    */
   #nextPeer(pending: Pending): string | undefined {
     const { peers, reach } = this.#parts;

@@ -3,10 +3,10 @@
 // peer sends makes this throw. Frames come in the order of work-order.ts, which also keeps those of consensus
 // away that no validator's link brings, but for the few that are only judged (stranger-words.ts).
 //
-// Messages of the height in progress go in at once; of a few heights ahead they wait in FutureFrames, as
-// does height 1 of a node that may not begin it: a vote asked for too early would be lost for good. Of the
-// past only votes of the height decided last matter, what shows another block there, and how late a proposal
-// is: the sender of anything older learns the height from our status.
+// Messages of the height in progress go in at once. Messages of the next few heights wait in FutureFrames. So do those
+// of height 1 while the node may not begin it, because a vote requested too early would be lost permanently. From past
+// heights only three things matter: votes of the last decided height, signs of a different block, and the delay of a
+// proposal. A peer that sends anything older learns our height from our status.
 
 import type { Message } from "../../codec/frames.ts";
 import type { Clock, Metrics, Peer } from "../../ports.ts";

@@ -1,9 +1,14 @@
-// What peers that are no validators say in validators' names. Consensus takes nothing of it (voter-links.ts). But
-// an honest follower shows what it has verified itself, so what does not verify was forged by who sent it: that
-// costs the link. Looked at is one frame of each link in EVERY_MS, within the strangers' share of work: the rest
-// is dropped by its first byte. The first one comes EVERY_MS after a link began with it: a forger that is banned
-// at once is back at once with another key, and a handshake costs more than all that it sends meanwhile. Only what is signed and small is looked at, of heights whose validators are known.
-// Called by work-order.ts (which frame) and by the inbound gate (what it says).
+// Checks votes and certificates that come from peers that are not validators. Consensus uses none of them
+// (voter-links.ts). An honest follower sends only what it has verified. So a message that does not verify was forged by
+// its sender, and the sender loses its link.
+//
+// One frame per link is checked every EVERY_MS, within the strangers' share of work. The others are dropped by their
+// first byte. Only small signed messages are checked, and only for heights whose validators are known.
+//
+// Checks begin EVERY_MS after a link's first such frame. A forger that was banned at once would return at once with
+// another key. That handshake would cost more than all the frames that it sends meanwhile.
+//
+// Called by work-order.ts to choose a frame, and by the inbound gate to judge it.
 
 import type { Message, MessageType } from "../../codec/frames.ts";
 import type { Clock, Peer } from "../../ports.ts";

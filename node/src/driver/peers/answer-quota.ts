@@ -1,11 +1,12 @@
-// What validators get that ask for a block in progress: proposals (proposal-fetch.ts) and transactions
-// (block-bodies.ts) out of one budget for each of them. It refills with time and not with the height: the
-// height may wait for the very node that has used it up. What the link does not take is not charged.
+// Limits the answers to validators that ask for a block in progress. Each validator has one budget for both proposals
+// (proposal-fetch.ts) and transactions (block-bodies.ts). Other peers get no answer. A budget refills with time, not
+// with the height: the height may be waiting for the node that has used up its budget.
 //
-// Bounds: BURST_BYTES at once and BYTES_PER_SECOND from then on, to each validator, and one answer of debt;
-// nobody else is answered. An answer counts for LEAST_BYTES at least, as looking it up costs, too. After one
-// that the link did not take, none is made for PAUSE_MS. MAX_KEPT budgets are remembered, also of peers that
-// are gone, so that a new link brings no new budget.
+// Bounds:
+// - Each validator gets BURST_BYTES at once, then BYTES_PER_SECOND. It may exceed its budget by one answer.
+// - An answer counts as at least LEAST_BYTES, because looking it up has a cost too.
+// - An answer that the link does not take is not charged. That validator then gets no answer for PAUSE_MS.
+// - MAX_KEPT budgets are remembered, including those of disconnected peers. So a new link brings no new budget.
 
 import type { Message } from "../../codec/frames.ts";
 import type { Clock, Peer } from "../../ports.ts";

@@ -1,7 +1,7 @@
-// Answers to who asks for decided blocks: one block read a piece, so that nothing waits for 64 of them. An
-// answer begins only where the link has room for it.
+// Answers peers that ask for decided blocks. Each piece of work reads one block, so that nothing waits for 64 reads. An
+// answer begins only if the link has room for it.
 //
-// Bounds: MAX_SYNC_BLOCKS blocks and MAX_SYNC_ANSWER_BYTES an answer; MAX_QUEUED_BYTES wait for a peer before
+// Bounds: MAX_SYNC_BLOCKS blocks and MAX_SYNC_ANSWER_BYTES per answer; MAX_QUEUED_BYTES wait for a peer before
 // one begins, MAX_STRANGERS_BYTES for all peers that are no validators. Called by the intake's work lanes.
 
 import { certifiedBlockSizeBytes } from "../../codec/chain.ts";

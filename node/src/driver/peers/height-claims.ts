@@ -1,12 +1,13 @@
-// Catches peers that claim a height which does not exist. Who claims height H says that every block up to H was
-// final at that moment. A block at H or below whose own time lies well after that moment was made later: so the
-// claim was a lie. Honest peers cannot be caught, as they claim only what they hold: not slow ones, not those that
-// come out of a partition or a restart, and not those that are far ahead of this node while it catches up.
+// Catches peers that claim a height which does not exist. A peer that claims height H says that every block up to H is
+// already final. If a block at H or below has a much later timestamp than the claim, the claim was a lie. An honest
+// peer is never caught, because it claims only blocks that it holds. This is also true if it is slow, returns from a
+// partition or a restart, or is far ahead of this node. Validators are not judged here.
 //
-// That rests on two things. At most f of the validators lie, so there is one block of a height, and its time is
-// within the precision of honest clocks. And the own clock is good: while the validators' clocks do not
-// say so, or where it was set meanwhile, nobody is judged. Nor is anybody by a block from ahead of all clocks:
-// these were set back, and it may be older than it says. Validators are not judged here.
+// This rests on two assumptions:
+// - At most f validators lie. So each height has one block, and its time is within the precision of honest clocks.
+// - This node's clock is right. No peer is judged unless the validators' clocks confirm that. Nor is a peer judged if
+//   the clock was set after its claim.
+// A block whose time is ahead of all clocks is not used. The clocks were set back, so it may be older than it says.
 //
 // Bound: one claim for each link. Called with each status, and whenever the head moves.
 
@@ -18,7 +19,7 @@ import type { Punish } from "./penalties.ts";
 
 /** A lie by less than this is not told from a clock that is a little off; nor does it harm. */
 const SLACK_MS = 10_000;
-/** The own clock, that of the validators, and the time of a block: each may be off by the precision. */
+/** This node's clock, that of the validators, and the time of a block: each may be off by the precision. */
 const CLOCKS = 4;
 
 interface Claim {

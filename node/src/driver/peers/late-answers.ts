@@ -1,6 +1,6 @@
-// Questions for transactions that got no answer in their time (tx-wants.ts). A slow peer may still answer: then
-// the bodies count, and it has longer from then on. Who goes on announcing and leaves its question unanswered is a
-// liar. A link that is silent is none: it may be cut off, and whoever is behind it knows nothing of the question.
+// Tracks requests for transactions that were not answered in time (tx-wants.ts). A slow peer may still answer. Its
+// transactions then count, and it gets more time from then on. A peer that keeps announcing but does not answer is a
+// liar. A silent peer is not a liar: its link may be cut, so that it never saw the request.
 //
 // Bound: MAX_LATE questions of each link. Pure; the caller brings the time. Called by tx-relay.ts.
 
@@ -70,7 +70,7 @@ export class LateAnswers {
     return nowMs - last.sinceMs < peer.patienceMs;
   }
 
-  /** Who has lied, and the ids that did not come; each question once. */
+  /** The peers that have lied, and the ids that did not come; each question once. */
   lies(nowMs: number): readonly { readonly peerId: string; readonly ids: ReadonlySet<HashHex> }[] {
     const lies: { peerId: string; ids: ReadonlySet<HashHex> }[] = [];
     for (const [peerId, { late, patienceMs }] of this.#peers) {

@@ -1,7 +1,6 @@
-// The middle of what was measured lately, of the answers of a link and of the votes of a validator. What
-// RFC 6298 smooths by moving averages is taken from medians here: one late answer in a hundred would stretch
-// every timeout for seconds, and these do not see it. What has become slow or fast is believed when half of
-// the window says so.
+// The median of recent measurements, for the answers of a link and for the votes of a validator. RFC 6298 uses moving
+// averages instead. With those, one late answer in a hundred would stretch every timeout for seconds. A median ignores
+// that answer. It follows a change in speed once half of the window shows the change.
 
 /** Samples that count. Odd, so that there is one in the middle. */
 const WINDOW = 9;

@@ -1,7 +1,7 @@
-// Joining by snapshot, first: which one? The highest below the trusted block, once the peers had time to answer;
-// of validators, where any of them offers one. What they offer is not looked at before the header of its block is
-// proven. Where nobody offers one, the node follows from block 1, once a peer has given it that block: what peers
-// claim to have costs nothing.
+// Joining by snapshot, step 1: choose the snapshot. The node gives its peers time to answer. Then it takes the highest
+// snapshot below the trusted block. If any validator offers one, only validators' offers count. An offer is not checked
+// until the header of its block is proven. If no peer offers a snapshot, the node follows the chain from block 1. It
+// first waits until a peer has sent that block, because any peer can claim to have it.
 
 import type { CertifiedBlock, Height } from "../../types/chain.ts";
 import type { JoinedPeer } from "./joined-peers.ts";

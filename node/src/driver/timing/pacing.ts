@@ -3,15 +3,17 @@
 // later ones back: what it took beyond its time is made up by the next one, which does not wait. No more
 // than that: a chain that stood still does not run through empty blocks to catch up.
 //
-// What ends the wait early, so that validators begin together, and so that nobody drives the pace of empty
-// blocks: a transaction in the own pool; a valid proposal of round 0 that holds one; votes of more than f
-// power at this height (CoreView.othersPower), of which one is honest and began in time. An empty proposal does not,
-// nor one of a later round, whoever made it. So two starts of the first honest validator lie at least
-// emptyBlockIntervalMs apart where no transaction waits.
+// Validators should begin together, and no validator should control the pace of empty blocks. So only three things end
+// the wait early:
+// - a transaction in this node's pool;
+// - a valid proposal of round 0 that holds a transaction;
+// - votes of more than f power at this height (CoreView.othersPower). One of those voters is honest and began in time.
+// An empty proposal does not end the wait, nor does a proposal of a later round. So while no transaction waits, two
+// starts of the first honest validator are at least emptyBlockIntervalMs apart.
 //
-// Who began before the leader counts from the leader's start on, told by the block's stamp (Pace.received):
-// it would otherwise stay early for ever and give up each round before its proposal comes. That moves the
-// own start later only, and never beyond now. Called by the driver.
+// A node that began before the leader counts from the leader's start, which is the block's timestamp (Pace.received).
+// Otherwise it would always stay early, and give up each round before the proposal arrives. This only moves the node's
+// start later, and never into the future. Called by the driver.
 
 import type { Input } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";

@@ -1,19 +1,23 @@
-// Looks for a second block at one height. Between certified blocks there is no choice: two commit
-// certificates of one height for different blocks mean that more than f validators broke the protocol, and
-// the node must stop (docs/adr/0013). Called with every certificate that arrives, with each status, and
-// with each decision.
+// Detects a fork: two commit certificates for different blocks at one height. A fork means that more than f validators
+// broke the protocol. The node cannot choose between the blocks, so it must stop (docs/adr/0013). Called with each
+// certificate that arrives, each status and each decision.
 //
-// Heights that lie the evidence age or more below the head are not looked at: their validators may have
-// left and have their bonds back, so their keys may sign what they like and must not stop anybody.
+// Heights that are `evidenceAgeBlocks` or more below the head are ignored. Their validators may have left and got their
+// bonds back. Their keys can then sign anything at no cost, so they must not be able to stop a node.
 //
-// A status that names another block than ours proves nothing: its sender is asked for the block with its
-// certificate, and others beside it. Who claims one and cannot show its certificate, or does not answer,
-// made it up, and is treated as one that broke the protocol. Nothing but a verified certificate ever
-// stops a node.
+// A peer's status may name a block that differs from ours. This is only a claim, and that peer is the claimer. The node
+// asks the claimer, and some other peers, for the block with its certificate. A claimer that does not show the
+// certificate, or does not answer, is punished for breaking the protocol. Only a verified certificate stops the node.
 //
-// Bounds: one question a link to who claimed, whatever else it claims meanwhile; MAX_OPEN to others, one
-// for each height and peer, ASKED peers for a claim. A question ends with its answer, its link or after
-// ANSWER_MS.
+// Bounds:
+// - Each claimer has at most one open question about its own claim. Its further claims are ignored meanwhile.
+// - At most ASKED peers are asked per claim, including the claimer.
+// - At most MAX_OPEN questions to the other peers are open in total, and at most one per peer and height.
+// - A question ends when it is answered, when its link closes, or after ANSWER_MS.
+//
+// Example, with ASKED = 3 and MAX_OPEN = 16: peer A claims a different block at height 90. The node asks A, B and C for
+// block 90. Only the questions to B and C count towards the 16. If 16 were already open, only A would be asked. If A
+// claims height 91 before it answers, that claim is ignored. If nobody answers in time, only A is punished.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import { analyseConflict, isCommit, isConflict } from "../../consensus/conflict.ts";
@@ -134,7 +138,7 @@ export class ForkWatch {
     this.#open = this.#open.filter(({ peer }) => peer.id !== peerId);
   }
 
-  /** From time to time: questions end, and who claimed and never answered goes. */
+  /** Called periodically. Ends overdue questions, and punishes each claimer that did not answer. */
   check(): void {
     const nowMs = this.#parts.clock.monotonicMs();
     const isOver = ({ sentAtMs }: Question): boolean => nowMs - sentAtMs >= ANSWER_MS;

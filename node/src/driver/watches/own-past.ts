@@ -1,6 +1,7 @@
-// What the node finds of its own past signatures, told to SignHold: a log that does not reach the last of
-// them, and certificates that hold one which the sign state does not know. Called by the driver, after the
-// replay and with each block.
+// Looks for this node's past signatures, and reports two findings to SignHold:
+// - a log that ends before the last signature;
+// - a certificate with a signature of this node that the sign state does not know.
+// Called by the driver, after the replay and with each block.
 
 import type { LastingSigner, Log } from "../../ports.ts";
 import type { DecidedBlock } from "../chain/block-run.ts";

@@ -1,7 +1,7 @@
-// Notices that the chain stands still while this validator may not sign for want of a memory of its past
-// (docs/adr/0015). It waits for blocks then, and where more than f validators wait like that, the blocks
-// that they wait for cannot come. No node can end that by itself: this says so, in the log once a height
-// and in the status, and names the way out. Asked by the driver on each tick.
+// Notices that the chain stands still while this validator may not sign because it lacks a record of its past
+// (docs/adr/0015). Such a validator waits for blocks. If more than f validators wait like that, no block can come. No
+// node can end this by itself. This module reports the problem and its remedy in the status, and once per height in the
+// log. Called by the driver on each tick.
 
 import type { Clock, Log } from "../../ports.ts";
 import type { Height } from "../../types/chain.ts";
