@@ -1,7 +1,7 @@
 // What does not follow the rows of layers.ts yet, import by import. Looked at by layers.test.ts, too: one that is gone
 // must go from here.
 
-/** Imports against the rules that still stand, each with why. One that is gone must go from here, too. */
+/** Imports against the rules that still stand, each with its reason. An import that is gone must go from here, too. */
 export const EXCEPTIONS: readonly {
   readonly from: string;
   readonly to: string;

@@ -15,7 +15,7 @@ const sha256 = (content) => createHash("sha256").update(content).digest("hex");
 const wanted = sha256(readFileSync(join(root, "package-lock.json")));
 const isReady = () => existsSync(stamp) && readFileSync(stamp, "utf8") === wanted;
 
-// Who has run `npm ci` or `npm install` by hand need not wait for it again.
+// A user who has run `npm ci` or `npm install` by hand need not wait for it again.
 if (!isReady() && isInstalled()) writeFileSync(stamp, wanted);
 if (!isReady()) {
   const lock = join(tmpdir(), `timecoin-setup-${sha256(root).slice(0, 16)}.pid`);

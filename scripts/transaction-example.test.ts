@@ -1,5 +1,5 @@
 // The worked example of docs/reference/rpc.md, made again with nothing of the node's code: bytes by hand, and
-// hashes and signatures by node:crypto. Who follows the page gets what the node takes.
+// hashes and signatures by node:crypto. A user who follows the page gets what the node takes.
 
 import { createHash, createPrivateKey, createPublicKey, sign } from "node:crypto";
 import { readFileSync } from "node:fs";

@@ -21,7 +21,7 @@ const POLL_MS = 50;
 
 interface Caught {
   readonly elapsedMs: number;
-  /** Of the whole process, its start included. */
+  /** CPU time of the whole process, its start included. */
   readonly cpuMs: number;
   readonly residentMiB: number;
 }

@@ -1,5 +1,5 @@
 // A real node joins by snapshot: it takes the state from its peers, follows from there, and signs. Old blocks are
-// dropped where the configuration says so. Who is given a wrong block to trust follows nobody.
+// dropped where the configuration says so. A node that is given a wrong block to trust follows nobody.
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";

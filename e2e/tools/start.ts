@@ -24,7 +24,7 @@ try {
   const workers = Number(values.workers);
   const images = [nodeImage().spec, operatorImage().spec];
   const cluster = await ensureCluster({ name, yes, workers, progress, images });
-  // Who starts a second time meanwhile finds a network that works, not a half one.
+  // A user who starts a second time meanwhile finds a network that works, not a half one.
   await withCacheLock(progress, async () => await startNetwork(cluster, progress));
 } catch (error) {
   console.error(formatFailure(error));

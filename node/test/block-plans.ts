@@ -65,8 +65,8 @@ const orNone = <T extends string>(faults: readonly T[], weight: number) =>
 const REQUEST_FAULTS = ["otherSigner", "otherInput", "short", "nodeKey", "notAdmitted"] as const;
 
 /**
- * What a transaction asks for of its validator: one of the genesis (0 to 3), or one that may join (from 4 on). Who
- * rotates takes the next one's key.
+ * What a transaction asks for of its validator: one of the genesis (0 to 3), or one that may join (from 4 on).
+ * A validator that rotates takes the next one's key.
  */
 export interface RequestPlan {
   readonly fault: (typeof REQUEST_FAULTS)[number] | "none";

@@ -30,7 +30,7 @@ import { tracedSigner } from "./traced-signer.ts";
 
 /**
  * One memory of good signatures for all nodes of a test file: each signature is truly verified, once
- * instead of once a node and run, which was half of what these tests cost.
+ * instead of once per node and run, which was half of what these tests cost.
  */
 const { verify } = createVerifiedCache(verifySignature);
 

@@ -178,7 +178,7 @@ export class NaiveLedger {
     return { feePot: this.feePot, all: this.supply() + this.feePot + this.bonds() };
   }
 
-  /** The validators move on, who has been gone for long enough is paid off, and a new slot pays for the last. */
+  /** The validators move on, members gone for long enough are paid off, and a new slot pays for the last. */
   #advance(block: RootlessBlock, before: { feePot: bigint; all: bigint }): void {
     const { timestampMs: timeMs } = block.header;
     const proposer = hexOf(block.header.proposer);

@@ -201,7 +201,7 @@ export class NaiveMembers {
     const epochOf = (at: number) => Math.floor((at - 1) / 60);
     const moves = this.people().flatMap(({ registered, joins, leaves, guilty, isSilent }) => [
       ...(registered > 0 && joins !== NONE ? [joins - 2] : []),
-      // Who never came does not leave, and who is thrown out does not go. An exit before that counts.
+      // A member that never came does not leave, and a member that is thrown out does not go. An exit before that counts.
       ...(joins !== NONE && leaves !== NONE && leaves !== guilty + 2 && isSilent !== true
         ? [leaves - 2]
         : []),

@@ -67,7 +67,7 @@ export class NaiveRewards {
     );
   }
 
-  /** Their part of the validators' state. Who had left the registry when this slot began is forgotten. */
+  /** Their part of the validators' state. A member that had left the registry when this slot began is forgotten. */
   bytes(): Buffer {
     const slot = this.#slotOf(this.#blocks.at(-1)?.timeMs ?? this.#rules.genesisTimeMs);
     const first = this.#blocks.find(({ timeMs }) => this.#slotOf(timeMs) === slot);

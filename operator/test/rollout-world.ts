@@ -221,7 +221,7 @@ export class RolloutWorld {
   #checkStop(seat: Seat): void {
     const others = this.#seats.filter((each) => each !== seat);
     const { disruption } = this.#facts.network.spec;
-    // One that has only just begun to sign is taken for silent.
+    // A member that has only just begun to sign is taken for silent.
     const isSeenSigning = (seat.pod?.signedAtMs ?? 0) >= this.#nowMs - 2_000;
     const reserve = isSeenSigning ? (disruption.reserve ?? 1) : 0;
     const needed = Math.min(others.length, this.#quorum + reserve);

@@ -25,7 +25,7 @@ export async function watched(chain: Chain, use: () => Promise<void>): Promise<S
   let known = await chain.height();
   const follow = async (): Promise<void> => {
     for (; !over.signal.aborted; await sleep(LOOK_MS)) {
-      // One that is busy may not answer in time.
+      // A node that is busy may not answer in time.
       const height = await chain.height().catch(() => known);
       const nowMs = performance.now();
       for (; known < height; known++) blocksMs.set(known + 1, nowMs);

@@ -8,7 +8,7 @@ import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
 export interface Room {
   /** Pods that the nodes take beside those that run. */
   readonly pods: number;
-  /** Of the machine behind the nodes; undefined where it cannot be asked. */
+  /** The resources of the machine behind the nodes; undefined where it cannot be asked. */
   readonly machine?: {
     readonly cores: number;
     readonly memoryMiB: number;

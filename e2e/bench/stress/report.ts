@@ -35,7 +35,7 @@ export interface Row {
 }
 
 const BLOCK_MS = 2_000;
-/** Of the interval that the genesis asks for. */
+/** A multiple of the interval that the genesis asks for. */
 const MOST_LATE = 1.1;
 const QUORATE_MS = 60_000;
 const READY_MS = 90_000;

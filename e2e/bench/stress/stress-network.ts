@@ -25,7 +25,7 @@ interface NetworkFile {
   };
 }
 
-/** Who owns the coins of the genesis. */
+/** The account that owns the coins of the genesis. */
 export class Payer {
   readonly #seed = randomBytes(32);
 

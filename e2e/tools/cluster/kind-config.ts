@@ -8,7 +8,7 @@ export interface KindShape {
 /** The pod network of all nodes together: kind's default. */
 export const podSubnet = "10.244.0.0/16";
 const maxPods = 300;
-/** A /23 a node: 510 addresses, so that 300 pods fit; the default /24 ends at 254. */
+/** A /23 per node: 510 addresses, so that 300 pods fit; the default /24 ends at 254. */
 const nodeMaskBits = 23;
 
 /**

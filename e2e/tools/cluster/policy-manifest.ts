@@ -1,4 +1,4 @@
-// The manifest of the program that enforces NetworkPolicies, one pod a node. The kernel asks it about the first
+// The manifest of the program that enforces NetworkPolicies, one pod per node. The kernel asks it about the first
 // packet of each connection (pod-network.ts has the rule). kind applies this when the cluster is created, from the
 // place where its own node image keeps the pod network, which enforces them with the same code.
 // Pure; called by node-image.ts.

@@ -13,7 +13,7 @@ interface PeerSection {
 }
 
 export class CuttableLinks {
-  /** By dialler, then by whom it dials. */
+  /** By dialler, then by the member that it dials. */
   readonly #relays: ReadonlyMap<number, ReadonlyMap<number, LinkRelay>>;
 
   private constructor(relays: ReadonlyMap<number, ReadonlyMap<number, LinkRelay>>) {

@@ -33,7 +33,7 @@ export class DaemonProcess {
     const stdio = ["ignore", log, log] as const;
     const child = spawn(command, args, { stdio: [...stdio], env: { ...process.env, ...env } });
     closeSync(log);
-    // One that was stopped takes no other signal.
+    // A process that was stopped takes no other signal.
     endWithThisProcess(child, "SIGKILL");
     this.#child = child;
     this.#ended = new Promise((resolve) => {

@@ -65,7 +65,7 @@ export interface CutReport {
   readonly cut: string;
   /** Blocks that were committed somewhere while it was cut. */
   readonly blocks: number;
-  /** Of the pairs of members, those without a link when it was healed. */
+  /** The number of pairs of members without a link when it was healed. */
   readonly pairsApart: number;
   /** Members that had committed nothing in the second half of the last cut. */
   readonly stoodStill: number;

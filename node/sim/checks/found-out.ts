@@ -50,7 +50,7 @@ export class FoundOut {
   readonly #heard = new Map<Judged, Heard>();
   /** What is wrong with the last certificate that a machine has read. */
   readonly #lies = new Map<Judged, string>();
-  /** Whom a machine has refused once: frames of that link may still be on their way. */
+  /** The peers that a machine has refused once: frames of that link may still be on their way. */
   readonly #refused = new Map<Judged, Set<string>>();
 
   constructor(options: FoundOutOptions) {

@@ -47,7 +47,7 @@ interface Learning {
 
 interface Accused {
   readonly publicKey: string;
-  /** Of the evidence; Infinity where it is not known. */
+  /** The height of the evidence; Infinity where it is not known. */
   readonly height: Height;
 }
 
@@ -60,9 +60,9 @@ export class OwnWords {
   readonly #signedAt = new Map<Judged, Height>();
   /** Of machines that have not signed since their disk was lost. */
   readonly #learning = new Map<Judged, Learning>();
-  /** Whom a process accuses. */
+  /** The validators that a process accuses. */
   readonly #accused = new Map<Judged, Accused[]>();
-  /** Whom it could convict in the round that it is in, by machine. */
+  /** The validators that it could convict in the round that it is in, by machine. */
   readonly #known = new Map<
     Judged,
     { readonly place: string; readonly accused: readonly Accused[] }

@@ -60,7 +60,7 @@ describe("a round", () => {
     expect(reported).toEqual(["rounds: validator 1 is in 5/1, honest in 0: nothing ended that"]);
   });
 
-  it("may be entered where who voted twice can be shown with either vote", () => {
+  it("may be entered where a validator that voted twice can be shown with either vote", () => {
     const reported = judge((reasons) => {
       cast(reasons, 1, A, A, NIL, A);
       reasons.votes(0, { type: 1, height: HEIGHT, round: 0, blockHash: NIL });
@@ -81,7 +81,7 @@ describe("a round", () => {
     ]);
   });
 
-  it("is not ended by who has no vote at its height", () => {
+  it("is not ended by a member that has no vote at its height", () => {
     const votes = [NIL, NIL, NIL];
     const judged = (members: number[]) =>
       judge((reasons) => {

@@ -16,7 +16,7 @@ export interface SignedVote {
   readonly blockHash: Uint8Array;
 }
 
-/** Who signed one value of a round, by index at genesis. */
+/** The validators that signed one value of a round, by index at genesis. */
 interface Value {
   readonly hash: Uint8Array;
   readonly voters: Set<number>;
@@ -71,7 +71,8 @@ export class RoundReasons {
     if (isQuorum(count(isIn(prevotes.filter(({ hash }) => hash.every((byte) => byte === 0)))))) {
       return true;
     }
-    // Who signed two values may be shown with either, so only who signed one alone counts for it.
+    // A validator that signed two values may be shown with either, so only a validator that signed one alone counts for
+    // it.
     const alone = prevotes.map((value) => {
       const others = isIn(prevotes.filter((other) => other !== value));
       return count((index) => value.voters.has(index) && !others(index));

@@ -55,10 +55,10 @@ const enters = (proofs: ShownProofs, round: number): void =>
 const COMMIT: Said = { type: 2, round: 0, blockHash: BLOCK };
 const POLKA: Said = { type: 1, round: 0, blockHash: BLOCK };
 
-describe("who has the block, and was shown its commit", () => {
+describe("a node that has the block, and was shown its commit", () => {
   const TOLD = ["shown: validator 0 enters 5/2 with a commit of 0"];
 
-  it("enters no further round: by votes, the own one among them, or by a certificate", () => {
+  it("enters no further round: by votes, its own among them, or by a certificate", () => {
     const byVotes = judge((proofs) => {
       signs(proofs, 1, 0);
       signs(proofs, 2, 0);
@@ -123,7 +123,7 @@ describe("who has the block, and was shown its commit", () => {
   });
 });
 
-describe("who has the block, and was shown its polka", () => {
+describe("a node that has the block, and was shown its polka", () => {
   const proposal = (validRound: number) =>
     judge((proofs) => {
       signs(proofs, 1, 0);

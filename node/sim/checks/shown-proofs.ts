@@ -120,7 +120,7 @@ export class ShownProofs {
     const polka = shown.polkas.get(round);
     const hasPolka = polka !== undefined && (held.at.has(polka) || shown.blocks.has(polka));
     if (type === PREVOTE) shown.prevoted = round;
-    // Who has not prevoted in the round may leave it with nil.
+    // A node that has not prevoted in the round may leave it with nil.
     else if (hex === NIL && hasPolka && shown.prevoted === round)
       if (this.#waitedAt.get(machine) !== height)
         this.#options.report(

@@ -1,5 +1,5 @@
 // What honest validators may sign, judged by their signatures alone: one thing at each place for the life of
-// the key, over crashes and lost disks; a precommit only on a polka; a prevote against the own lock only
+// the key, over crashes and lost disks; a precommit only on a polka; a prevote against the signer's own lock only
 // with a polka that came later. Whatever Byzantine validators sign counts towards a polka, sent or not.
 
 import { equalBytes } from "../../src/codec/bytes.ts";
@@ -34,7 +34,7 @@ interface Lock {
   readonly hash: Uint8Array;
 }
 
-/** Who prevoted one value in a round. */
+/** The validators that prevoted one value in a round. */
 interface Prevotes {
   readonly hash: Uint8Array;
   readonly voters: Set<number>;

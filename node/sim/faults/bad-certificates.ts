@@ -18,13 +18,13 @@ import {
 } from "./culprit.ts";
 import { certificateOf, type VotesFor } from "./seen.ts";
 
-/** Of the votes on one link. */
+/** A share of the votes on one link. */
 const SELDOM = 0.1;
 
-/** Of the precommits. */
+/** A share of the precommits. */
 const WITHHELD = 0.2;
 
-/** Of the certificates that the node itself shows. */
+/** A share of the certificates that the node itself shows. */
 const OFTEN = 0.3;
 
 /** How long it waits for the votes of others. */
@@ -255,7 +255,7 @@ export function forger(culprit: CulpritAdapter, vote: Vote): readonly Outgoing[]
   return sent({ type: "vote", vote }, { type: "certificate", certificate });
 }
 
-/** The own signature for all signers. */
+/** The culprit's own signature for all signers. */
 export function forgedCertificate(
   culprit: CulpritAdapter,
   { height, round }: Pick<Vote, "height" | "round">,

@@ -11,7 +11,7 @@ import type { Rng } from "../world/rng.ts";
 import { type CulpritAdapter, type Outgoing, sent } from "./culprit.ts";
 
 const MINUTE_MS = 60_000;
-/** Of the prevotes, those that come with a proposal out of turn. */
+/** The share of prevotes that come with a proposal out of turn. */
 const OFTEN = 0.5;
 /** Above the chain's limit of 100 transactions. */
 const TOO_MANY_TXS = 101;

@@ -153,7 +153,7 @@ export class CulpritAdapter {
     return { ...message, block, proposal: { ...proposal, signature } };
   }
 
-  /** A new block of the own name for `round`, made of one that was proposed. */
+  /** A new block in the culprit's own name for `round`, made of one that was proposed. */
   freshBlock({ block }: ProposalMessage, round: number): Block {
     const { header } = block;
     const timestampMs = header.timestampMs + 1;

@@ -6,7 +6,7 @@ import type { Rng } from "../world/rng.ts";
 import type { RoundCut } from "./plan.ts";
 
 const STEPS = ["proposal", "prevote", "precommit"] as const;
-/** Of the ways, those that a step does not pass. */
+/** The share of the ways that a step does not pass. */
 const SHARES = [0, 0.15, 0.3, 0.5] as const;
 const LARGE_SHARE = 0.5;
 /** How often nobody hears one validator prevote nil; and where all culprits are silent, so that each is needed. */

@@ -11,9 +11,9 @@ import type { Evidence } from "../../src/types/evidence.ts";
 import { chainOf, keyOf, payment } from "../world/chain.ts";
 import { type Behaviour, type CulpritAdapter, type Outgoing, sent } from "./culprit.ts";
 
-/** Of the votes on one link. */
+/** A share of the votes on one link. */
 const SELDOM = 0.07;
-/** Of the prevotes: whoever has the true proposal does not look at the other one, so it costs nothing. */
+/** A share of the prevotes: whoever has the true proposal does not look at the other one, so it costs nothing. */
 const OFTEN = 0.4;
 /** Own double votes that a confessor keeps, and how old they are when a late one shows them. */
 const MAX_KEPT = 8;

@@ -113,7 +113,7 @@ export interface FaultPlan {
   readonly culprits: readonly Culprit[];
   /** Peers that are no validators. */
   readonly strangers: readonly StrangerKind[];
-  /** Who starts later than the others. */
+  /** The nodes that start later than the others. */
   readonly lateStarts: readonly Moment[];
   readonly deaths: readonly Death[];
   readonly powerLossesAtMs: readonly number[];

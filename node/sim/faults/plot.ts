@@ -14,7 +14,7 @@ interface Pair {
   readonly second: ProposalMessage;
 }
 
-/** Of the precommits, those that come late, and how late. */
+/** The share of precommits that come late, and how late. */
 const HELD_BACK = 0.3;
 const HELD_BACK_MS = 40;
 /** Pairs beyond these are forgotten, the oldest first. */
@@ -36,7 +36,7 @@ export class Plot {
     this.#firsts = rng.chance(0.5) ? half : needed;
   }
 
-  /** Who sees the first block moves on from height to height. */
+  /** The group that sees the first block changes from height to height. */
   isFirst(index: number, height: number): boolean {
     const place = this.#honest.indexOf(index);
     return place === -1 || (place + height) % this.#honest.length < this.#firsts;

@@ -47,7 +47,7 @@ describe("simulate", () => {
     expect(failed(runs(400, 2, { only: [name], nodes: 5, heights: 4 }))).toEqual([]);
   });
 
-  it("who contradicts its vote only when the height is decided is convicted", () => {
+  it("a validator that contradicts its vote only when the height is decided is convicted", () => {
     const reports = runs(1, 20, { kind: "lateVoter", heights: 12 });
     expect(failed(reports)).toEqual([]);
     expect(reports.filter(({ convicted }) => convicted === 1).length).toBeGreaterThan(12);

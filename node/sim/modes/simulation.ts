@@ -54,7 +54,10 @@ const HEIGHTS_AFTER_HEAL = 2;
 /** Heights that must be decided after a disk was lost: its key signs again after ten. */
 const HEIGHTS_AFTER_WIPE = 13;
 const MAX_EVENTS = 4_000_000;
-/** Who was shown a fork before it decides does not decide: so long after the first halt others are looked at, too. */
+/**
+ * A node that was shown a fork before it decides does not decide. The other nodes are watched for this long after the
+ * first halt.
+ */
 const FORK_MS = 300;
 const EPOCH_MS = 1_700_000_000_000;
 /** How far wall clocks are off at most once they are looked after again. */
@@ -109,7 +112,7 @@ class Simulation extends CheckedRun implements MachineEvents {
   #eventCount = 0;
   /** The height that all honest machines have. */
   #lowest = 0;
-  /** Who has not reached the target then is stuck. */
+  /** A node that has not reached the target then is stuck. */
   #deadlineMs = 0;
   /** When an honest node has seen a fork: the run is over soon after. */
   #forkedMs: number | undefined;

@@ -10,7 +10,7 @@ export interface SimulationSpeed {
   /** Per second of CPU time of this process, garbage collection included. */
   readonly runsPerSecond: number;
   readonly eventsPerRun: number;
-  /** Of the runs, those with a Byzantine validator. */
+  /** The runs with a Byzantine validator. */
   readonly byzantine: number;
   /** Failed runs: none, or the figure counts for nothing. */
   readonly failed: number;

@@ -85,7 +85,7 @@ describe("what is charged", () => {
       medianMs({ costs }),
       medianMs({ costs, cores: 1 }),
     ] as const;
-    // Two quorums of votes, the own ones among them, are checked one after the other.
+    // Two quorums of votes, this node's own among them, are checked one after the other.
     expect(own).toBeGreaterThan(free + 4 * 5);
     expect(shared).toBeGreaterThan(own + 4 * 5);
   });

@@ -19,7 +19,7 @@ interface RoundEntries {
 
 export class ViewChangeClock {
   private readonly quorum: number;
-  /** By height and round, of power 1 a node. */
+  /** By height and round, of power 1 per node. */
   private readonly entries = new Map<number, RoundEntries[]>();
 
   constructor(nodes: number) {

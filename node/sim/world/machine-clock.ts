@@ -1,5 +1,5 @@
 // The clocks of one machine over the run's virtual time. Both run `rate` times as fast; the wall clock is
-// off by an error that may jump, and is set right when the run heals. A process gets its own view,
+// off by an error that may jump, and is corrected when the run heals. A process gets its own view,
 // whose timers die with it.
 
 import type { Clock } from "../../src/ports.ts";

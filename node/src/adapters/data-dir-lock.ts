@@ -95,7 +95,7 @@ function lockedError(dataDir: string): CodedError {
   });
 }
 
-/** Who says that it holds the lock; undefined where the file is missing, torn or not ours. */
+/** The process that says that it holds the lock; undefined where the file is missing, torn or not ours. */
 function readHolder(dataDir: string): z.output<typeof HolderSchema> | undefined {
   try {
     const text = readPlainFile(join(dataDir, HOLDER_FILE), MAX_HOLDER_BYTES).toString("utf8");

@@ -30,7 +30,7 @@ export interface ChaosNetwork {
   readonly members: readonly Member[];
   /** Undefined where the member does not answer. */
   status(member: Member): Promise<MemberStatus | undefined>;
-  /** Validator key of who leads now, as a member says that answers. */
+  /** Validator key of the current leader, as reported by a member that answers. */
   leader(): Promise<string | undefined>;
   /** Begins a fault for a step of this length. */
   inject(hit: Hit, forMs: number): Promise<void>;

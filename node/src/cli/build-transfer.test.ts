@@ -45,7 +45,7 @@ describe("buildTransfer", () => {
     const plain = build([100_000_000n], 50_000_000n);
     const tight = { salt: 5n, maxFee: plain.fee };
     expect(build([100_000_000n], 50_000_000n, tight)).toEqual(plain);
-    // One that would leave a change below dust is left out.
+    // A salt that would leave a change below dust is left out.
     for (let more = 0n; more < 3_000n; more += 100n) {
       const coins = [50_050_000n + more];
       const salted = build(coins, 50_000_000n, { salt: 900n });

@@ -22,7 +22,7 @@ export const MAX_COINS = Math.min(
 export interface Coin {
   readonly outPoint: OutPoint;
   readonly value: Satoshi;
-  /** Of the block that made it; proves what a reward or a bond is worth. */
+  /** The height of the block that made it; proves what a reward or a bond is worth. */
   readonly height?: Height;
 }
 

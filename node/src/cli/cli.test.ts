@@ -660,7 +660,7 @@ describe("validator", () => {
     for (const name of ["v", "n"]) await json(`keys generate ${path(`${name}.json`)}`);
   });
 
-  it("registers with proofs of both keys, and locks the bond for who pays", async () => {
+  it("registers with proofs of both keys, and locks the bond for the payer", async () => {
     const { made, request } = await sent(`register --node-key ${path("n.json")}`);
     expect(made).toMatchObject({ bond: "1000", submitted: false });
     expect(request).toMatchObject({ kind: "register", owner: keyHashOf(RICH.publicKey) });

@@ -37,7 +37,7 @@ interface SnapshotMessage {
 
 export interface ChunkRequest {
   readonly requestId: number;
-  /** Of the snapshot. */
+  /** The height of the snapshot. */
   readonly height: number;
   readonly index: number;
 }

@@ -17,7 +17,7 @@ export function accuseVoter(tally: Tally, first: Vote, second: Vote, out: Effect
   out.push({ type: "evidence", validatorIndex: second.validatorIndex, kind, first, second });
 }
 
-/** Reports the leader's second, different proposal, once a round. */
+/** Reports the leader's second, different proposal, once per round. */
 export function accuseLeader(
   round: RoundState,
   first: ProposalMessage,

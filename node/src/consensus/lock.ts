@@ -80,7 +80,7 @@ export function polcOf(state: ConsensusState): Certificate | undefined {
 /**
  * Does the round of a lock show that not all vote for it? A vote for anything else, counted or not, or two
  * proposals: then others may lack the polka. The prevotes hold the polka's value, so another value is a
- * second one; the first of the precommits may be the only one, as the own one is on its way.
+ * second one; the first of the precommits may be the only one, as this node's own is on its way.
  */
 export function showsDissent({ equivocated, prevotes, precommits }: RoundState): boolean {
   const isSplit = prevotes.values.length > 1 || precommits.values.length > 1;

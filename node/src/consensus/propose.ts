@@ -1,5 +1,5 @@
 // The leader's side of a round: propose the valid value with its PoLC where there is one, else a new
-// block from the driver. A proposal is asked for at most once a round.
+// block from the driver. A proposal is asked for at most once per round.
 
 import { invariant } from "../types/errors.ts";
 import type { Effect, Input } from "./api.ts";

@@ -14,7 +14,7 @@ import { step } from "./step.ts";
 const COUNT = 7;
 const hashOf = (value: number): Uint8Array => new Uint8Array(32).fill(value);
 
-/** One vote a validator at most, in the order of validator index. */
+/** One vote per validator at most, in the order of validator index. */
 const votes: fc.Arbitrary<(Vote | undefined)[]> = fc
   .array(
     fc.option(

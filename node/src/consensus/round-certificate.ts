@@ -1,5 +1,5 @@
 // Builds the round certificates that this node shows when it enters a round for a reason that is not a
-// quorum for one value. Bound: one vote a validator. What they prove: crypto/round-certificate.ts.
+// quorum for one value. Bound: one vote per validator. What they prove: crypto/round-certificate.ts.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { compareGroups } from "../codec/round-certificate.ts";
@@ -10,7 +10,7 @@ import { signersPower } from "./tally.ts";
 
 /**
  * The reason to enter `round`, from this node's own sight.
- * @param votes one a validator at most, undefined where it has none.
+ * @param votes one per validator at most, undefined where it has none.
  */
 export function entryByVotes(
   state: ConsensusState,

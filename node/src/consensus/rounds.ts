@@ -109,7 +109,7 @@ function voteAt(state: ConsensusState, index: number, round: Round): Vote | unde
   return known?.prevotes.votes[index] ?? known?.precommits.votes[index];
 }
 
-/** The round has had its time: say the own last messages again, and why this round was entered. */
+/** The round has had its time: say this node's last messages again, and why this round was entered. */
 export function rebroadcast(state: ConsensusState, out: Effect[]): void {
   const { context, round, entry } = state;
   askForBlock(state, out);

@@ -1,4 +1,4 @@
-// The upon-rules of a round, in one order, each firing at most once a round, until none fires. Rules
+// The upon-rules of a round, in one order, each firing at most once per round, until none fires. Rules
 // read the tallies only, so what arrived before its round was entered counts on entering it. Each names
 // its lines in algorithm 1 of the paper (arXiv 1807.04938), or the section of docs/protocol.md.
 

@@ -1,6 +1,6 @@
 // The state of one height. It is owned by the caller and consumed by step(): use it linearly, never
 // keep an old copy, as step reuses its structures. Bounds: RETAINED_ROUNDS past and FUTURE_ROUNDS
-// coming rounds of votes, two blocks a round and that of its polka, and beyond those one vote a validator.
+// coming rounds of votes, two blocks per round and that of its polka, and beyond those one vote per validator.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { quorumPower, totalPowerOf } from "../crypto/certificate.ts";

@@ -151,7 +151,7 @@ describe("step", () => {
     );
   });
 
-  it("asks for at most one signature a round and step, and in their order", () => {
+  it("asks for at most one signature per round and step, and in their order", () => {
     fc.assert(
       fc.property(fc.array(inputs, { maxLength: 80 }), fc.nat(3), (list, self) => {
         const places = play(list, self).flatMap((effect) => {

@@ -1,4 +1,4 @@
-// Votes in and out. A vote is asked for at most once a round and type, as each asking moves the step
+// Votes in and out. A vote is asked for at most once per round and type, as each asking moves the step
 // forward and rounds only grow. Votes that come in are counted where their round is kept; beyond it
 // the highest of each validator is held for the jump rule.
 
@@ -46,7 +46,7 @@ function cast(
 }
 
 /**
- * A vote of the own key for the place at hand: signed before a restart that lost the sign state, or by a
+ * A vote of this node's key for the place at hand: signed before a restart that lost the sign state, or by a
  * second process. Whatever it says, no other one is asked for.
  */
 function ownVote(state: ConsensusState, voteType: VoteType, self: number): Vote | undefined {

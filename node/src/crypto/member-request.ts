@@ -16,7 +16,7 @@ type Signer = Pick<SigningKey, "publicKey" | "sign">;
 
 export interface Registration {
   readonly genesisHash: Uint8Array;
-  /** Of the transaction that will carry it. */
+  /** The first input of the transaction that will carry it. */
   readonly firstInput: OutPoint;
   /** 20 bytes: the address that gets the bond back. */
   readonly owner: Uint8Array;

@@ -13,7 +13,7 @@ export interface MemberTimes {
   readonly convictedAt?: number | undefined;
 }
 
-/** Of the members in the chain's order. */
+/** The digest of the members in the chain's order. */
 export function membersDigest(members: readonly MemberTimes[]): HashHex {
   const lines = members.map(({ publicKey, from, until, convictedAt }) =>
     [publicKey, from ?? "", until ?? "", convictedAt ?? ""].join(" "),

@@ -21,7 +21,7 @@ import {
 interface Counted {
   /** Of all voters. */
   readonly voted: number;
-  /** Of the strongest group. */
+  /** The power of the strongest group. */
   readonly best: number;
 }
 

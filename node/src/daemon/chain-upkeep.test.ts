@@ -67,7 +67,7 @@ class World {
 const lastPruned = ({ pruned }: World): Height | undefined => pruned.at(-1);
 
 describe("ChainUpkeep", () => {
-  it("keeps the blocks that who joins by an offered snapshot needs", () => {
+  it("keeps the blocks that a node needs to join by an offered snapshot", () => {
     const world = new World();
     world.grow(200);
     world.ready(200);

@@ -26,7 +26,7 @@ const BELOW_SNAPSHOT = 100;
 export class ChainUpkeep {
   readonly #parts: ChainUpkeepParts;
   #madeAtMs = -LEAST_AGE_MS;
-  /** Of the snapshot in the making. */
+  /** The height of the snapshot in the making. */
   #making: Height | undefined;
 
   constructor(parts: ChainUpkeepParts) {

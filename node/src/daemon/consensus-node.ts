@@ -31,7 +31,7 @@ export interface NodeOptions
     Partial<Pick<DriverOptions, "onFork" | "onDivergence">> {
   readonly genesis: Genesis;
   readonly config: Pick<NodeConfig, "consensus" | "mempool" | "sync">;
-  /** The own key is seen to have signed up to here, and the signer does not know it. */
+  /** This node's key is seen to have signed up to here, and the signer does not know it. */
   readonly signedElsewhere?: Height | undefined;
 }
 

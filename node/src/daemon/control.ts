@@ -46,7 +46,7 @@ export async function openControl(parts: ControlParts): Promise<Control> {
   return { admin, reload };
 }
 
-/** Who has told an address, for the address book: no peer. */
+/** The source of an address in the address book, when that source is not a peer. */
 const OPERATOR = "operator";
 
 function adminFacts(parts: ControlParts, reload: () => Result<Reloaded>): AdminFacts {

@@ -57,7 +57,7 @@ export interface DaemonOptions {
   readonly config: NodeConfig;
   readonly log: NodeLog;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Of the validator key: open-signer.ts. */
+  /** Whether this is the first start of the validator key: open-signer.ts. */
   readonly isFirstStart: boolean;
   /** The configuration as it is written now. */
   readonly readConfig: () => Result<NodeConfig>;
@@ -128,7 +128,7 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   let assembled = assemble(opened, moment, options);
   const ops = await openOps(opened, {
     status: () => assembled.status(),
-    // Who joins by snapshot has started, however long that takes; it is not ready.
+    // A node that joins by snapshot has started, however long that takes; it is not ready.
     isStarted: () => moment.started || moment.joining !== undefined,
   });
   steps.add("operations listener", () => ops.close(500));

@@ -71,7 +71,7 @@ interface AdminParts {
   readonly faults: Faults | undefined;
 }
 
-/** Its certificate is the one of the peer links: who knows the node id knows whom it talks to. */
+/** Its certificate is the one of the peer links: a client that knows the node id knows whom it talks to. */
 export async function openAdmin(parts: AdminParts): Promise<HttpListener> {
   const { config, log, identity, facts, token, faults } = parts;
   // It brings express, 1.2 MB of code that a node without an admin token does not need.

@@ -38,7 +38,7 @@ export interface StatusParts {
   readonly genesis: Genesis;
   readonly genesisHash: Uint8Array;
   readonly nodeId: string;
-  /** Of the own validator key, whether or not it is in the set. */
+  /** The signer of this node's validator key, whether or not it is in the set. */
   readonly signer: Pick<LastingSigner, "publicKey" | "last" | "isLost"> | undefined;
   readonly chain: ChainState;
   readonly driver: Driver;

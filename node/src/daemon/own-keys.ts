@@ -13,7 +13,10 @@ import type { Log, Store } from "../ports.ts";
 import { CodedError, type ErrorCode } from "../types/errors.ts";
 import type { Member } from "../types/validator-state.ts";
 
-/** The member of the genesis that votes with this key. Who joins later is known from the chain, once it is at hand. */
+/**
+ * The member of the genesis that votes with this key. A validator that joins later is known from the chain, once it is
+ * at hand.
+ */
 export const memberOf = (genesis: Genesis, publicKey: Uint8Array) =>
   genesis.validators.find((member) => equalBytes(member.publicKey, publicKey));
 

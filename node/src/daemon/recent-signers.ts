@@ -55,7 +55,7 @@ export class RecentSigners {
     }
   }
 
-  /** Last height whose certificate holds the own signature; 0 if none is known. */
+  /** Last height whose certificate holds this node's signature; 0 if none is known. */
   get lastSignedHeight(): Height {
     return this.#lastSignedHeight;
   }

@@ -18,7 +18,7 @@ export interface RpcFactsParts
   readonly commits: CommitListeners;
 }
 
-/** Who wants to know of each commit; bounded by the RPC's own limit on waiting calls. */
+/** The listeners that want to know of each commit; bounded by the RPC's own limit on waiting calls. */
 export class CommitListeners {
   readonly #listeners = new Set<(height: Height) => void>();
 

@@ -52,7 +52,7 @@ describe("seenSigning", () => {
     expect(seen(3, 2)).toBe(0);
   });
 
-  it("finds the own messages in the log, and nobody else's", () => {
+  it("finds its own messages in the log, and nobody else's", () => {
     const world = new DriverNetwork();
     const wal = new MemoryWal();
     wal.reset(7);

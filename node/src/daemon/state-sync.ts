@@ -17,7 +17,7 @@ import { chainDirectory, finished, type OpenChain } from "./open-chain.ts";
 
 /** Blocks up to the snapshot's that come along at least: /status looks at the certificates of the last ones. */
 const LEAST_BLOCKS = 16;
-/** Who follows from block 1 has that block much sooner, also over slow links. */
+/** A node that follows from block 1 has that block much sooner, also over slow links. */
 const NO_BLOCKS_MS = 30_000;
 
 export interface JoinParts {

@@ -47,7 +47,7 @@ import { OwnPast } from "./watches/own-past.ts";
 import { PrunedPeers } from "./watches/pruned-peers.ts";
 import { Standstill } from "./watches/standstill.ts";
 
-/** Of the round's T_propose: how long a peer has for the transactions that a compact proposal lacks. */
+/** A share of the round's T_propose: how long a peer has for the transactions that a compact proposal lacks. */
 const ANSWER_SHARE = 1 / 3;
 
 /** A head that is older than this and two empty blocks may lie behind the chain. */

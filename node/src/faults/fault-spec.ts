@@ -4,7 +4,7 @@
 import * as z from "zod";
 import { invariant } from "../types/errors.ts";
 
-/** So long a fault lasts at most: the node ends it, whatever has become of who asked for it. */
+/** The longest time that a fault lasts. The node ends it, whatever has become of the client that asked for it. */
 export const MAX_FAULT_MS = 3_600_000;
 /** Whoever watches a process takes it for dead when it stands still for longer. */
 const MAX_PAUSE_MS = 60_000;

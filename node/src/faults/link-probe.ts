@@ -46,7 +46,7 @@ export class LinkProbe {
     this.#parts = parts;
   }
 
-  /** Who asks while a measurement runs gets its result. */
+  /** A caller that asks while a measurement runs gets its result. */
   measure(peerIds: readonly string[]): Promise<readonly MeasuredLink[]> {
     this.#running ??= this.#measure(peerIds).finally(() => {
       this.#running = undefined;

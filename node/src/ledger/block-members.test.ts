@@ -149,7 +149,7 @@ describe("an exit", () => {
     }
   });
 
-  it("is free for who was never ready", () => {
+  it("is free for a member that was never ready", () => {
     const block = blockOn(headAt(9, [{ from: NEVER }], { setChanges: 1 }));
     expect(reasonOf(block, exit(keyOf(0)))).toBe("taken");
     expect(block.after()).toMatchObject({ setChanges: 1 });
@@ -239,7 +239,7 @@ describe("a change of key", () => {
     ).toMatch(/is or was a validator's/);
   });
 
-  it("is for who votes, and for a key that nobody has", () => {
+  it("is for a member that votes, and for a key that nobody has", () => {
     const block = blockOn(headAt(9, [{ from: NEVER }, { until: 20 }, {}]));
     expect(reasonOf(block, rotate(keyOf(0), keyOf(5)))).toMatch(/does not vote yet, or leaves/);
     expect(reasonOf(block, rotate(keyOf(1), keyOf(5)))).toMatch(/does not vote yet, or leaves/);

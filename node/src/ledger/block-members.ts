@@ -1,7 +1,7 @@
 // What one block does to the members (docs/adr/0032 and 0037, docs/protocol.md#membership). Evidence comes first,
-// then who has been silent for too long. Then each request is judged against the members as these two left them: a
-// join makes no room for an exit, nor an exit for a join, and a key has one request in a block. So the order of the
-// transactions changes nothing. At the end those leave the registry whom no evidence can convict any more.
+// then a validator that has been silent for too long. Then each request is judged against the members as these two left
+// them: a join makes no room for an exit, nor an exit for a join, and a key has one request in a block. So the order of
+// the transactions changes nothing. At the end those leave the registry whom no evidence can convict any more.
 // applyBlock and buildBlock both use it, so that what one builds the other accepts.
 
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
@@ -41,7 +41,7 @@ export interface BlockMembersParts {
   /** The unspent outputs as of `head`: the marks of used keys are among them. */
   readonly view: UtxoView;
   readonly params: LedgerParams;
-  /** Whom the block's evidence convicts. */
+  /** The validators that the block's evidence convicts. */
   readonly culprits: readonly Validator[];
 }
 

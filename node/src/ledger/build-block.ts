@@ -25,7 +25,7 @@ export interface BlockDraft {
   /** The commit certificate of `head`; undefined at height 0 only. */
   readonly lastCommit: Certificate | undefined;
   readonly round: Round;
-  /** 32 bytes: the own validator key. */
+  /** 32 bytes: this node's validator key. */
   readonly proposer: Uint8Array;
   /** After the parent's. */
   readonly timestampMs: UnixMs;

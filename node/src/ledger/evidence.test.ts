@@ -117,7 +117,7 @@ describe("verifyEvidence", () => {
     expect(codeOf(evidence, withMember({ until: height }))).toBe("EVIDENCE_UNFIT");
   });
 
-  it("concerns the last height of who has left up to the block before its bond is free", () => {
+  it("concerns the last height of a validator that has left up to the block before its bond is free", () => {
     const until = place.height + 1;
     const last = until - 1 + world.params.maxEvidenceAgeBlocks;
     const { state: left } = withMember({ until });

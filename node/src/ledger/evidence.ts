@@ -17,7 +17,7 @@ import type { LedgerParams } from "./params.ts";
 import type { TxRules } from "./validate-transaction.ts";
 
 export type EvidenceFault =
-  /** It proves nothing, whenever and wherever it is looked at: who sends it breaks the protocol. */
+  /** It proves nothing, whenever and wherever it is looked at: a peer that sends it breaks the protocol. */
   | "EVIDENCE_FALSE"
   /** No block of this height may carry it, but another might, or might have. */
   | "EVIDENCE_UNFIT";
@@ -42,7 +42,7 @@ export const evidenceRootOf = (evidence: readonly Evidence[]): Uint8Array =>
 /**
  * The validator that a piece of evidence convicts in a block of `height`. Its height must be committed
  * before and not too old; its key must have been in the set of that height, and must not be convicted yet.
- * Who has left since is convicted, too: its bond is still held. The signatures come last, as they cost most.
+ * A validator that has left since is convicted, too: its bond is still held. The signatures come last, as they cost most.
  */
 export function verifyEvidence(
   evidence: Evidence,
@@ -120,7 +120,7 @@ export function convict(
   return ok(culprits);
 }
 
-/** Of the candidates those that the block may carry, in the order that it demands. */
+/** The candidates that the block may carry, in the order that it demands. */
 export function selectEvidence(
   candidates: readonly Evidence[],
   context: EvidenceContext,

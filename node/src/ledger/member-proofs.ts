@@ -1,5 +1,6 @@
-// A transaction's payload as a request, and the signatures of it (docs/protocol.md#membership). Who registers
-// proves both keys, and both must be sound: of the main subgroup, so that no two encodings of a key are one key.
+// A transaction's payload as a request, and the signatures of it (docs/protocol.md#membership). A validator that
+// registers proves both keys, and both must be sound: of the main subgroup, so that no two encodings of a key are one
+// key.
 // Called last, as signatures cost most.
 
 import { decodeMemberRequest } from "../codec/member-request.ts";

@@ -25,7 +25,7 @@ import type { LedgerParams } from "./params.ts";
 /** A block as far as rewards need it, on the head before it. */
 export interface RewardedBlock extends Pick<BlockHeader, "timestampMs" | "proposer"> {
   readonly head: ChainHead;
-  /** Of the head. */
+  /** The commit certificate of the head. */
   readonly lastCommit: Certificate | undefined;
 }
 

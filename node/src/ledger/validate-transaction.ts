@@ -56,7 +56,7 @@ export interface PricedTx extends IdentifiedTx {
   readonly spent: readonly Utxo[];
 }
 
-/** Of the type alone; no value has it. */
+/** A mark of the type alone; no value has it. */
 declare const CHECKED: unique symbol;
 
 /**

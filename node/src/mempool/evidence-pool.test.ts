@@ -18,7 +18,7 @@ const evidenceOf = (signer: SigningKey, height: number, round = 0) =>
   doubleSigned(signer, { kind: "doublePrevote", height, round });
 
 describe("EvidencePool", () => {
-  it("keeps one piece a validator, the first", () => {
+  it("keeps one piece per validator, the first", () => {
     const pool = new EvidencePool(world.rules);
     const first = evidenceOf(key(0), 90);
     expect(pool.admit(first, headAt(100))).toEqual({ ok: true, value: true });

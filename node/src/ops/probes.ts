@@ -1,6 +1,6 @@
 // The judgements behind the probes, as pure functions of /status. Readiness never asks for a quorum: a node
 // that serves well must stay in its Service while others are down, or the network could never form again.
-// Whether a stop is safe is judged by the power that signed lately.
+// Whether a stop is safe is judged by the power that signed recently.
 
 import type { NodeStatus } from "./status-schema.ts";
 
@@ -48,7 +48,7 @@ export function safeToStop(status: NodeStatus, nowMs: number): Verdict {
   const { self, validators, lastCommitAtMs } = status;
   if (!self.validator) return yes("has no vote");
   if (lastCommitAtMs === null) return no("saw no commit since it started: cannot tell who signs");
-  // One that lies ahead was seen before the clock was set back: it says nothing of who signs now.
+  // A commit with a time in the future was seen before the clock was set back: it says nothing of who signs now.
   const ageMs = Math.abs(nowMs - lastCommitAtMs);
   if (ageMs > freshWithinMs(status)) {
     return no(`the last commit is ${Math.round(ageMs / 1000)} s old: cannot tell who signs`);

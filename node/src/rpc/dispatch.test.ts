@@ -258,7 +258,7 @@ describe("JSON-RPC 2.0", () => {
     }
   });
 
-  it("says to who writes a height as text that it is a number", async () => {
+  it("tells a client that writes a height as text that it is a number", async () => {
     const answer = JSON.stringify(await call("getblock", ["5"]));
     expect(answer).toContain("expected a height as a number, or 64 lowercase hex digits");
   });

@@ -26,7 +26,7 @@ export interface RpcDependencies {
 
 /** What belongs to one HTTP request. */
 export interface RequestContext extends CallContext {
-  /** Whom the calls are for: clients have turns in rotation. */
+  /** The client that the calls are for: clients have turns in rotation. */
   readonly client: string;
   readonly answers: AnswerPart;
 }

@@ -1,4 +1,4 @@
-// A block of the chain for whoever asks by RPC. One that this node does not keep is not "unknown", and one that the
+// A block of the chain for whoever asks by RPC. A block that this node does not keep is not "unknown", and one that the
 // disk has lost is not either: it says so. Peers give a lost one back (docs/adr/0020).
 
 import type { CertifiedBlock, Height } from "../types/chain.ts";

@@ -54,7 +54,7 @@ describe("planRequests", () => {
     ]);
   });
 
-  it("asks validators first, then who has answered, then strangers; each failure costs a place", () => {
+  it("asks validators first, then peers that have answered, then strangers; each failure costs a place", () => {
     const peers = [
       peer("stranger", 290, { standing: "stranger" }),
       peer("proven", 250, { standing: "proven" }),

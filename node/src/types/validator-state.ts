@@ -69,7 +69,7 @@ export interface PresentSets {
 }
 
 export interface ValidatorState extends PresentSets {
-  /** Ascending by key, each key once: who will vote, who votes, and who can still be convicted. */
+  /** Ascending by key, each key once: the members that will vote, that vote, or that can still be convicted. */
   readonly members: readonly Member[];
   /** Joins and exits in the epoch of H. */
   readonly setChanges: number;

@@ -1,5 +1,5 @@
 // The Transport's twin in memory: the same events in the same order for each peer, bans, retried dials,
-// learned addresses, one link a peer; no sockets, no cryptography, no time of its own. A dial is settled
+// learned addresses, one link per peer; no sockets, no cryptography, no time of its own. A dial is settled
 // in one event, so simultaneous dials cannot cross here; how they are settled is the real one's affair.
 
 import { PROTOCOL_VERSION } from "../../src/adapters/ws-transport/handshake/hello.ts";

@@ -1,4 +1,7 @@
-/** The report of a run as a ConfigMap. It is stored before the verdict is written, so who sees the one finds the other. */
+/**
+ * The report of a run as a ConfigMap. It is stored before the verdict is written, so a user who sees the verdict finds
+ * the report.
+ */
 import { gzipSync } from "node:zlib";
 import type { RunResult } from "@timecoin/node/chaos-runner";
 import type { TimeCoinChaos } from "../api/chaos.ts";
@@ -10,7 +13,7 @@ import { ownedBy, runnerName } from "./manifests.ts";
 /** A ConfigMap holds 1 MiB. */
 const MAX_REPORT_BYTES = 900 * 1024;
 
-/** The files in their order, as far as they fit. One that does not leaves a note. */
+/** The files in their order, as far as they fit. A file that does not fit leaves a note. */
 function contentOf(files: RunResult["files"]) {
   const data: Record<string, string> = {};
   const binaryData: Record<string, string> = {};

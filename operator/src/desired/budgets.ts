@@ -1,9 +1,9 @@
 /**
  * Disruption budgets, disjoint (two over one pod make every eviction fail). The validators' one is an absolute
  * number: a drain may take a validator only while the others keep the quorum. A member that is Ready and is not
- * known to sign yet counts as one that may not be missed, so it raises the number. One that has not signed for long,
- * or has no vote, is in no budget. Members whose data would go with their pod have a budget of their own, which lets none of them
- * go; the others can still be replaced.
+ * known to sign yet counts as one that may not be missed, so it raises the number. A validator that has not signed for
+ * long, or has no vote, is in no budget. Members whose data would go with their pod have a budget of their own, which
+ * lets none of them go; the others can still be replaced.
  */
 
 import type { JsonMap, Manifest } from "../api/manifest.ts";
@@ -14,7 +14,7 @@ import { fullNodeBudgetName, keptBudgetName, validatorBudgetName } from "./names
 export interface ValidatorBudgetInput {
   /** Members that vote. */
   readonly active: number;
-  /** Who must sign while one is stopped on purpose. */
+  /** How many validators must sign while one is stopped on purpose. */
   readonly needed: number;
   /** Pods that are Ready while their member is not known to sign, or not to be idle. */
   readonly readyNotSigning: number;

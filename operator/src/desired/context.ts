@@ -21,7 +21,7 @@ export interface GenesisValidatorFacts {
   readonly nodeID: string;
 }
 
-/** The validators that are members now: those of the genesis, with who joined and without who left. */
+/** The validators that are members now: those of the genesis, plus those that joined, minus those that left. */
 export interface Roster {
   /** No number from this one on was ever used. */
   readonly nextNumber: number;

@@ -1,8 +1,8 @@
 /**
  * What may reach the members: each other by P2P, the namespace and the operator by RPC, the operator and Prometheus
- * by the operations port, and who the spec names besides. Kubelet probes come from the pod's own node and are always
- * let through. Where the genesis allows faults, the runners of experiments and the operator reach
- * the operations and admin ports.
+ * by the operations port, and the clients that the spec names besides. Kubelet probes come from the pod's own node and
+ * are always let through. Where the genesis allows faults, the runners of experiments and the operator reach the
+ * operations and admin ports.
  */
 import type { JsonMap, Manifest } from "../api/manifest.ts";
 import type { NetworkSpec } from "../api/network-spec.ts";
@@ -54,8 +54,9 @@ export function networkPolicy(context: BuildContext): Manifest {
 }
 
 /**
- * The namespace, the operator (it sends the requests of validators) and whom the spec names. Without a name, RPC that is shown to the outside is open to everybody:
- * where a load balancer or an ingress controller calls from cannot be known here.
+ * The namespace, the operator (it sends the requests of validators) and the clients that the spec names. Without a
+ * name, RPC that is shown to the outside is open to everybody: where a load balancer or an ingress controller calls
+ * from cannot be known here.
  */
 function rpcClients(
   { type, ingress, from }: NetworkSpec["expose"]["rpc"],

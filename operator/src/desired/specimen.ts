@@ -9,7 +9,7 @@ import { memberManifests, networkManifests, workloadOf } from "./desired.ts";
 import { sealed } from "./intent-hash.ts";
 import type { Member } from "./names.ts";
 
-/** Of the right form, and nobody's. */
+/** A well-formed identity that belongs to nobody. */
 const IDENTITY: Identity = {
   publicKey: "0".repeat(64),
   keyHash: "0".repeat(40),

@@ -45,7 +45,7 @@ describe("LeaderElector under any weather", () => {
             const candidate = candidates[who];
             if (kind === "cut" && candidate !== undefined) candidate.weather.cut = true;
             if (kind === "mend" && candidate !== undefined) candidate.weather.cut = false;
-            // Who has never seen the lease, or missed that it came back, cannot know that one was deleted.
+            // A candidate that has never seen the lease, or missed that it came back, cannot know that one was deleted.
             const known = candidates.every(({ elector }) => elector.holder() !== "");
             if (kind === "delete" && known && !deleted) server.lease = undefined;
             deleted ||= server.lease === undefined;

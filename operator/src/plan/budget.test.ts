@@ -1,4 +1,4 @@
-// Whom `kubectl drain` may take, by what the disruption budgets say to the eviction API.
+// Which members `kubectl drain` may take, by what the disruption budgets say to the eviction API.
 
 import { describe, expect, it } from "vitest";
 import {

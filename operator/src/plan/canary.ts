@@ -13,7 +13,7 @@ export function faultOf(facts: Facts, health: Health, subject: MemberFacts): str
   const { member, pod, answer } = subject;
   const { upgrade, disruptions = [] } = facts.network.status;
   if (pod === undefined || pod.deleting) return undefined;
-  // Who promotes an image has seen the restarts so far.
+  // A user who promotes an image has seen the restarts so far.
   const isExcused = upgrade?.promoted === true && pod.ready;
   if (pod.halted || (pod.restarts > 0 && !isExcused)) return `${member.name} has crashed`;
   if (isVoter(subject) && isIdle(facts, health, subject) && isLeftOut(health, answer)) {
@@ -36,7 +36,7 @@ const isLeftOut = ({ height = 0 }: Health, answer: MemberFacts["answer"]) =>
 export interface Period {
   /** Where the period began that is open now. */
   readonly reading: Reading | undefined;
-  /** Of the period that has just ended. */
+  /** The pace of the period that has just ended. */
   readonly pace?: Pace;
 }
 

@@ -161,7 +161,7 @@ describe("the first claim of a validator", () => {
     expect(plan(fresh).markClaims).toEqual(["val-1"]);
     expect(plan(healthyFacts()).markClaims).toEqual([]);
     expect(plan(without(fresh, "val-1", { answer: undefined })).markClaims).toEqual([]);
-    // One that a person made again is marked, too: it holds the data of this chain from now on.
+    // A claim that a person made again is marked, too: it holds the data of this chain from now on.
     const again = { ...first, uid: "made-again" };
     expect(plan(without(fresh, "val-1", { claim: again })).markClaims).toEqual(["val-1"]);
   });

@@ -1,5 +1,6 @@
 /**
- * Members that do not do their work, and since when. A restart takes seconds, so who is back soon is not told.
+ * Members that do not do their work, and since when. A restart takes seconds, so a member that is back soon is not
+ * reported.
  * The network is not Ready beside one of these. Called by plan.ts.
  */
 import {
@@ -43,7 +44,7 @@ function isTakingItsTurn({ network, nowMs }: Facts, { member, pod }: MemberFacts
   return PREPARING.has(pod?.waiting ?? "");
 }
 
-/** Whether a validator has served for long and signs nothing. One that does not answer the operator may sign. */
+/** Whether a validator has served for long and signs nothing. A validator that does not answer the operator may sign. */
 export function isIdle(facts: Facts, health: Health, subject: MemberFacts): boolean {
   if (subject.pod?.ready !== true) return false;
   return facts.nowMs - failingSinceMs(facts, health, subject) >= PATIENCE_MS;
@@ -54,7 +55,7 @@ function failingSinceMs(facts: Facts, { signing }: Health, subject: MemberFacts)
   const { nowMs } = facts;
   const { member, pod, node } = subject;
   if (pod?.ready === true) {
-    // One that does not answer the operator may sign all the same.
+    // A validator that does not answer the operator may sign all the same.
     const hasAnswered = validAnswer(facts, subject, STALE_MS) !== undefined;
     const isIdle = isValidator(subject) && hasAnswered && !signing.has(member.name);
     return isIdle ? (pod.readyTurnedAtMs ?? nowMs) : Number.POSITIVE_INFINITY;

@@ -179,7 +179,7 @@ const namesOf = (members: readonly MemberFacts[]) => members.map(({ member }) =>
 
 /**
  * A workload is created once its claim is there and bound to the member in its TimeCoinNode, so that
- * the first pod starts on the claim that was recorded. One that somebody deleted under its pod is made
+ * the first pod starts on the claim that was recorded. A workload that somebody deleted under its pod is made
  * again and takes the pod back.
  */
 function mayStart({ workload, wanted, claim, node }: MemberFacts): boolean {

@@ -5,7 +5,7 @@ import type { Facts } from "./facts.ts";
 export interface Preparation {
   readonly checks: readonly Check[];
   readonly passed: number;
-  /** Of the first check that fails, with the next step. */
+  /** The message of the first check that fails, with the next step. */
   readonly failure: string | undefined;
 }
 

@@ -169,7 +169,7 @@ function givesWay(facts: Facts, subject: MemberFacts, quorate: Verdict): boolean
   return mayStop(facts, first, quorate).allowed;
 }
 
-/** One that is ready and does not answer may sign. */
+/** A member that is ready and does not answer may sign. */
 const helps = (health: Health, subject: MemberFacts) =>
   subject.answer === undefined ? subject.pod?.ready === true : takesPart(health, subject);
 

@@ -24,7 +24,7 @@ export interface UpgradeDecision {
   readonly checks?: readonly Check[];
   /** The member whose finality is to be read. */
   readonly witness?: string | undefined;
-  /** Of the period that has just ended. */
+  /** The pace of the period that has just ended. */
   readonly pace?: Pace | undefined;
   /** Members whose other changes wait for the image, so that they stop once and not twice. */
   readonly waiting?: readonly string[];

@@ -12,7 +12,7 @@ const SAMPLE_MS = 1_000;
 
 type Get = (path: string) => Promise<string>;
 
-/** Asks each member's operations port. One that does not answer has an error in its place. */
+/** Asks each member's operations port. A member that does not answer has an error in its place. */
 export function askMembers<T>({ kubectl, network, members }: View, ask: (get: Get) => Promise<T>) {
   const { ops } = portsOf(network.spec.chain.profile);
   return pLimit(PARALLEL).map(members, async ({ name }) => {

@@ -1,7 +1,7 @@
 /**
  * Server-side apply of whole intents under one field manager, and only where there is need: the intent
  * changed (its hash stands on the object), or somebody else changed what was applied (drift.ts). An object
- * that is not this network's is never taken over: a name that is taken is an error for the user. One that is
+ * that is not this network's is never taken over: a name that is taken is an error for the user. An object that is
  * being deleted is not written to: it is made again once it is gone, where the plan says so.
  */
 

@@ -70,7 +70,7 @@ export function isRefusal(error: unknown): error is KubeError | TerminalError {
   if (!(error instanceof KubeError) || error.status < 400) return false;
   // An API server that is in trouble has judged nothing. A webhook that is has to be told, too.
   if (error.code === "ServerError") return error.message.includes("webhook");
-  // One that has just started does not know the roles yet, and forbids everything to everybody.
+  // An API server that has just started does not know the roles yet, and forbids everything to everybody.
   if (error.code === "Forbidden" && /RBAC: .*not found/.test(error.message)) return false;
   return !PASSING.has(error.code);
 }

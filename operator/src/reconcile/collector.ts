@@ -48,7 +48,7 @@ export interface NodeProbe {
   status(target: ProbeTarget, budgetMs: number): Promise<NodeAnswer | undefined>;
   safety(target: ProbeTarget, budgetMs: number): Promise<SafetyAnswer | undefined>;
   finality(target: ProbeTarget, budgetMs: number): Promise<FinalityFacts | undefined>;
-  /** Of the node's JSON-RPC. */
+  /** A client for the node's JSON-RPC. */
   rpc(target: CollectorTarget): RpcClient;
 }
 

@@ -1,6 +1,6 @@
 /**
  * What happens to a genesis after it was made. Its content never changes. Its labels, its owner and the roster do: it is
- * kept or deleted with the claims, also where the policy was changed later. One that was deleted under its
+ * kept or deleted with the claims, also where the policy was changed later. A genesis that was deleted under its
  * chain is put back by the operator that has seen it.
  */
 import { ownerOf } from "../api/network.ts";

@@ -15,7 +15,7 @@ export interface NodeAnswer {
   readonly lastSignedHeight: number | undefined;
   /** It does not know what its key has signed. */
   readonly isStateLost: boolean;
-  /** Of the chain's list of validators; undefined from a node that is too old to tell. */
+  /** The hash of the chain's list of validators; undefined from a node that is too old to tell. */
   readonly membersHash?: string | undefined;
   /** Validators in any of the last certificates. */
   readonly signedRecently?: readonly string[];

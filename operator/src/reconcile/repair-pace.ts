@@ -24,7 +24,7 @@ export class RepairPace {
     return this.#clock.monotonicMs() - repairedMs >= PAUSE_MS;
   }
 
-  /** It is repaired. One that fails is not noted: attempts.ts paces it, and its failure is told by every pass. */
+  /** It is repaired. A repair that fails is not noted: attempts.ts paces it, and its failure is told by every pass. */
   note(uid: string): void {
     this.#repaired.set(uid, this.#clock.monotonicMs());
   }

@@ -1,7 +1,7 @@
 /**
  * The two steps that change the roster (docs/adr/0038). A newcomer's key is made before it is noted: where the
- * operator dies in between, the next pass finds that key and goes on with it. Who has left is taken off last, once
- * nothing of it runs.
+ * operator dies in between, the next pass finds that key and goes on with it. A validator that has left is taken off
+ * last, once nothing of it runs.
  */
 
 import { VALIDATOR_GROUP } from "../api/network-spec.ts";

@@ -75,7 +75,7 @@ export class SpecTrial {
     }
   }
 
-  /** One that takes the place of another needs no more of a quota than is used now. */
+  /** A pod that takes the place of another needs no more of a quota than is used now. */
   async #askForPod(pod: Manifest, isReplacing: boolean): Promise<void> {
     try {
       await this.#options.http.tryCreate(KINDS.Pod, pod);

@@ -32,7 +32,7 @@ export const ListSchema = z.object({
 });
 
 export interface KnownList extends z.output<typeof ListSchema> {
-  /** Of the members; as in the nodes' status. */
+  /** The hash of the members; as in the nodes' status. */
   readonly hash: string;
   readonly genesisHash: string;
 }

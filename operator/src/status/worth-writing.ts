@@ -38,7 +38,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
     type,
     status,
     reason,
-    // Of the spec: what its author waits for while correcting it.
+    // The message about the spec: what its author waits for while correcting it.
     message: type === "Accepted" ? message : "",
   })),
 });

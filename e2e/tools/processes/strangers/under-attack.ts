@@ -25,7 +25,7 @@ interface Strain {
   readonly blocks: number;
   readonly slowestProbeMs: number;
   readonly residentMiB: number;
-  /** Of the first node, in a second. */
+  /** CPU time of the first node, per second. */
   readonly cpuMsPerSec: number;
 }
 

@@ -13,7 +13,7 @@ import type { StrangerLink } from "./stranger.ts";
 import { type Attack, linked, type Misdeed, type World } from "./stranger-links.ts";
 
 const SIDE_BY_SIDE = 8;
-/** More than this in the own socket: the node reads slower than the stranger sends. */
+/** More than this in the stranger's own socket: the node reads slower than the stranger sends. */
 const MAX_BUFFERED_BYTES = 4 * 1024 * 1024;
 
 const random32 = (): Uint8Array => new Uint8Array(randomBytes(32));

@@ -9,7 +9,7 @@ const LOOK_MS = 20;
 
 const db = new ClassicLevel(process.argv[2] ?? "", { createIfMissing: false });
 await db.open();
-// Who closes the database before the merge has begun ends it unseen: a busy machine begins late.
+// Closing the database before the merge has begun ends it unseen: a busy machine begins late.
 while (Number(db.getProperty("leveldb.num-files-at-level0")) >= MERGED_FROM) await delay(LOOK_MS);
 // An empty range: it returns after any other merge that has begun.
 await db.compactRange("~", "~");

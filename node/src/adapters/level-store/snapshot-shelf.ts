@@ -14,7 +14,7 @@ import { KEYS, outPointOfKey, UTXO_RANGE, UtxoRecord, unseal } from "./records.t
 import { inSlices } from "./slices.ts";
 import { StoreView } from "./view.ts";
 
-/** The older one, so that who has begun with it can finish. */
+/** The older one, so that a peer that has begun with it can finish. */
 const KEPT = 2;
 const MAX_READS = 8;
 /** Records of a chunk that are copied at once. */
@@ -40,7 +40,7 @@ export class SnapshotShelf implements Snapshots {
     return this.#kept.find(({ manifest }) => manifest.height <= maxHeight)?.manifest;
   }
 
-  /** Of the oldest one that is kept. */
+  /** The height of the oldest snapshot that is kept. */
   get oldestHeight(): Height | undefined {
     return this.#kept.at(-1)?.manifest.height;
   }

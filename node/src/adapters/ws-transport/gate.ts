@@ -1,5 +1,5 @@
 // Who may have a link: bans, protection and the score of each peer in one place, so that the transport asks
-// one question. Charges what goes wrong to whom it belongs, and says what is to become of the link.
+// one question. Charges each fault to the party that caused it, and says what is to become of the link.
 
 import { join } from "node:path";
 import type { Bans } from "../../types/bans.ts";
@@ -118,7 +118,7 @@ export class Gate {
   }
 
   /**
-   * The time for a handshake with a validator, a configured peer or an address of the own cluster: 5 s for each 8
+   * The time for a handshake with a validator, a configured peer or an address of this node's cluster: 5 s for each 8
    * validators, 30 s at most. When a large set starts on one machine, handshakes wait for the processor, and one
    * that is given up must be paid for again (docs/adr/0045).
    */

@@ -21,7 +21,7 @@ export interface PodMembersParts {
   /** Makes a node stand still for so long. */
   readonly freeze: (name: string, forMs: number) => Promise<void>;
   readonly clock: RunClock;
-  /** Of the run. It is aborted here where the cluster spoils the experiment. */
+  /** Stops the run. It is aborted here where the cluster spoils the experiment. */
   readonly stop: AbortController;
 }
 

@@ -85,7 +85,7 @@ export class ChainReader {
     );
     const answering = read.flatMap((facts) => facts ?? []);
     const last = Math.max(0, ...answering.map(({ state }) => state.height));
-    // One that is behind does not have all of them.
+    // A member that is behind does not have all of them.
     const whole = answering.find(({ state }) => state.height === last);
     const source = members.find(({ member }) => member === whole?.member);
     const contents =

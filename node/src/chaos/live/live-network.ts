@@ -32,7 +32,7 @@ export interface LiveParts {
   readonly reader: ChainReader;
   readonly urlOf: UrlOf;
   readonly host: MemberHost;
-  /** Of the funded account. */
+  /** The keys of the funded account. */
   readonly keys: KeyPair;
   readonly faults: NodeFaults;
 }
@@ -131,7 +131,7 @@ export class LiveNetwork implements ChaosNetwork {
     };
   }
 
-  /** Of the links that the fault is about, as far as they answer. */
+  /** The round trips of the links that the fault is about, as far as they answer. */
   async #roundTrips(hit: Hit): Promise<readonly RoundTrip[]> {
     const ofTarget = async (from: Member): Promise<readonly RoundTrip[]> => {
       const peers =
@@ -178,7 +178,7 @@ export class LiveNetwork implements ChaosNetwork {
     }
   }
 
-  /** Of the members that have an address now. */
+  /** The RPC URLs of the members that have an address now. */
   #rpcUrls(): readonly MemberUrl[] {
     return this.members.flatMap((member) => {
       const url = this.#urlOf(member.name, "rpc");

@@ -6,7 +6,7 @@ import type { Absence } from "../plan/experiment.ts";
 /** A fault lasts so much longer than its step where the runner is gone. */
 export const TTL_MARGIN_MS = 30_000;
 
-/** A node with a full disk ends at its next write. One that has not by then goes on, and the proof says so. */
+/** A node with a full disk ends at its next write. A node that has not ended by then goes on, and the proof says so. */
 export const CRASH_MS = 20_000;
 
 export interface MemberHost {

@@ -9,7 +9,7 @@ export interface Submission {
 }
 
 export interface FinalSince {
-  /** Of the newest block that was read. */
+  /** The height of the newest block that was read. */
   readonly height: number;
   readonly txids: readonly string[];
 }

@@ -1,7 +1,7 @@
 // A load that does not wait for the network: so many payments a second are due, whatever became of the earlier ones.
-// Each is handed to one member. One that gets no answer, or is not final after a while, is handed to the next member
-// again, byte by byte the same, as a careful client does: a member that dies takes the payments along that only it
-// had. A coin is spent again once its last payment is final.
+// Each is handed to one member. A payment that gets no answer, or is not final after a while, is handed to the next
+// member again, byte by byte the same, as a careful client does: a member that dies takes the payments along that only
+// it had. A coin is spent again once its last payment is final.
 
 import type { RunClock } from "../chaos-network.ts";
 import type { Load } from "../plan/experiment.ts";
@@ -13,12 +13,12 @@ const TURN_MS = 10;
 /** What a node takes in one batch by default. */
 const MOST_IN_BATCH = 10;
 const FOLLOW_MS = 100;
-/** One that was taken is handed out again after so long without being final. */
+/** A payment that was taken is handed out again after so long without being final. */
 const AGAIN_MS = 5_000;
-/** One that was refused, too: the member may have lacked the last block. */
+/** A refused payment is handed out again after this time: the member may have lacked the last block. */
 const REFUSED_AGAIN_MS = 500;
 
-/** One that is on its way. */
+/** A payment that is on its way. */
 interface Sent {
   readonly signed: SignedPayment;
   readonly kind: PaymentKind;

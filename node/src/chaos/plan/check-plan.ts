@@ -16,11 +16,11 @@ const placeOf = (step: Step, repetition: number, fault: number): string =>
 export interface Draw {
   readonly spec: ExperimentSpec;
   readonly members: readonly Member[];
-  /** Validator key of who leads now. */
+  /** Validator key of the current leader. */
   readonly leader: string | undefined;
 }
 
-/** Whom the faults of a step hit in this repetition, counted from 1. */
+/** The members that the faults of a step hit in this repetition, counted from 1. */
 export function hitsOf(
   step: Step,
   repetition: number,

@@ -19,7 +19,7 @@ export const duration = (what: string) =>
     .transform(durationMs)
     .describe(what);
 
-/** One that may be negative, such as -2s. */
+/** A duration that may be negative, such as -2s. */
 export const signedDuration = (what: string) =>
   z
     .string()

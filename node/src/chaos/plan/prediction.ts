@@ -13,7 +13,7 @@ export interface Hit {
   readonly members: readonly Member[];
 }
 
-/** Who answers this late is of no use to the others. */
+/** A member that answers this late is of no use to the others. */
 const TOO_SLOW_MS = 1_000;
 
 /** Whether whom it hits counts as failed. */

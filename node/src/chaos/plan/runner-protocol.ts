@@ -23,7 +23,7 @@ export const MAX_TEXT = 1_024;
 export const Assignment = z.object({
   name: z.string(),
   namespace: z.string(),
-  /** Of the TimeCoinChaos object, as it is stored. */
+  /** The spec of the TimeCoinChaos object, as it is stored. */
   spec: z.unknown(),
   members: z.array(
     z.object({

@@ -1,5 +1,5 @@
-// Whom a fault hits. Where the experiment leaves a choice, the seed makes it: the same seed chooses the same members
-// of the same network. Pure.
+// Chooses the members that a fault hits. Where the experiment leaves a choice, the seed makes it: the same seed chooses
+// the same members of the same network. Pure.
 
 import { toHex } from "../../codec/hex.ts";
 import { faultyPower } from "../../crypto/certificate.ts";
@@ -14,7 +14,7 @@ export interface Choice {
   readonly seed: number;
   /** Which fault of which step in which repetition: each is drawn anew. */
   readonly place: string;
-  /** Validator key of who leads now; undefined where nobody says so. */
+  /** Validator key of the current leader; undefined where nobody says so. */
   readonly leader: string | undefined;
   /** Killed or paused by another fault: they can have no second one, so others are chosen. */
   readonly busy?: ReadonlySet<Member>;

@@ -51,7 +51,7 @@ const LIAR = { byzantine: { behaviour: "DoubleVote" } } as const;
 describe("a fault", () => {
   it.each([
     [KILL, { answering: 0 }, {}, [true, true]],
-    // Who was started again and stays away has a fault of its own.
+    // A member that was started again and stays away has a fault of its own.
     [KILL, { answering: 1 }, { answering: 1 }, [false, true]],
     [DELAY, { rttMs: 203 }, {}, [true, true]],
     // Only one direction of two.

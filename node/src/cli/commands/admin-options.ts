@@ -35,7 +35,7 @@ export function addAdminOptions(command: Command, { env }: CliIo, isNeeded: bool
     : command.option("--token-file <file>", TOKEN_FILE, tokenFile);
 }
 
-/** Whom to ask; undefined where no token was given. */
+/** The node to ask; undefined where no token was given. */
 export function adminTargetOf(command: Command): AdminTarget | undefined {
   const { adminUrl, tokenFile, nodeId } = command.opts<AdminOptions>();
   return tokenFile === undefined ? undefined : { url: adminUrl, tokenFile, nodeId };

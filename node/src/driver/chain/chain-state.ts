@@ -110,7 +110,7 @@ export class ChainState {
     return this.#indexIn(this.validatorsAt(height));
   }
 
-  /** Whether the own key is among a certificate's signers; `head` is its block or a later one. */
+  /** Whether this node's key is among a certificate's signers; `head` is its block or a later one. */
   hasSigned({ height, signers }: Certificate, head: ChainHead): boolean {
     const index = this.#indexIn(validatorsAt(head, height));
     return index !== undefined && signers[index] === true;
@@ -121,7 +121,7 @@ export class ChainState {
     return ejectedOf(this.#head.validatorState);
   }
 
-  /** Whether the own key was in the set of any height up to the head, as far as the state remembers. */
+  /** Whether this node's key was in the set of any height up to the head, as far as the state remembers. */
   get hasVoted(): boolean {
     const { height, validatorState } = this.#head;
     return validatorState.members.some(
@@ -132,7 +132,7 @@ export class ChainState {
     );
   }
 
-  /** Whether this is the own validator key. */
+  /** Whether this is this node's validator key. */
   isSelf(publicKey: Uint8Array): boolean {
     const { self } = this.#options;
     return self !== undefined && equalBytes(publicKey, self);
@@ -169,7 +169,7 @@ export class ChainState {
     return this.#judged.has(blockHash);
   }
 
-  /** Of the transactions of a judged or built block, in its order. */
+  /** The witness ids of the transactions of a judged or built block, in its order. */
   witnessIdsOf(blockHash: HashHex): readonly Uint8Array[] | undefined {
     return this.#judged.get(blockHash)?.witnessIds;
   }

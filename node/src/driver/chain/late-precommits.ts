@@ -3,7 +3,7 @@
 // puts every precommit that it holds into its block (docs/protocol.md#blocks), since rewards and the count of
 // missed blocks are read from there. Called with verified votes only.
 //
-// Bound: one vote a validator for the height in progress and for the one before it.
+// Bound: one vote per validator for the height in progress and for the one before it.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import { type Certificate, type Height, PRECOMMIT } from "../../types/chain.ts";

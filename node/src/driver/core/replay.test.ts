@@ -59,12 +59,12 @@ describe("Outstanding", () => {
     expect(dueAfter([other, ...all])).toEqual(all);
   });
 
-  it("forgets a vote and a proposal once the own one is in the log", () => {
+  it("forgets a vote and a proposal once its own is in the log", () => {
     expect(dueAfter([other, signVote], [vote(SELF)])).toEqual([]);
     expect(dueAfter([other, signProposal], [proposal(SELF)])).toEqual([]);
   });
 
-  it("does not take another validator's message for the own", () => {
+  it("does not take another validator's message for its own", () => {
     expect(dueAfter([other, signVote], [vote(0)])).toEqual([signVote]);
     expect(dueAfter([other, signProposal], [proposal(0)])).toEqual([signProposal]);
   });

@@ -13,7 +13,7 @@ export class Outstanding {
   readonly #asked = new Set<string>();
   readonly #self: number | undefined;
 
-  /** `self` is the own validator index: only own messages settle what was to be signed. */
+  /** `self` is this node's validator index: only own messages settle what was to be signed. */
   constructor(self: number | undefined) {
     this.#self = self;
   }

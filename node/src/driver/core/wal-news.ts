@@ -4,7 +4,7 @@
 // is bounded. Called by the core loop.
 //
 // Bound: MAX_VOTES votes of a validator, and VOTES_PER_ROUND more for each round that has begun here; an
-// honest one casts two a round.
+// honest one casts two per round.
 
 import type { Input } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";

@@ -4,8 +4,8 @@
 // contradict each other; the evidence exchange makes evidence of them. Called with verified votes only,
 // all of one set: that of the height. Not kept over a restart, but for the head's certificate.
 //
-// Bound: one vote a validator and type in each round that the core had seen when it decided (at most
-// RETAINED_ROUNDS + FUTURE_ROUNDS + 2) and in the round of the certificate: 2n a round. One report for
+// Bound: one vote per validator and type in each round that the core had seen when it decided (at most
+// RETAINED_ROUNDS + FUTURE_ROUNDS + 2) and in the round of the certificate: 2n per round. One report for
 // each place.
 
 import { equalBytes } from "../../codec/bytes.ts";

@@ -1,7 +1,7 @@
 // Proposals on request. A node that knows a polka but lacks its block asks up to ASKED validators that
-// signed the polka, others each time the core asks anew (once a rebroadcast); whoever holds a proposal of
+// signed the polka, others each time the core asks anew (once per rebroadcast); whoever holds a proposal of
 // that block at the height in progress sends it whole, with its PoLC. It comes in like any proposal:
-// verified, judged, handed to the core. One that nobody asked for is a proposal all the same.
+// verified, judged, handed to the core. A proposal that nobody asked for is treated the same way.
 //
 // Bounds: one request at a time is open, for one block; answers within a validator's budget
 // (answer-quota.ts), none to others. Called by the effects and the peer messages.

@@ -1,4 +1,4 @@
-// Certificates from peers: of a quorum for one value, or of why a round may be entered. One that proves what
+// Certificates from peers: of a quorum for one value, or of why a round may be entered. A certificate that proves what
 // is known already is dropped before its signatures are verified.
 
 import type { Input } from "../../consensus/api.ts";
@@ -40,7 +40,7 @@ export class CertificateIntake {
     const isKnown = known.hasCertificate(certificate);
     if (isKnown) this.#countKnown();
     else if (isRefused(punish, peer, refuseCertificate(chain.verifyContext, certificate))) return;
-    // Who shows a certificate has it, also where it is known here.
+    // A peer that shows a certificate has it, also where it is known here.
     votes.learned(peer.id, certificate);
     if (isKnown) return;
     forks.current(certificate);
@@ -56,7 +56,7 @@ export class CertificateIntake {
       return;
     }
     if (isRefused(punish, peer, refuseRoundCertificate(chain.verifyContext, certificate))) return;
-    // One that moves the round may bring votes of rounds that are kept only from then on.
+    // A certificate that moves the round may bring votes of rounds that are kept only from then on.
     const isWhole = !known.isAhead(certificate);
     feed({ type: "roundCertificate", certificate });
     if (isWhole) known.proved(certificate);

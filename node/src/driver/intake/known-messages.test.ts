@@ -31,7 +31,7 @@ function world() {
     if (isProof && !isAhead) known.proved(input.certificate);
     return result;
   };
-  /** What the core last heard of the own key; no object of it is ever changed. */
+  /** What the core last heard of this node's key; no object of it is ever changed. */
   const own = () => [state.ownPrevote, state.ownPrecommit];
   return { known, isDropped, feed, own, round: () => state.round };
 }
@@ -63,7 +63,7 @@ describe("KnownMessages", () => {
           if (result === undefined) return;
           if (!drops) continue;
           dropped++;
-          // In a certificate the own key may say the one thing, then the other, then the first again.
+          // In a certificate this node's key may say the one thing, then the other, then the first again.
           const isOwnOnly = own().some((vote, i) => vote !== before[i]);
           expect(result.changed && !isOwnOnly).toBe(false);
           expect(result.effects.filter(({ type }) => type === "evidence")).toEqual([]);

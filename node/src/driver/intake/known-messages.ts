@@ -6,7 +6,7 @@
 // core was given. So nothing is dropped that the core lacks. Called by the intake of votes,
 // proposals and certificates.
 //
-// Bounds, for one height: a vote for each validator, type and kept round; two proposals a round; MAX_PROOFS
+// Bounds, for one height: a vote for each validator, type and kept round; two proposals per round; MAX_PROOFS
 // certificates.
 
 import { equalBytes } from "../../codec/bytes.ts";
@@ -93,7 +93,7 @@ export class KnownMessages {
   hasVote(vote: Vote): boolean {
     this.#follow();
     const { validatorIndex } = vote;
-    // A vote of the own key that this run did not cast changes what may be signed: the core sees them all.
+    // A vote of this node's key that this run did not cast changes what may be signed: the core sees them all.
     if (validatorIndex === this.#core.context.self) return false;
     return (
       this.#holds(vote, validatorIndex) || this.#voteAt(vote, validatorIndex)?.contradicted === true

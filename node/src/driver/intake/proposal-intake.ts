@@ -60,7 +60,7 @@ export class ProposalIntake {
     this.complete(message);
   }
 
-  /** One that comes too late for its round or its height, but was waited for: how late it is, is measured. */
+  /** A proposal that comes too late for its round or its height, but was waited for. Its delay is measured. */
   past(peer: Peer, message: ProposalMessage): void {
     const { chain, punish, timing } = this.#parts;
     const { proposal } = message;
@@ -140,7 +140,7 @@ export class ProposalIntake {
 
   /**
    * The time of the check counts for T_propose where the block is valid and the first of its round: so a
-   * leader adds one a round, and no block that costs nothing to make.
+   * leader adds one per round, and no block that costs nothing to make.
    */
   #judge({ proposal, block }: ProposalMessage, blockHash: HashHex): Refusal {
     const { chain, clock, timing, known } = this.#parts;

@@ -55,7 +55,7 @@ export class VoteIntake {
     known.contradicted(vote);
   }
 
-  /** The height is decided, but its certificate may gain a signer, and who votes twice is found out. */
+  /** The height is decided, but its certificate may gain a signer, and a validator that votes twice is found out. */
   late(peer: Peer, vote: Vote): void {
     const { chain, exchange } = this.#parts;
     const { type, blockHash } = vote;

@@ -49,7 +49,7 @@ interface Queue {
 
 export class WorkLane {
   readonly #parts: WorkLaneParts;
-  /** Of the peers that wait; who had its turn goes to the end. */
+  /** The queues of the peers that wait. A peer that had its turn goes to the end. */
   readonly #queues = new Map<string, Queue>();
   /** Peers that wait for a while longer, until when. */
   readonly #heldUntilMs = new Map<string, number>();

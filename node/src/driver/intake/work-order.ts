@@ -164,7 +164,7 @@ export class WorkOrder {
   }
 }
 
-/** All validators together; who asks for little has its turn in the lane. */
+/** All validators together; a validator that asks for little has its turn in the lane. */
 function validatorsShare(clock: Pick<Clock, "monotonicMs">): WorkShare {
   const bucket = new TokenBucket(VALIDATORS_MS_PER_SEC, VALIDATORS_BURST_MS, clock.monotonicMs());
   return {

@@ -84,7 +84,7 @@ describe("BlockSync", () => {
     expect(sync.take(2)).toBeUndefined();
   });
 
-  it("takes an answer only from whom it asked, once, and as it was asked", () => {
+  it("takes an answer only from the peer that it asked, once, and as it was asked", () => {
     const { asked, sync, advance } = world("a", "b");
     advance();
     const requestId = asked[0]?.request.requestId ?? 0;

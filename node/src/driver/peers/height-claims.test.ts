@@ -79,7 +79,7 @@ describe("a claimed height", () => {
     expect(caught).toEqual([]);
   });
 
-  it("is not judged where the own clock was set meanwhile, or is off now", () => {
+  it("is not judged where its own clock was set meanwhile, or is off now", () => {
     for (const change of [{ aheadMs: 3_600_000 }, { aheadMs: -3_600_000 }, { offsetMs: 9_000 }]) {
       const { clock, own, caught, claims, takes } = world();
       claims.claimed(PEER, 1_000);

@@ -17,7 +17,7 @@ describe("late answers", () => {
     expect(late.isAwaited("a", 1_000)).toBe(false);
   });
 
-  it("are taken once, of who was asked", () => {
+  it("are taken once, from the peer that was asked", () => {
     const late = new LateAnswers();
     late.add("a", new Set(["x"]), lateAt(0));
     const taken = ["b", "a", "a"].map((peer) => late.delivered(peer, "x", 60_000));
@@ -26,7 +26,7 @@ describe("late answers", () => {
     expect(late.delivered("a", "x", 60_000)).toBe(false);
   });
 
-  it("that do not come are lies of who goes on announcing, each question once", () => {
+  it("that do not come are lies of a peer that goes on announcing, each question once", () => {
     const late = new LateAnswers();
     for (const peer of ["goes on", "is silent"]) late.add(peer, new Set(["x"]), lateAt(0));
     late.heard("goes on", 1_000);

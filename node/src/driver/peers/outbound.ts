@@ -32,7 +32,7 @@ export class Outbound {
     return frame.length;
   }
 
-  /** Those of the height in progress, and of the next one: who is about to vote must not come late. */
+  /** Those of the height in progress, and of the next one: a validator that is about to vote must not come late. */
   toValidators(message: Message): void {
     const frame = encodeFrame(message);
     for (const { peer, isVoter } of this.#peers.all())

@@ -17,7 +17,7 @@ const peerOf = (byte: number): Peer => ({
 });
 
 describe("the peer book", () => {
-  it("follows the set: who left is no validator's link, the others have their new places and power", () => {
+  it("follows the set: a peer that left has no validator's link, the others have their new places and power", () => {
     const peers = new PeerBook(setOf(1, 2, 3, 4));
     for (const byte of [1, 2, 3, 9]) peers.connected(peerOf(byte));
     const status = { height: 5, baseHeight: 1, blockHash: key(0) };

@@ -89,7 +89,7 @@ export class PeerBook {
     return this.all().filter((state) => state.validatorIndex !== undefined);
   }
 
-  /** Who says that it has the block of `height`, validators first. */
+  /** The peers that claim to have the block of `height`, validators first. */
   having(height: Height): readonly PeerState[] {
     return this.all()
       .filter((state) => state.height >= height && state.baseHeight <= height)

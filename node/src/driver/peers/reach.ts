@@ -80,7 +80,7 @@ export class Reach {
     this.#silent.delete(peerId);
   }
 
-  /** The height in progress stands still: whom this node does not hear is told. */
+  /** The height in progress stands still: this node announces which validators it does not hear. */
   stoodStill(): void {
     if (this.isLinking) return;
     const { clock, chain } = this.#parts;

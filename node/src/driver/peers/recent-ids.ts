@@ -1,4 +1,4 @@
-// Ids that were seen lately, in constant time and bounded memory: two sets that take turns. Used by the relay
+// Ids that were seen recently, in constant time and bounded memory: two sets that take turns. Used by the relay
 // for the transactions of the last blocks.
 
 import type { HashHex } from "../../types/chain.ts";

@@ -248,7 +248,7 @@ describe("TxRelay", () => {
     expect(held.has(idOf(payment))).toBe(true);
   });
 
-  it("lets the work of who does not deliver wait, and charges it where it goes on announcing", () => {
+  it("lets the work of a peer that does not deliver wait, and charges it where it goes on announcing", () => {
     const { clock, relay, all, vain } = world();
     const ids = Array.from({ length: 60 }, (_, i) => witnessIdOf(txOf(i)));
     const check = (afterMs: number): void => {
@@ -258,7 +258,7 @@ describe("TxRelay", () => {
     relay.announced(first(all), ids);
     check(2_000);
     expect(vain).toEqual([{ peer: "p0", holdMs: 300, points: 0 }]);
-    // Who says nothing may be cut off.
+    // A peer that says nothing may be cut off.
     check(60_000);
     expect(vain.length).toBe(1);
     relay.announced(first(all), [witnessIdOf(txOf(61))]);
@@ -380,7 +380,7 @@ describe("TxRelay", () => {
     expect(held.size).toBe(2);
   });
 
-  it("closes the link of who passes on what nobody may pass on", () => {
+  it("closes the link of a peer that passes on what nobody may pass on", () => {
     const { relay, receive, all, punished } = world(2, { refuse: () => "TX_SIGNATURE" });
     relay.announced(first(all), [witnessIdOf(txOf(0))]);
     receive(first(all), [txOf(0)]);

@@ -1,5 +1,5 @@
 // Transactions between peers: batched id announcements, bodies on request (docs/protocol.md#messages). An id is
-// announced when the transaction enters the pool, and again where blocks pass it over; who lacks it asks for it.
+// announced when the transaction enters the pool, and again where blocks pass it over. A peer that lacks it asks for it.
 //
 // Bounds: of each peer a quota of ids is remembered (tx-wants.ts); an
 // answer holds at most MAX_SYNC_ANSWER_BYTES, and is made only where the link has room.
@@ -45,7 +45,7 @@ const FREE_EARLY = 50;
 const HOLD_MS_PER_ID = 5;
 const MAX_HOLD_MS = 1_000;
 
-/** What is wrong with a transaction whatever the chain's state: who passes it on has not checked it. */
+/** What is wrong with a transaction whatever the chain's state: a peer that passes it on has not checked it. */
 const FAULTS: ReadonlySet<string> = new Set([
   "TX_VERSION",
   "TX_STRUCTURE",
@@ -96,7 +96,7 @@ export interface TxRelayParts {
   readonly inVain: (peer: Peer, holdMs: number, points: number) => void;
   /** Whether a transaction of this id is in the chain. */
   readonly isFinal: (txid: Uint8Array) => boolean;
-  /** Whether the own head is about as new as the chain: a node that lags cannot tell what is of use. */
+  /** Whether this node's head is about as new as the chain: a node that lags cannot tell what is of use. */
   readonly isCurrent: () => boolean;
   /** A transaction entered the pool. */
   readonly onAdmitted: () => void;
@@ -108,7 +108,7 @@ export class TxRelay {
   readonly #wants = new TxWants();
   readonly #late = new LateAnswers();
   readonly #early = new EarlyTransactions();
-  /** Of the last blocks: peers may still announce them. */
+  /** The transaction ids of the last blocks: peers may still announce them. */
   readonly #final = new RecentIds(FINAL_IDS);
   /** By peer: ids that it did not deliver since it last brought something, less what is forgiven. */
   readonly #undelivered = new Map<string, number>();
@@ -209,7 +209,7 @@ export class TxRelay {
     for (const witnessId of passedOver) this.#announcements.add(witnessId);
   }
 
-  /** From time to time: who does not deliver waits, and in the end is charged; the next one is asked. */
+  /** From time to time: a peer that does not deliver waits, and in the end is charged; the next one is asked. */
   check(): void {
     const { clock, peers } = this.#parts;
     const nowMs = clock.monotonicMs();

@@ -40,7 +40,7 @@ export class WaitingRequests {
   refuse({ tx, witnessId }: IdentifiedTx): string | undefined {
     const { payload } = tx.body;
     const request = payload.length === 0 ? undefined : requestIn(payload);
-    // Who sends the very same transaction again learns that it waits.
+    // A caller that sends the very same transaction again learns that it waits.
     if (request?.ok !== true || this.#parts.mempool.has(toHex(witnessId))) return undefined;
     return keysOf(request.value).some((key) => this.#waits(this.#waiting.get(key)))
       ? "another request of this key waits for a block already"

@@ -1,5 +1,5 @@
 // Whether a block is the first one of the chain: it follows the genesis, and the validators of the genesis have
-// certified it. Who has it may have all others, too; who has none of them is found out.
+// certified it. A peer that has it may have all others, too; a peer that has none of them is found out.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import type { CertifiedBlock } from "../../types/chain.ts";

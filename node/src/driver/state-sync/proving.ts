@@ -129,7 +129,7 @@ export class ProvingBlock implements Phase {
   }
 
   /**
-   * The true snapshot that most of the preferred peers offer; who offers a false one pays for it. How a true one
+   * The true snapshot that most of the preferred peers offer; a peer that offers a false one pays for it. How a true one
    * is cut up stands under no hash, so there may be several (ledger/snapshot.ts).
    */
   #best(header: BlockHeader): Chosen | undefined {

@@ -25,7 +25,7 @@ export class TakingChunks implements Phase {
   readonly #plan: ChunkPlan;
   /** When somebody offered it last. */
   #offeredAtMs: number;
-  /** Who has offered it. */
+  /** The peers that have offered it. */
   readonly #offeredBy = new Set<string>();
   /** When a right chunk came last. */
   #cameAtMs: number;
@@ -75,7 +75,7 @@ export class TakingChunks implements Phase {
   chunkCame(from: JoinedPeer, { key, index }: ChunkQuestion, records: Uint8Array): void {
     const { clock, peers, punish, metrics, write, sink } = this.#tools;
     const plan = this.#plan;
-    // Of the one that was taken before.
+    // A chunk of the snapshot that was taken before.
     if (key !== this.#chosen.offer.key) return;
     if (records.length === 0) {
       plan.failed(index);
@@ -105,7 +105,7 @@ export class TakingChunks implements Phase {
 
   /**
    * Sums that were shifted from one chunk to another add up to the same, so a manifest may be true whose chunks
-   * nobody has (ledger/snapshot.ts). Who offers it may also only be slow, and is not punished.
+   * nobody has (ledger/snapshot.ts). A peer that offers it may also only be slow, and is not punished.
    */
   #isStuck(nowMs: number): boolean {
     const { peers } = this.#tools;

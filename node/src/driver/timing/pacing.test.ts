@@ -66,7 +66,7 @@ describe("the chain's pace", () => {
     network.untilHeight(2);
     network.run(3_000);
     const sentAtMs = network.clock.nowMs();
-    // Who hears of the transactions first begins a height sooner than the others, so it leads none of
+    // A node that hears of the transactions first begins a height sooner than the others, so it leads none of
     // the three.
     const context = network.at(0).node.chain.nextContext();
     const last = leaderOf({ ...context, height: context.height + 3 }, 0);

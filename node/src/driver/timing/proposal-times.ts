@@ -1,8 +1,8 @@
 // How long proposals take, measured where they arrive: from this node's entering a round, when it begins to
-// wait, to the whole proposal, with all its transactions. One that comes after its round, or after its
+// wait, to the whole proposal, with all its transactions. A proposal that comes after its round, or after its
 // height, is measured all the same: that is how a node learns that it waits too little.
 //
-// X, what the set's proposals take, is the least time within which leaders of a quorum's power have lately
+// X, what the set's proposals take, is the least time within which leaders of a quorum's power have recently
 // proposed (this node and those that have not led yet at 0). At least one honest leader is as slow as X or
 // slower, so up to f leaders that hold their proposals back cannot raise it; and f that hurry cannot keep
 // it below what the other q - f take. Of each leader the slowest proposal of the last two heights counts in
@@ -32,7 +32,7 @@ const isAfter = (a: Place, b: Place): boolean =>
 
 interface Sample {
   readonly height: Height;
-  /** Of the slowest proposal of that height. */
+  /** The time of the slowest proposal of that height. */
   readonly ms: number;
 }
 

@@ -18,7 +18,7 @@ const voteOf = (height: number, changed: Partial<Vote> = {}): Vote => ({
   ...changed,
 });
 
-/** What is measured of "v" after its votes came `latenessMs` after the own ones. */
+/** What is measured of "v" after its votes came `latenessMs` after this node's own. */
 function delayAfter(latenessMs: readonly number[]): number | undefined {
   const times = new VoteTimes();
   for (const [i, ms] of latenessMs.entries()) {
@@ -48,7 +48,7 @@ describe("VoteTimes", () => {
     );
   });
 
-  it("takes a vote that comes before the own one as not waited for", () => {
+  it("takes a vote that comes before its own as not waited for", () => {
     const times = new VoteTimes();
     times.voted(voteOf(1), 1_000);
     times.heard(voteOf(1, { type: PRECOMMIT }), "v", 5_000);

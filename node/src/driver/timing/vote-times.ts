@@ -3,7 +3,7 @@
 // that this node voted for: both then waited for the same messages. Nil votes follow timeouts, so they would
 // only tell how long others wait, and two nodes would learn longer and longer times from each other.
 //
-// Bounds: the own votes of the last MAX_OWN places, and the samples of median.ts for each validator of the last sets.
+// Bounds: this node's votes of the last MAX_OWN places, and the samples of median.ts for each validator of the last sets.
 // Called by timing.ts, with verified first votes that came by another validator's link.
 
 import { equalBytes, isZero } from "../../codec/bytes.ts";

@@ -3,7 +3,7 @@
 // asked for until a peer has it, the highest first: the block above it names its hash. Hash, body and
 // certificate are checked before it is written. Nothing that consensus needs is read or written here.
 //
-// Bounds: one question and one write at a time; SLICE_BLOCKS or SLICE_TXS a tick.
+// Bounds: one question and one write at a time; SLICE_BLOCKS or SLICE_TXS per tick.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import { blockHashOf, storedBlockOf } from "../../crypto/ids.ts";

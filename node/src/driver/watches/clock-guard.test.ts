@@ -118,7 +118,7 @@ describe("the verdict on a clock", () => {
     );
   });
 
-  it("needs twice the power that may lie, and more than the own", () => {
+  it("needs twice the power that may lie, and more than its own", () => {
     const needed = (n: number) => othersNeeded(n, 1);
     expect([1, 2, 3, 4, 6, 7, 10, 100].map(needed)).toEqual([2, 2, 2, 2, 2, 4, 6, 66]);
     expect(othersNeeded(40, 10)).toBe(26);
@@ -154,7 +154,7 @@ function guardOfFour() {
 }
 
 describe("the guard of one of four", () => {
-  it("finds the own clock off though one of the three others agrees with it", () => {
+  it("finds its own clock off though one of the three others agrees with it", () => {
     const { guard, heard, pauses } = guardOfFour();
     heard(1, 0);
     heard(2, 900);
@@ -264,7 +264,7 @@ describe("a validator whose clock is off", () => {
     return network;
   }
 
-  it("stops signing, says so once, and goes on when it is set right", () => {
+  it("stops signing, says so once, and goes on when it is corrected", () => {
     const network = skewed(700);
     const node = network.at(3);
     const from = network.signed.length;
@@ -275,7 +275,7 @@ describe("a validator whose clock is off", () => {
     expect(node.node.driver.signing.clockOffsetMs).toBeCloseTo(-700, -1);
     expect(node.node.driver.signing.refusal).toContain("698 ms off");
     expect(node.metrics.value("clock_offset_seconds")).toBeCloseTo(-0.7, 1);
-    expect(said(network)).toEqual(["the clock is off: not signing until it is set right"]);
+    expect(said(network)).toEqual(["the clock is off: not signing until it is corrected"]);
     node.skewMs = 0;
     network.until("it signs again", signs);
     expect(said(network).at(-1)).toBe("the clock is good again");

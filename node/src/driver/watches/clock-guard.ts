@@ -1,11 +1,11 @@
-// Whether the own clock can be trusted with block times. From half the precision on the node warns; beyond
+// Whether this node's clock can be trusted with block times. From half the precision on the node warns; beyond
 // the precision it signs nothing until its clock is back below. No time server is needed.
 //
 // A validator's clock comes with each pong. It was read somewhere between ping and pong, nobody knows
 // where: a link may take 1 s one way and 1 ms back. So only what no delay explains counts as its offset:
-// the distance from the middle of the round trip, less half the round trip (provenOffsetMs). The own clock
+// the distance from the middle of the round trip, less half the round trip (provenOffsetMs). This node's clock
 // is judged by the median of the others'. Of a validator's last SAMPLES pongs the one with the shortest
-// round trip counts. They are kept against the monotonic clock, so that a jump of the own wall clock shows
+// round trip counts. They are kept against the monotonic clock, so that a jump of this node's wall clock shows
 // at once. One of theirs shows with their next pong: what they said before it counts no more.
 //
 // What up to f liars can do, as long as twice their power is heard (below that there is no verdict):
@@ -24,7 +24,7 @@ import type { SignHold } from "./sign-hold.ts";
 
 const SAMPLES = 4;
 /**
- * Six pings: who has answered none of them says nothing of its clock any more, and five lost answers cost
+ * Six pings: a validator that has answered none of them says nothing of its clock any more, and five lost answers cost
  * no verdict. In a large set it is two pings. In that time a bad quartz (100 ppm) drifts by 3 ms.
  */
 const MAX_SAMPLE_AGE_MS = 30_000;
@@ -71,7 +71,7 @@ function middleOf(sorted: readonly ClockOffset[], total: number): number {
 
 /**
  * Power of others that must be heard for a verdict: twice what may lie, so that at least half is honest,
- * and more than the own, as one clock against one says nothing.
+ * and more than this node's own power, as one clock against one says nothing.
  */
 export const othersNeeded = (totalPower: number, ownPower: number): number =>
   Math.max(2 * faultyPower(totalPower), ownPower + 1);
@@ -93,7 +93,7 @@ interface Sample {
   readonly atMs: number;
 }
 
-/** Drift, and the clock's being slowly set right, between samples. */
+/** Drift, and the clock being slowly corrected, between samples. */
 const SLEW_MS = 20;
 
 /** False where the delays do not explain how far the two are apart: the clock was set between them. */
@@ -117,7 +117,7 @@ export interface ClockGuardParts {
   readonly metrics: Metrics;
   readonly log: Log;
   readonly precisionMs: number;
-  /** The set of the height in progress, and the own place in it. */
+  /** The set of the height in progress, and this node's place in it. */
   readonly voters: () => { readonly validators: ValidatorSet; readonly self: number | undefined };
 }
 
@@ -187,7 +187,7 @@ export class ClockGuard {
         ? `its clock is at least ${Math.abs(this.#offsetMs ?? 0)} ms off the median of the other validators', ${precisionMs} ms are allowed: it signs again once that is so`
         : undefined,
     );
-    if (verdict === "off") log.error(fields, "the clock is off: not signing until it is set right");
+    if (verdict === "off") log.error(fields, "the clock is off: not signing until it is corrected");
     else if (verdict === "warn") log.warn(fields, "the clock is near the limit: set it right");
     else log.info(fields, "the clock is good again");
   }

@@ -258,7 +258,7 @@ describe("a certificate of another block as old as evidence may get", () => {
     expectHalted(world.network, world.node);
   });
 
-  it("stops nobody from there on: who signed it may have left long ago", () => {
+  it("stops nobody from there on: its signers may have left long ago", () => {
     const world = aged();
     const { network, peer, node } = world;
     send(world, node.height - AGE);

@@ -72,7 +72,7 @@ export class SignHold {
     if (powerUpTo >= this.#comparedNeeded()) this.#isCompared = true;
   }
 
-  /** The own key has had no vote up to the head. A node that is behind cannot tell: `powerUpTo` as above. */
+  /** This node's key has had no vote up to the head. A node that is behind cannot tell: `powerUpTo` as above. */
   neverVoted(powerUpTo: number): void {
     if (this.#elsewhereHeight === 0 && powerUpTo >= Math.max(1, this.#othersNeeded()))
       this.#isLost = false;
@@ -84,7 +84,7 @@ export class SignHold {
   }
 
   /**
-   * The own signature stands in a certificate of `height`, and the own sign state does not know it. From
+   * This node's signature stands in a certificate of `height`, and its sign state does not know it. From
    * here on the node has no past that it could rely on. True where that is news.
    */
   signedElsewhere(height: Height): boolean {

@@ -103,7 +103,7 @@ const getValidators = defineMethod({
       ),
       validatorBond: amounts(validatorBond),
       minValidators,
-      // Of the epoch of the next block, which is what somebody who asks will be judged by.
+      // The changes of the epoch of the next block, which is what somebody who asks will be judged by.
       setChanges: head.height % EPOCH_BLOCKS === 0 ? 0 : setChanges,
       maxSetChanges: mostChanges(head.validatorState, facts.genesis.parameters),
       nextEpoch: (epoch + 1) * EPOCH_BLOCKS + 1,

@@ -189,7 +189,7 @@ export class AddressBook {
   }
 }
 
-/** Who makes room: neither linked nor being dialled; the one that fails most, linked longest ago. */
+/** The entry to evict: neither linked nor being dialled; the one that fails most, linked longest ago. */
 function worstOf(entries: Iterable<AddressEntry>, leastFailures: number): AddressEntry | undefined {
   let worst: AddressEntry | undefined;
   for (const entry of entries) {

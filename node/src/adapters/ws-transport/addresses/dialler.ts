@@ -5,8 +5,8 @@
 // for stableAfterMs resets it, so an address whose links keep breaking is dialled seldom. Where a validator or a
 // configured peer is back that was lost, the others that were lost are dialled, too. While a validator reaches no
 // quorum, the chain may stand still for want of one link: then these wait a second at most. Strangers are dialled
-// at a bounded rate, whatever the book holds, and by chance: first by who told of them, then among those, so
-// that many addresses from one source are not dialled more often than few. There is one timer, for the earliest
+// at a bounded rate, whatever the book holds, and by chance: first by the source that announced them, then among those,
+// so that many addresses from one source are not dialled more often than few. There is one timer, for the earliest
 // address that is due.
 
 import type { Clock, Random, Timer } from "../../../ports.ts";
@@ -254,7 +254,9 @@ export class Dialler {
   }
 }
 
-/** Who is due longest goes first, so that peers whose handshakes hang cannot keep the others waiting. */
+/**
+ * The address that has been due longest goes first, so that peers whose handshakes hang cannot keep the others waiting.
+ */
 function longestDueFirst(a: AddressEntry, b: AddressEntry): number {
   return a.nextDialMs - b.nextDialMs || Number(b.isConfigured) - Number(a.isConfigured);
 }

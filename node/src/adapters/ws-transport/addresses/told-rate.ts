@@ -22,7 +22,7 @@ export class ToldRate {
     const bucket = this.#buckets.get(peerId) ?? new TokenBucket(this.#perSec, this.#atOnce, nowMs);
     this.#buckets.delete(peerId);
     this.#buckets.set(peerId, bucket);
-    // Nothing is charged for what is not taken: who slows down is heard again.
+    // Nothing is charged for what is not taken: a peer that slows down is heard again.
     if (bucket.take(0, nowMs) > 0) return false;
     bucket.take(count, nowMs);
     return true;

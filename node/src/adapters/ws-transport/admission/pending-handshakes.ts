@@ -45,7 +45,7 @@ export interface PendingParts {
   readonly groupsOf: IpGrouping;
   /** Whether a validator or a configured peer is known at this address. */
   readonly isExpected: (ip: IpGroups) => boolean;
-  /** The time that reserved places and the own cluster have; absent: handshakeTimeoutMs. */
+  /** The time that reserved places and this node's cluster have; absent: handshakeTimeoutMs. */
   readonly knownTimeoutMs?: () => number;
   readonly banOf: (ip: IpGroups) => Ban | undefined;
   /** The connection was given up; its socket is destroyed afterwards. */

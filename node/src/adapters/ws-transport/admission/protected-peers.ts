@@ -1,4 +1,4 @@
-// Who always has a place: configured peers, and the validators of the chain (the driver's word, followed as
+// The peers that always have a place: configured peers, and the validators of the chain (the driver's word, followed as
 // the set changes). And from which addresses they come, so that a connection from there finds a handshake
 // place before anything is proved. An address counts once a link with its node key stood there, or where the
 // configuration itself names it; what strangers say of addresses never does. Bounded by the ids, and by

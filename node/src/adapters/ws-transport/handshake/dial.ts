@@ -22,7 +22,7 @@ export interface DialContext {
   readonly identity: NodeIdentity;
   readonly clock: Clock;
   readonly timeoutMs: number;
-  /** A longer time in all, which holds once TCP is connected to an expected address or the own cluster. */
+  /** A longer time in all, which holds once TCP is connected to an expected address or this node's cluster. */
   readonly knownTimeoutMs?: number;
   readonly lookup: LookupFunction;
   readonly groupsOf: IpGrouping;

@@ -2,7 +2,7 @@
 // certificate that the other side shows before it tells anybody of them, whatever we do with the result. A chain of
 // 40 certificates whose keys have long exponents is valid, takes 77 KB, and took 650 ms of the event loop for each
 // handshake. A node shows one small certificate, so its part of the handshake is short. Not used where a validator or
-// a configured peer is known, or in the own cluster: each piece that is read or written costs about 20 µs more.
+// a configured peer is known, or in this node's cluster: each piece that is read or written costs about 20 µs more.
 // Made by the listener and the dialler.
 
 import type { Socket } from "node:net";

@@ -21,7 +21,7 @@ const verify = (bytes: Uint8Array, changes: { exported?: Uint8Array; key?: Uint8
   );
 
 describe("hello", () => {
-  it("says all that it was given to whom it was meant for", () => {
+  it("says all that it was given to the peer that it was meant for", () => {
     expect(verify(frame())).toEqual({ ok: true, value: hello });
     expect(frame().length).toBeLessThan(MAX_HELLO_BYTES);
   });

@@ -5,7 +5,7 @@
 //   proved (ban()), and then only by their id and for the time that the driver says.
 // - Addresses inside the cluster's own ranges are never banned by the node itself.
 // - An operator's ban holds for everybody.
-// - What neighbours did makes a peer's own lies weigh more, and nothing else: who does not lie is not judged by
+// - What neighbours did makes a peer's own lies weigh more, and nothing else: a peer that does not lie is not judged by
 //   where it comes from, and a slow or a busy peer is not judged as a liar.
 // Called by the transport; operators come in through the port Bans.
 
@@ -18,7 +18,7 @@ import { BanList, type KeptBan } from "./ban-list.ts";
 import { savedBans } from "./saved-bans.ts";
 import { Scores } from "./scores.ts";
 
-/** Whom a misdeed is charged to. */
+/** The peer that a misdeed is charged to. */
 export interface Suspect {
   readonly peerId: string;
   readonly ip: IpGroups;
@@ -42,7 +42,7 @@ const MAX_WEIGHT = 3;
 const POINTS_A_WEIGHT = 50;
 const ADDRESS_FACTOR = 3;
 const NETWORK_FACTOR = 9;
-/** Of the first ban; later ones grow (ban-list.ts). */
+/** The length of the first ban; later ones grow (ban-list.ts). */
 const FIRST_BAN_MS = 60_000;
 const MAX_SCORES = 4_096;
 
@@ -85,7 +85,7 @@ export class Isolation implements Bans {
     const score = this.#scores.charge(peerId, points, this.#parts.clock.monotonicMs());
     if (score < DISCONNECT_POINTS) return "none";
     if (score < BAN_POINTS) {
-      // Who comes back and goes on does not do so for long.
+      // A peer that comes back and goes on does not do so for long.
       this.#scores.charge(peerId, RETURN_POINTS, this.#parts.clock.monotonicMs());
       return "disconnect";
     }
@@ -108,7 +108,7 @@ export class Isolation implements Bans {
     return "ban";
   }
 
-  /** Bans for a proven fault: a stranger for `banMs` and longer each time, who is protected for `banMs`. */
+  /** Bans for a proven fault: a stranger for `banMs` and longer each time, a protected peer for `banMs`. */
   ban({ peerId, ip, isProtected }: Suspect, banMs: number, reason: string): void {
     if (!isProtected) {
       this.#lied(ip, BAN_POINTS);
@@ -131,7 +131,7 @@ export class Isolation implements Bans {
     }
   }
 
-  /** Points of a node id now: who has most is the first to make room. */
+  /** Points of a node id now: the peer with the most points is the first to make room. */
   scoreOf(peerId: string): number {
     return this.#scores.of(peerId, this.#parts.clock.monotonicMs());
   }

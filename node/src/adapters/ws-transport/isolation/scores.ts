@@ -1,4 +1,4 @@
-// What peers have done wrong lately, in points: by node id, by address or by network. Points halve every
+// What peers have done wrong recently, in points: by node id, by address or by network. Points halve every
 // ten minutes, so a fault is forgiven in time and a habit is not. Bounded: beyond maxKeys the key that was
 // charged longest ago is forgotten. Pure; the caller brings the time.
 

@@ -1,4 +1,4 @@
-// Who is connected: one link a peer. It decides whether a link is wanted, settles duplicates, counts per
+// Who is connected: one link per peer. It decides whether a link is wanted, settles duplicates, counts per
 // direction and address, and turns the life of links into the transport's events, in order for each
 // peer: connected, frames, disconnected. A superseded link drains beside the standing one and still
 // delivers. Its only callers are the transport and the links.
