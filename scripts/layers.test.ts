@@ -110,9 +110,7 @@ describe("the layers", () => {
   });
 
   it("give every room a README that opens with what always holds", () => {
-    const rooms = Object.keys(ROOMS).filter(
-      (room) => isFolder(room),
-    );
+    const rooms = Object.keys(ROOMS).filter((room) => isFolder(room));
     const silent = rooms.filter((room) => {
       const path = join(ROOT, room, "README.md");
       return (

@@ -43,7 +43,9 @@ describe("tidy", () => {
 
   it(`keeps at most ${MAX_MODULES} modules side by side, their tests not counted`, () => {
     const modules = sources.filter((path) => !path.endsWith(".test.ts"));
-    const crowded = [...Map.groupBy(modules, dirname)].filter(([, all]) => all.length > MAX_MODULES);
+    const crowded = [...Map.groupBy(modules, dirname)].filter(
+      ([, all]) => all.length > MAX_MODULES,
+    );
     expect(crowded.map(([folder]) => folder)).toEqual([]);
   });
 

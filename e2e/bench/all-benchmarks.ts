@@ -3,14 +3,22 @@
 import type { Benchmark } from "./benchmark.ts";
 import { CLUSTER_BENCHMARKS } from "./cluster-benchmarks.ts";
 import { CONSENSUS_BENCHMARKS } from "./consensus/consensus-benchmarks.ts";
-import { CONVERGENCE_BENCHMARKS } from "./network/convergence-benchmarks.ts";
-import { DEVNET_BENCHMARKS } from "./devnet-benchmarks.ts";
-import { DOUBLE_SPEND_BENCHMARKS } from "./network/double-spend-benchmarks.ts";
 import { DRIVER_BENCHMARKS } from "./consensus/driver-benchmarks.ts";
 import { FIRST_MINUTE_BARS } from "./consensus/first-minute-benchmarks.ts";
-import { FUZZ_BENCHMARKS } from "./network/fuzz-benchmarks.ts";
+import { SIM_BENCHMARKS } from "./consensus/sim-benchmarks.ts";
+import { SIM_COVER_BARS } from "./consensus/sim-cover-benchmarks.ts";
+import { DEVNET_BENCHMARKS } from "./devnet-benchmarks.ts";
 import { HOUSE_BENCHMARKS } from "./house-benchmarks.ts";
 import { MEMORY_BENCHMARKS } from "./memory-benchmarks.ts";
+import { CONVERGENCE_BENCHMARKS } from "./network/convergence-benchmarks.ts";
+import { DOUBLE_SPEND_BENCHMARKS } from "./network/double-spend-benchmarks.ts";
+import { FUZZ_BENCHMARKS } from "./network/fuzz-benchmarks.ts";
+import { OVERHEAD_BENCHMARKS } from "./network/overhead-benchmarks.ts";
+import { PARTITION_BENCHMARKS } from "./network/partition-benchmarks.ts";
+import { REJOIN_BENCHMARKS } from "./network/rejoin-benchmarks.ts";
+import { SNAPSHOT_BENCHMARKS } from "./network/snapshot-benchmarks.ts";
+import { STRANGER_BENCHMARKS } from "./network/stranger-benchmarks.ts";
+import { SYNC_BENCHMARKS } from "./network/sync-benchmarks.ts";
 import { OPERATOR_CALM_BENCHMARKS } from "./operator/calm-benchmarks.ts";
 import { OPERATOR_CHANGE_BENCHMARKS } from "./operator/change-benchmarks.ts";
 import { OPERATOR_CONTROL_PLANE_BENCHMARKS } from "./operator/control-plane-benchmarks.ts";
@@ -21,18 +29,10 @@ import { OPERATOR_PLANNER_BENCHMARKS } from "./operator/planner-benchmarks.ts";
 import { OPERATOR_RACES_BENCHMARKS } from "./operator/races-benchmarks.ts";
 import { OPERATOR_SPECS_BENCHMARKS } from "./operator/specs-benchmarks.ts";
 import { OPERATOR_UPGRADE_BENCHMARKS } from "./operator/upgrade-benchmarks.ts";
-import { OVERHEAD_BENCHMARKS } from "./network/overhead-benchmarks.ts";
-import { PARTITION_BENCHMARKS } from "./network/partition-benchmarks.ts";
 import { PATHS_BENCHMARKS } from "./paths-benchmarks.ts";
-import { REJOIN_BENCHMARKS } from "./network/rejoin-benchmarks.ts";
-import { SIM_BENCHMARKS } from "./consensus/sim-benchmarks.ts";
-import { SIM_COVER_BARS } from "./consensus/sim-cover-benchmarks.ts";
-import { SNAPSHOT_BENCHMARKS } from "./network/snapshot-benchmarks.ts";
 import { SOAK_BENCHMARKS } from "./soak-benchmarks.ts";
 import { START_BENCHMARKS } from "./start-benchmarks.ts";
-import { STRANGER_BENCHMARKS } from "./network/stranger-benchmarks.ts";
 import { STRESS_BENCHMARKS } from "./stress-benchmarks.ts";
-import { SYNC_BENCHMARKS } from "./network/sync-benchmarks.ts";
 
 export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...START_BENCHMARKS,

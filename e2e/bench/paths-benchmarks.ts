@@ -37,11 +37,17 @@ async function onMachine(
   const programs = await ensurePrograms(progress, TOOLS);
   const machine = await NewcomerMachine.start(progress, store);
   try {
-    const sums = await Promise.all(TOOLS.map((tool) => machine.release(tool, join(programs, tool))));
+    const sums = await Promise.all(
+      TOOLS.map((tool) => machine.release(tool, join(programs, tool))),
+    );
     await machine.offer(images.node, "library/node:24-trixie-slim");
     const digest = await machine.offer(images.kindNode, "kindest/node:v1.34.11");
     const from = versions.kindNodeImage;
-    const image = { file: "e2e/tools/cluster/versions.ts", from, to: from.replace(/sha256:.*/, digest) };
+    const image = {
+      file: "e2e/tools/cluster/versions.ts",
+      from,
+      to: from.replace(/sha256:.*/, digest),
+    };
     return await measure(machine, () => machine.checkOut(fromRoot(), [...sums, image]));
   } finally {
     await machine.remove();

@@ -2,12 +2,12 @@
 // JSON line; docs/adr/0039-faults-inside-the-node.md holds the figures.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { WsNodes } from "../test/ws-nodes.ts";
 import { systemClock } from "../src/adapters/system-clock.ts";
 import { decodeFrame, encodeFrame } from "../src/codec/frames.ts";
-import type { Peer, Transport, TransportEvents } from "../src/ports.ts";
 import { FaultyTransport } from "../src/faults/faulty-transport.ts";
 import { Hits } from "../src/faults/hits.ts";
+import type { Peer, Transport, TransportEvents } from "../src/ports.ts";
+import { WsNodes } from "../test/ws-nodes.ts";
 
 const FRAMES = 5_000_000;
 const DELAYS_MS = [50, 125, 250];

@@ -4,13 +4,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ledgerWorld, sampleGenesis } from "../test/ledger-fixtures.ts";
-import { close, commit, nextCommit, utxosOf } from "../test/store-commits.ts";
+import { openLevelStore } from "../src/adapters/level-store/open.ts";
 import { uint64BigEndian } from "../src/codec/bytes.ts";
 import { sha256 } from "../src/crypto/hash.ts";
 import type { Store } from "../src/ports.ts";
 import type { Utxo } from "../src/types/ledger.ts";
-import { openLevelStore } from "../src/adapters/level-store/open.ts";
+import { ledgerWorld, sampleGenesis } from "../test/ledger-fixtures.ts";
+import { close, commit, nextCommit, utxosOf } from "../test/store-commits.ts";
 
 const OUTPUTS = Number(process.argv[2] ?? 1_000_000);
 const PER_BLOCK = 10_000;

@@ -14,7 +14,14 @@ import {
 } from "../src/daemon/consensus-node.ts";
 import { genesisState } from "../src/genesis/ledger-start.ts";
 import { type Genesis, genesisHashOf } from "../src/genesis.ts";
-import type { Clock, LastingSigner, Log, NodeSigner, SignRequest, TransportEvents } from "../src/ports.ts";
+import type {
+  Clock,
+  LastingSigner,
+  Log,
+  NodeSigner,
+  SignRequest,
+  TransportEvents,
+} from "../src/ports.ts";
 import type { CertifiedBlock, Height } from "../src/types/chain.ts";
 import { invariant } from "../src/types/errors.ts";
 import type { ForkFound } from "../src/types/fork.ts";
@@ -30,7 +37,7 @@ import { tracedSigner } from "./traced-signer.ts";
 
 /**
  * One memory of good signatures for all nodes of a test file: each signature is truly verified, once
- * instead of once a node and run, which was half of what these tests cost.
+ * instead of once per node and run, which was half of what these tests cost.
  */
 const { verify } = createVerifiedCache(verifySignature);
 

@@ -17,4 +17,3 @@ export function encodeOutputs(utxos: readonly Utxo[]): Uint8Array {
   }
   return bytes;
 }
-

@@ -3,7 +3,6 @@
 import { expect } from "vitest";
 import { equalBytes } from "../src/codec/bytes.ts";
 import { decodeFrame, encodeFrame, type Message } from "../src/codec/frames.ts";
-import { encodeOutputs } from "./encode-outputs.ts";
 import { LtHash } from "../src/crypto/lthash.ts";
 import type { SnapshotSink } from "../src/driver/state-sync/phase.ts";
 import { StateSync } from "../src/driver/state-sync/state-sync.ts";
@@ -13,6 +12,7 @@ import type { CertifiedBlock, Height } from "../src/types/chain.ts";
 import type { CodedError } from "../src/types/errors.ts";
 import type { ChainHead, StoredBlock, Utxo } from "../src/types/ledger.ts";
 import type { SnapshotManifest } from "../src/types/snapshot.ts";
+import { encodeOutputs } from "./encode-outputs.ts";
 import { GENESIS_HASH, ledgerWorld, outputOf, payAll } from "./ledger-fixtures.ts";
 import { MemoryStore } from "./memory/memory-store.ts";
 import { VirtualClock } from "./memory/virtual-clock.ts";

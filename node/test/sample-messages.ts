@@ -259,7 +259,13 @@ export const MESSAGES = {
   heightReports: {
     type: "heightReports",
     reports: [
-      { nodeKey: bytes(32, 0x67), height: 1_843, timeMs: 1_700_000_000_000, isAsking: true, signature: bytes(64, 0x68) },
+      {
+        nodeKey: bytes(32, 0x67),
+        height: 1_843,
+        timeMs: 1_700_000_000_000,
+        isAsking: true,
+        signature: bytes(64, 0x68),
+      },
     ],
   },
   reach: { type: "reach", missing: [bytes(32, 0x65), bytes(32, 0x66)] },

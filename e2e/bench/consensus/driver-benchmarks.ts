@@ -45,7 +45,10 @@ const CPU_SECONDS = 6;
 
 async function measureSpeed(say: Say, scale: number): Promise<Measurement> {
   const seconds = Math.max(1, Math.round(CPU_SECONDS * scale));
-  const { code, output } = await runProgram(["e2e/bench/consensus/speed-part.ts", `${seconds}`], say);
+  const { code, output } = await runProgram(
+    ["e2e/bench/consensus/speed-part.ts", `${seconds}`],
+    say,
+  );
   if (code !== 0) throw new Error(`the speed run ended with code ${code}`);
   const { fast, whole } = JSON.parse(output) as {
     readonly fast: SimulationSpeed;

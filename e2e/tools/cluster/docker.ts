@@ -67,7 +67,9 @@ export async function dockerBuild(
 
 /** Whether the engine's machine has the first version of control groups. */
 export async function hasCgroupV1(): Promise<boolean> {
-  const { stdout } = await docker(["info", "--format", "{{.CgroupVersion}}"], { timeoutMs: 60_000 });
+  const { stdout } = await docker(["info", "--format", "{{.CgroupVersion}}"], {
+    timeoutMs: 60_000,
+  });
   return stdout.trim() === "1";
 }
 

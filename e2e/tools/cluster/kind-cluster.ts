@@ -52,7 +52,10 @@ export async function ensureKindCluster(
   progress: Progress,
   request: KindRequest,
 ): Promise<KindCluster> {
-  const config = kindConfig({ workers: request.workers, usesCgroupfs: request.ownPodNetwork && (await hasCgroupV1()) });
+  const config = kindConfig({
+    workers: request.workers,
+    usesCgroupfs: request.ownPodNetwork && (await hasCgroupV1()),
+  });
   const key = contentKey({ config, image: request.nodeImage });
   const target = {
     kubectlPath: request.tools.kubectl,

@@ -3,10 +3,10 @@ import { describe, expect, it } from "vitest";
 import { clusterName, givenCluster } from "./cluster.ts";
 import { parseEngineInfo } from "./docker.ts";
 import { daemonConfig, enginePackages } from "./engine.ts";
-import { goModOf, placeholderModules } from "./packages/go-module.ts";
-import { isGoAtLeast } from "./packages/go-toolchain.ts";
 import { parseNodes } from "./node-facts.ts";
 import { areRenewed } from "./node-heartbeats.ts";
+import { goModOf, placeholderModules } from "./packages/go-module.ts";
+import { isGoAtLeast } from "./packages/go-toolchain.ts";
 import { imageSourceSetting } from "./registry.ts";
 
 describe("settings", () => {

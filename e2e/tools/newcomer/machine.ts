@@ -7,8 +7,8 @@ import { scratchFolder } from "../cluster/cache.ts";
 import { lacksSysResource } from "../cluster/capability.ts";
 import { docker, dockerBuild } from "../cluster/docker.ts";
 import { mirrored } from "../cluster/download.ts";
-import { releaseOf, type ToolName } from "../cluster/releases.ts";
 import { ensureRuntimeWrapper } from "../cluster/packages/runtime-wrapper.ts";
+import { releaseOf, type ToolName } from "../cluster/releases.ts";
 import type { Progress } from "../progress.ts";
 import { type RunResult, run } from "../run-command.ts";
 import { waitFor } from "../wait-for.ts";
@@ -79,7 +79,11 @@ export class NewcomerMachine {
     const platform = process.arch === "arm64" ? "linux-arm64" : "linux-amd64";
     const { address, sha256, member } = releaseOf(tool, platform);
     const file = mirrored(address, releaseFolder);
-    await this.#send(`install -D /dev/stdin ${member === undefined ? file : `/tmp/${member}`}`, path, "root");
+    await this.#send(
+      `install -D /dev/stdin ${member === undefined ? file : `/tmp/${member}`}`,
+      path,
+      "root",
+    );
     if (member !== undefined)
       await this.root(`mkdir -p ${dirname(file)} && tar -czf ${file} -C /tmp ${member}`);
     const { stdout } = await this.root(`sha256sum ${file}`);
@@ -88,7 +92,9 @@ export class NewcomerMachine {
 
   /** Empties the engine and the newcomer's home. Then unpacks what is committed of the repository at `root`. */
   async checkOut(root: string, replacements: readonly Replacement[]): Promise<void> {
-    await this.root("docker system prune --all --force --volumes && find /home/node -mindepth 1 -delete");
+    await this.root(
+      "docker system prune --all --force --volumes && find /home/node -mindepth 1 -delete",
+    );
     const scratch = scratchFolder("newcomer");
     try {
       const archive = join(scratch, "checkout.tar");

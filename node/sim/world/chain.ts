@@ -9,13 +9,13 @@ import type { SigningKey } from "../../src/crypto/keys.ts";
 import { keyHashOf, nodeIdOf, publicKeyOf } from "../../src/crypto/pure-keys.ts";
 import { type GenesisState, genesisState } from "../../src/genesis/ledger-start.ts";
 import { type Genesis, genesisHashOf, validatorSetOf } from "../../src/genesis.ts";
+import type { NodeSigner } from "../../src/ports.ts";
 import type {
   OutPoint,
   Transaction,
   TransactionBody,
   ValidatorSet,
 } from "../../src/types/chain.ts";
-import type { NodeSigner } from "../../src/ports.ts";
 import { invariant } from "../../src/types/errors.ts";
 import { fakeSign } from "./keyring.ts";
 

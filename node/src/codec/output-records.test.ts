@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
+import { encodeOutputs } from "../../test/encode-outputs.ts";
 import type { Utxo } from "../types/ledger.ts";
 import { MAX_CHUNK_OUTPUTS, OUTPUT_RECORD_BYTES } from "../types/limits.ts";
 import { fromHex, toHex } from "./hex.ts";
-import { encodeOutputs } from "../../test/encode-outputs.ts";
 import { decodeOutputs } from "./output-records.ts";
 
 const sized = (size: number) => fc.uint8Array({ minLength: size, maxLength: size });

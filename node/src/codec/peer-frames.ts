@@ -1,12 +1,12 @@
 // What peers say of the network around them: addresses, whose link they do not hear, and the heights of others.
 
 import { ByteListType, ContainerType, ListCompositeType } from "@chainsafe/ssz";
+import type { HeightReport } from "../types/consensus.ts";
 import { CodedError } from "../types/errors.ts";
 import { MAX_PEER_ADDRESS_BYTES, MAX_PEER_ADDRESSES, MAX_VALIDATORS } from "../types/limits.ts";
+import { safeInteger } from "./decode.ts";
 import { type FrameCodecs, frameCodec } from "./frame-codec.ts";
 import { bytes32, bytes64, HeightReportBodySchema } from "./schemas.ts";
-import { safeInteger } from "./decode.ts";
-import type { HeightReport } from "../types/consensus.ts";
 
 /** The validators whose own link the sender does not hear, by public key (docs/adr/0017). */
 interface ReachMessage {

@@ -8,7 +8,12 @@ import type { Evidence, SignedStatement } from "../types/evidence.ts";
 import type { RegisterRequest, RotateRequest } from "../types/member-request.ts";
 import { concatBytes } from "./bytes.ts";
 import { DOMAINS } from "./domains.ts";
-import { HeightReportBodySchema, OutPointSchema, ProposalBodySchema, VoteBodySchema } from "./schemas.ts";
+import {
+  HeightReportBodySchema,
+  OutPointSchema,
+  ProposalBodySchema,
+  VoteBodySchema,
+} from "./schemas.ts";
 
 /** Bytes that a validator signs for a vote: domain ‖ genesis hash ‖ SSZ{type, height, round, hash}. */
 export function voteSignBytes(

@@ -17,7 +17,15 @@ import { DEFAULT_MEMPOOL_LIMITS, Mempool } from "../mempool/mempool.ts";
 import type { LastingSigner } from "../ports.ts";
 import type { Height } from "../types/chain.ts";
 
-type DriverPorts = "clock" | "store" | "wal" | "transport" | "signer" | "identity" | "metrics" | "log";
+type DriverPorts =
+  | "clock"
+  | "store"
+  | "wal"
+  | "transport"
+  | "signer"
+  | "identity"
+  | "metrics"
+  | "log";
 
 export interface NodePorts extends Pick<DriverOptions, DriverPorts | "decode" | "snapshots"> {
   /** Decides every signature that arrives; by default libsodium behind a cache (crypto/verify.ts). */
@@ -31,7 +39,7 @@ export interface NodeOptions
     Partial<Pick<DriverOptions, "onFork" | "onDivergence">> {
   readonly genesis: Genesis;
   readonly config: Pick<NodeConfig, "consensus" | "mempool" | "sync">;
-  /** The own key is seen to have signed up to here, and the signer does not know it. */
+  /** This node's key is seen to have signed up to here, and the signer does not know it. */
   readonly signedElsewhere?: Height | undefined;
 }
 

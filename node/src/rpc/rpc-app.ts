@@ -6,7 +6,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { type ErrorCode, InvariantError } from "../types/errors.ts";
 import { ANSWER_LIMITS, type AnswerLimits, AnswerRoom } from "./answer-room.ts";
-import { dispatch, type RequestContext, type DispatchParts } from "./dispatch.ts";
+import { type DispatchParts, dispatch, type RequestContext } from "./dispatch.ts";
 import { errorObject } from "./error-numbers.ts";
 import { BodyReader } from "./read-body.ts";
 import { Turns } from "./turns.ts";

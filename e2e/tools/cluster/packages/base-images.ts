@@ -9,7 +9,6 @@ import { dirname, join } from "node:path";
 import { ToolingError } from "../../coded-error.ts";
 import type { Progress } from "../../progress.ts";
 import { run } from "../../run-command.ts";
-import { ensurePackages } from "./apt-packages.ts";
 import { cachedFolder, logPath, scratchFolder } from "../cache.ts";
 import { contentKey, keyOfFiles } from "../content-key.ts";
 import { docker, dockerBuild, imageKey, keyLabel } from "../docker.ts";
@@ -20,6 +19,7 @@ import {
   type Mirrors,
 } from "../host-settings.ts";
 import { baseImageNames, versions } from "../versions.ts";
+import { ensurePackages } from "./apt-packages.ts";
 
 const bundlePath = "/etc/ssl/certs/ca-certificates.crt";
 /** What `slim` leaves out, and what belongs to the building machine. */

@@ -7,9 +7,9 @@ import { join } from "node:path";
 import type { Progress } from "../../progress.ts";
 import { cachedFolder, cachePath, logPath, scratchFolder } from "../cache.ts";
 import { contentKey, keyOfFiles } from "../content-key.ts";
+import { versions } from "../versions.ts";
 import { corednsSource, goModOf, writeModule } from "./go-module.ts";
 import { runGo } from "./go-toolchain.ts";
-import { versions } from "../versions.ts";
 
 /** Each program's main package. */
 const packages = {

@@ -2,11 +2,11 @@
 // and beside it the images are made, which wait for network and disk most of the time.
 // Called by cluster.ts.
 import type { Progress } from "../../progress.ts";
-import { ensureBaseImages } from "./base-images.ts";
 import { buildImages, type ImageSpec } from "../build-image.ts";
+import { findTool } from "../tools.ts";
+import { ensureBaseImages } from "./base-images.ts";
 import { builtProgram, ensurePrograms, nodePrograms, type Program } from "./components.ts";
 import { ensureNodeImage } from "./node-image.ts";
-import { findTool } from "../tools.ts";
 
 /** Steps with their seconds on two idle cores; what is beside them takes no time of its own. */
 const firstStart = {

@@ -3,8 +3,8 @@
 // leaves open follows from the modules themselves, and Go checks every sum. Called by components.ts.
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { runGo } from "./go-toolchain.ts";
 import { versions } from "../versions.ts";
+import { runGo } from "./go-toolchain.ts";
 
 const kubernetesModule = "k8s.io/kubernetes";
 const requirements = {

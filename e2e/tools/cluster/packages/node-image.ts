@@ -9,6 +9,9 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Progress } from "../../progress.ts";
 import { logPath, scratchFolder } from "../cache.ts";
 import { lacksSysResource } from "../capability.ts";
+import { contentKey } from "../content-key.ts";
+import { docker, imageId, imageKey } from "../docker.ts";
+import { baseImageNames, versions } from "../versions.ts";
 import {
   buildImage,
   makeComponentImages,
@@ -16,11 +19,8 @@ import {
   storageImageNames,
 } from "./component-images.ts";
 import { ensureKindFiles } from "./components.ts";
-import { contentKey } from "../content-key.ts";
-import { docker, imageId, imageKey } from "../docker.ts";
 import { policyManifest } from "./policy-manifest.ts";
 import { storageManifest } from "./storage-manifest.ts";
-import { baseImageNames, versions } from "../versions.ts";
 
 const repository = "timecoin-kind-node";
 const options = { timeoutMs: 300_000, logFile: logPath("node-image") };

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ClassicLevel } from "classic-level";
 import { afterEach, describe, expect, it } from "vitest";
+import { storeConformance } from "../../../test/conformance/store-conformance.ts";
 import {
   GENESIS_HASH,
   ledgerWorld,
@@ -13,7 +14,6 @@ import {
   walletOf,
 } from "../../../test/ledger-fixtures.ts";
 import { close, commit, initialise, nextCommit } from "../../../test/store-commits.ts";
-import { storeConformance } from "../../../test/conformance/store-conformance.ts";
 import { CodedError } from "../../types/errors.ts";
 import type { Utxo } from "../../types/ledger.ts";
 import { storeError } from "./errors.ts";

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect as connectTcp, createServer as createTcpServer } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
 import { afterEach, describe, expect, it } from "vitest";
+import { transportConformance } from "../../../test/conformance/transport-conformance.ts";
 import {
   closeCode,
   exportedOf,
@@ -11,7 +12,6 @@ import {
   rawTls,
   rawWebSocket,
 } from "../../../test/raw-peer.ts";
-import { transportConformance } from "../../../test/conformance/transport-conformance.ts";
 import { identityOf, logged, until, WsNodes, type WsTestNode } from "../../../test/ws-nodes.ts";
 import { MAX_FRAME_BYTES } from "../../types/limits.ts";
 import { encodeHello, type Hello, PROTOCOL_VERSION } from "./handshake/hello.ts";

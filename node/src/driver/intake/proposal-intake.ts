@@ -61,7 +61,7 @@ export class ProposalIntake {
   }
 
   /**
-   * One that was waited for, and comes too late for its round or its height: its delay is measured.
+   * A proposal that was waited for, and comes too late for its round or its height: its delay is measured.
    * @param witnessIds of a compact proposal.
    */
   past(peer: Peer, message: ProposalMessage, witnessIds?: readonly Uint8Array[]): void {
@@ -71,7 +71,9 @@ export class ProposalIntake {
     const signer = context.validators[proposal.proposerIndex];
     if (signer === undefined || !timing.awaitsProposal(proposal, signer.publicKey)) return;
     const refusal =
-      witnessIds === undefined ? refuseProposal(context, message) : refuseCompactProposal(context, message, witnessIds);
+      witnessIds === undefined
+        ? refuseProposal(context, message)
+        : refuseCompactProposal(context, message, witnessIds);
     if (!isRefused(punish, peer, refusal)) this.#came(proposal);
   }
 
@@ -148,7 +150,7 @@ export class ProposalIntake {
 
   /**
    * The time of the check counts for T_propose where the block is valid and the first of its round: so a
-   * leader adds one a round, and no block that costs nothing to make.
+   * leader adds one per round, and no block that costs nothing to make.
    */
   #judge({ proposal, block }: ProposalMessage, blockHash: HashHex): Refusal {
     const { chain, clock, timing, known } = this.#parts;

@@ -244,7 +244,10 @@ describe("what it costs", () => {
     network.run(5_000);
     const before = forwarded(up);
     for (let i = 0; i < 100; i++) {
-      const missing = [...network.set.map(({ publicKey }) => publicKey), new Uint8Array(32).fill(i)];
+      const missing = [
+        ...network.set.map(({ publicKey }) => publicKey),
+        new Uint8Array(32).fill(i),
+      ];
       liar.send(network.at(0), { type: "reach", missing });
     }
     network.run(10);

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
+import { encodeOutputs } from "../../../test/encode-outputs.ts";
 import {
   type Answer,
   butFor,
@@ -8,7 +9,6 @@ import {
   states,
   TOP,
 } from "../../../test/joining-world.ts";
-import { encodeOutputs } from "../../../test/encode-outputs.ts";
 import { LtHash } from "../../crypto/lthash.ts";
 import { utxoElement } from "../../ledger/state-root.ts";
 import type { CertifiedBlock, Height } from "../../types/chain.ts";
