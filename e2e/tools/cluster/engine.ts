@@ -9,7 +9,7 @@ import { ToolingError } from "../coded-error.ts";
 import type { Progress } from "../progress.ts";
 import { lastLines } from "../run-command.ts";
 import { cachePath, logPath } from "./cache.ts";
-import { lacksSysResource } from "./capability.ts";
+import { lacksSysResource } from "./packages/capability.ts";
 import { askEngine, docker, type EngineInfo } from "./docker.ts";
 import { canInstallPackages, ensurePackages } from "./packages/apt-packages.ts";
 import { ensureRuntimeWrapper } from "./packages/runtime-wrapper.ts";

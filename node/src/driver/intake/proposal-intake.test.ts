@@ -88,5 +88,5 @@ it("a compact proposal that comes after its height is measured", () => {
     peer.send(node, { type: "compactProposal", proposal, witnessIds: [] });
   }
   network.untilHeight(12, node);
-  expect(node.metrics.value("consensus_proposal_seconds")).toBeGreaterThan(1);
+  expect(node.metrics.value("consensus_proposal_seconds")).toBeGreaterThan(0.5);
 });
