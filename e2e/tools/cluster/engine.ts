@@ -9,9 +9,9 @@ import { ToolingError } from "../coded-error.ts";
 import type { Progress } from "../progress.ts";
 import { lastLines } from "../run-command.ts";
 import { cachePath, logPath } from "./cache.ts";
-import { lacksSysResource } from "./packages/capability.ts";
 import { askEngine, docker, type EngineInfo } from "./docker.ts";
 import { canInstallPackages, ensurePackages } from "./packages/apt-packages.ts";
+import { lacksSysResource } from "./packages/capability.ts";
 import { ensureRuntimeWrapper } from "./packages/runtime-wrapper.ts";
 import { isSameProcess, type ProcessIdentity, processIdentity } from "./process-identity.ts";
 

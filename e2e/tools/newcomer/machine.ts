@@ -4,9 +4,9 @@
 import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { scratchFolder } from "../cluster/cache.ts";
-import { lacksSysResource } from "../cluster/packages/capability.ts";
 import { docker, dockerBuild } from "../cluster/docker.ts";
 import { mirrored } from "../cluster/download.ts";
+import { lacksSysResource } from "../cluster/packages/capability.ts";
 import { ensureRuntimeWrapper } from "../cluster/packages/runtime-wrapper.ts";
 import { releaseOf, type ToolName } from "../cluster/releases.ts";
 import type { Progress } from "../progress.ts";

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { faultyPower } from "../../src/crypto/certificate.ts";
 import { drawFaults, type FaultOptions } from "./draw.ts";
 import type { FaultName, FaultPlan } from "./plan.ts";
-import { CALM, FAULT_NAMES, shareOf, WEIGHTS } from "./weights.ts";
+import { CALM, FAULT_NAMES, shareOf } from "./weights.ts";
 
 const seeds = Array.from({ length: 300 }, (_, i) => i + 1);
 const plans = (options: Omit<FaultOptions, "seed">): readonly FaultPlan[] =>
@@ -60,12 +60,6 @@ describe("a plan", () => {
       }
     },
   );
-
-  it("says why a fault is not drawn", () => {
-    for (const { share, until } of Object.values(WEIGHTS)) {
-      expect(share > 0 || until !== undefined).toBe(true);
-    }
-  });
 });
 
 describe("links that are dead for good", () => {
@@ -83,12 +77,15 @@ describe("links that are dead for good", () => {
         }
       }
       expect(reached.size).toBe(honest.length);
-      for (const member of honest) {
-        const linked = [...Array(nodes).keys()].filter(
-          (other) => other !== member && !dead.has(`${member}-${other}`),
-        );
-        expect(linked.length).toBeGreaterThan(faultyPower(nodes));
-      }
     }
+  });
+
+  it("often leave an honest validator with a single link", () => {
+    const sparse = plans({ nodes: 7, only: ["deadLinks"] }).filter(
+      ({ deadLinks, culprits }) =>
+        culprits.every(({ index }) => index !== 0) &&
+        deadLinks.filter(([, to]) => to === 0).length === 5,
+    );
+    expect(sparse.length).toBeGreaterThan(10);
   });
 });

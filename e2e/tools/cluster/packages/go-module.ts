@@ -42,7 +42,7 @@ const CHANGED = [
 ] as const;
 
 /** The main package of our own. */
-export const corednsSource = join(import.meta.dirname, "packages/coredns/main.go");
+export const corednsSource = join(import.meta.dirname, "coredns/main.go");
 
 /** The modules that a go.mod requires at v0.0.0: parts of Kubernetes, which are released as v0.MINOR.PATCH. */
 export function placeholderModules(goMod: string): string[] {
@@ -86,5 +86,5 @@ export async function writeModule(folder: string): Promise<void> {
   }
   writeFileSync(goMod, goModOf(placeholderModules(readFileSync(known.stdout.trim(), "utf8"))));
   mkdirSync(join(folder, "coredns"));
-  cpSync(corednsSource, join(folder, "packages/coredns/main.go"));
+  cpSync(corednsSource, join(folder, "coredns/main.go"));
 }

@@ -8,10 +8,10 @@ import { basename, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Progress } from "../../progress.ts";
 import { logPath, scratchFolder } from "../cache.ts";
-import { lacksSysResource } from "./capability.ts";
 import { contentKey } from "../content-key.ts";
 import { docker, imageId, imageKey } from "../docker.ts";
 import { baseImageNames, versions } from "../versions.ts";
+import { lacksSysResource } from "./capability.ts";
 import {
   buildImage,
   makeComponentImages,
