@@ -21,6 +21,7 @@ import { networkReconcile } from "../src/reconcile/network.ts";
 import { makeServices, type ReconcileServices } from "../src/reconcile/services.ts";
 import { isChildKind, makeReflectors, type Reflectors, WATCHED } from "../src/reconcile/stores.ts";
 import { type NetworkFields, networkObject } from "./facts-fixture.ts";
+import type { Verb } from "./fake-apiserver/faults.ts";
 import type { Row } from "./fake-apiserver/object-table.ts";
 import { FakeApiServer } from "./fake-apiserver/server.ts";
 import { clientOf, NAMESPACE, silent } from "./kube-harness.ts";
@@ -170,6 +171,20 @@ export class OperatorBench {
   change(kind: keyof typeof KINDS, name: string, to: (object: KubeObject) => KubeObject): void {
     const row = this.#row(kind, name);
     this.fake.table.put({ ...row, object: to(row.object) });
+  }
+
+  /** The API server answers these calls with 403 from now on. */
+  forbid(verb: Verb, path: RegExp): void {
+    const fault = { type: "status", status: 403, reason: "Forbidden" } as const;
+    this.fake.faults.inject({ verb, path, times: Number.POSITIVE_INFINITY }, fault);
+  }
+
+  /** The network was created long ago: every ttl is over. */
+  makeOld(): void {
+    this.change("TimeCoinNetwork", "demo", (network) => ({
+      ...network,
+      metadata: { ...network.metadata, creationTimestamp: rfc3339(0) },
+    }));
   }
 
   /** Time passes for what the operator remembers. */

@@ -179,6 +179,15 @@ describe("an experiment that runs", () => {
         applyNetwork({ template: { scheduling: { priorityClassName: "urgent" } } });
       },
     ],
+    [
+      "it is aborted beside a claim that may not grow",
+      "Aborted",
+      () => {
+        bench.forbid("apply", /persistentvolumeclaims/);
+        applyNetwork({ template: { storage: { size: "20Gi" } } });
+        abort();
+      },
+    ],
     ["the network is paused", "PermitLost", () => applyNetwork({ paused: true })],
     [
       "a member is fenced",

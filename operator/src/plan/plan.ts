@@ -194,7 +194,7 @@ function progressingVerdict(
   { progress }: ScalingDecision,
 ): Verdict {
   const before = facts.network.status.conditions?.find(({ type }) => type === "Progressing");
-  const isNew = before === undefined || before.reason === "Creating";
+  const isNew = before === undefined || ["Creating", "NotApplicable"].includes(before.reason);
   // Once all were ready, one that fails later is a matter of health, not of creation.
   const missing = facts.members.filter(
     (each) =>

@@ -9,50 +9,82 @@ import { z } from "zod";
 import type { Manifest } from "../api/manifest.ts";
 import { quantityBytes } from "../api/quantity.ts";
 import { memberManifests, networkManifests } from "../desired/desired.ts";
-import { intentOf } from "../desired/intent-hash.ts";
+import { intentOf, sealed } from "../desired/intent-hash.ts";
 import { MEMBER_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
+import { rpcServiceName } from "../desired/names.ts";
 import { TerminalError } from "../kube/controller.ts";
 import { KubeError } from "../kube/errors.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject, ResourceKind } from "../kube/types.ts";
 import type { Decision } from "../plan/plan.ts";
+import { isRefusal } from "./attempts.ts";
 import { type Drift, driftOf, FIELD_MANAGER, isApplied } from "./drift.ts";
 import { eachLimited } from "./each-limited.ts";
 import { wouldComeBack } from "./evict.ts";
 import { contextOf, type Gathered } from "./gather.ts";
 import { readIfThere } from "./read-if-there.ts";
+import type { Refusals } from "./refusals.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 import { type ChildKind, childrenOf } from "./stores.ts";
 
 const PARALLEL_WRITES = 8;
 
-interface Work {
+export interface Work {
   readonly decision: Decision;
   readonly object: NetworkObject;
+  readonly refusals: Refusals;
 }
 
-/** Writes what the decision allows, in the order in which the parts need each other. */
-export async function applyAll(
+/** Writes what the network has once. False where something was refused that the stop of a member relies on. */
+export async function applyShared(
   services: ReconcileServices,
   gathered: Gathered,
-  { decision, object }: Work,
-): Promise<void> {
-  const context = contextOf(services, gathered);
+  { decision, object, refusals }: Work,
+): Promise<boolean> {
   const { facts } = gathered;
   const members = facts.members.map(({ member }) => member);
+  const shared = networkManifests(contextOf(services, gathered), members, decision.budget);
+  const isAccess = ({ kind, metadata }: Manifest) =>
+    kind === "NetworkPolicy" || metadata.name === rpcServiceName(facts.network.name);
+  const apply = (manifests: readonly Manifest[]) =>
+    refusals.isDone(
+      eachLimited(manifests, PARALLEL_WRITES, (each) => applyOne(services, object, each)),
+    );
+  const mayStop = await apply(shared.filter((each) => !isAccess(each)));
+  await apply(shared.filter(isAccess));
+  return mayStop;
+}
+
+/** Writes what the decision allows of each member. Returns the members whose workload could not be written. */
+export async function applyMembers(
+  services: ReconcileServices,
+  gathered: Gathered,
+  { decision, object, refusals }: Work,
+): Promise<ReadonlySet<string>> {
+  const context = contextOf(services, gathered);
+  const { facts, live } = gathered;
   const genesisHash = facts.genesis.state === "Present" ? facts.genesis.genesis.hash : "";
-  const shared = networkManifests(context, members, decision.budget);
   const apply = (manifest: Manifest) => applyOne(services, object, manifest);
-  await eachLimited(shared, PARALLEL_WRITES, apply);
-  await eachLimited(facts.members, PARALLEL_WRITES, async ({ member, claim: known }) => {
+  const unwritten = new Set<string>();
+  const parts = eachLimited(facts.members, PARALLEL_WRITES, async ({ member, claim: known }) => {
     const isBegun = decision.markClaims.includes(member.name);
     const signsFor = isBegun ? genesisHash : (known?.signsFor ?? "");
     const { node, claim } = memberManifests(context, member, signsFor);
-    await apply(node);
-    if (decision.applyClaims.includes(member.name)) await apply(claim);
+    try {
+      await apply(node);
+      if (decision.applyClaims.includes(member.name))
+        await applyClaim(apply, claim, live.claims.get(claim.metadata.name));
+    } catch (error) {
+      // No pod is started on what is somebody else's.
+      if (error instanceof TerminalError) unwritten.add(member.name);
+      throw error;
+    }
   });
-  await eachLimited(decision.applyWorkloads, PARALLEL_WRITES, async (name) => {
+  await refusals.isDone(parts);
+  const due = decision.applyWorkloads.filter((name) => !unwritten.has(name));
+  const workloads = eachLimited(due, PARALLEL_WRITES, async (name) => {
+    unwritten.add(name);
     const hasPod = facts.members.some(
       ({ member, pod }) => member.name === name && pod !== undefined,
     );
@@ -60,7 +92,25 @@ export async function applyAll(
     if (stopsPod && !(await wouldComeBack(services, gathered, name))) return;
     const workload = gathered.workloads.get(name);
     if (workload !== undefined) await apply(workload.statefulSet);
+    unwritten.delete(name);
   });
+  await refusals.isDone(workloads);
+  return unwritten;
+}
+
+/** A claim that may not grow still gets its labels and its mark: they guard its data. */
+async function applyClaim(
+  apply: (manifest: Manifest) => Promise<void>,
+  claim: Manifest,
+  live: KubeObject | undefined,
+): Promise<void> {
+  try {
+    await apply(claim);
+  } catch (error) {
+    if (isRefusal(error) && live !== undefined && sizeBytesOf(live) < sizeBytesOf(claim))
+      await apply(sealed(withSizeOf(live, claim)));
+    throw error;
+  }
 }
 
 function whyApplied(live: KubeObject | undefined, hasDrifted: boolean): string {
@@ -147,9 +197,13 @@ export async function refuseStranger(
 
 /** A claim cannot shrink: one that somebody made larger than the spec says keeps its size. */
 function asGrown(manifest: Manifest, live: KubeObject): Manifest {
-  if (sizeBytesOf(live) <= sizeBytesOf(manifest)) return manifest;
-  return { ...manifest, spec: { ...manifest.spec, resources: live.spec?.["resources"] } };
+  return sizeBytesOf(live) <= sizeBytesOf(manifest) ? manifest : withSizeOf(live, manifest);
 }
+
+const withSizeOf = (live: KubeObject, claim: Manifest): Manifest => ({
+  ...claim,
+  spec: { ...claim.spec, resources: live.spec?.["resources"] },
+});
 
 function sizeBytesOf({ spec }: Pick<Manifest, "spec">): number {
   const { resources } = ClaimSpecSchema.parse(spec);

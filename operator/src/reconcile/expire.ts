@@ -5,14 +5,16 @@ import type { Gathered } from "./gather.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
 export async function expire(
-  { http, events }: ReconcileServices,
-  { facts }: Gathered,
+  { http, events, attempts }: ReconcileServices,
+  { key, facts }: Gathered,
   object: NetworkObject,
 ): Promise<void> {
   const { name, namespace, uid, resourceVersion, spec } = facts.network;
   const ref = { kind: KINDS.TimeCoinNetwork, namespace, name };
   try {
-    await http.delete(ref, { uid, resourceVersion, propagation: "Background" });
+    await attempts.run({ what: `delete network ${key}`, intent: uid }, () =>
+      http.delete(ref, { uid, resourceVersion, propagation: "Background" }),
+    );
   } catch (error) {
     if (isNotFound(error)) return;
     throw error;

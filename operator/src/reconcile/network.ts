@@ -4,17 +4,12 @@
  * an unchanged world writes nothing. Called by the controller's workers.
  */
 import { parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
-import type {
-  Reconcile,
-  ReconcileContext,
-  ReconcileResult,
-  TerminalError,
-} from "../kube/controller.ts";
-import type { KubeError } from "../kube/errors.ts";
+import type { Reconcile, ReconcileContext, ReconcileResult } from "../kube/controller.ts";
+import { heldDown } from "../plan/experiments.ts";
 import { withLastingSuspension } from "../plan/lifecycle.ts";
-import { type Decision, plan, refusedBy, scaleRefusedBy } from "../plan/plan.ts";
-import { isToldRefused } from "../plan/spec-checks.ts";
-import { applyAll } from "./apply.ts";
+import { type Decision, plan } from "../plan/plan.ts";
+import { isToldRefused, isUnbegun } from "../plan/spec-checks.ts";
+import { applyMembers, applyShared, type Work } from "./apply.ts";
 import { isRefusal, wordsOf } from "./attempts.ts";
 import { keepCheckPods } from "./check-pods.ts";
 import type { Attention } from "./collector.ts";
@@ -24,9 +19,9 @@ import { keepChaosSecret, letGo, takeDown } from "./experiments.ts";
 import { expire } from "./expire.ts";
 import { type Gathered, gather, targetsOf } from "./gather.ts";
 import { prune } from "./prune.ts";
-import { writeStatuses } from "./report.ts";
+import { Refusals } from "./refusals.ts";
+import { writeNetworkStatus, writeNodeStatuses, writeRefusedRead } from "./report.ts";
 import { takeScaleStep } from "./scale.ts";
-import { ScaleRefusal } from "./scale-refusal.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
 /** The reconcile function of the controller. */
@@ -49,30 +44,26 @@ async function reconcileNetwork(
   network: TimeCoinNetwork,
   object: NetworkObject,
 ): Promise<ReconcileResult> {
-  const judged = await judge(services, network);
+  const judged = await judge(services, network).catch(async (error: unknown) => {
+    if (isRefusal(error)) await writeRefusedRead(services, { network, object }, wordsOf(error));
+    throw error;
+  });
   if (judged === undefined) return { requeueAfterMs: FIRST_ROUND_MS };
   const { gathered, decision } = judged;
-  if (decision.isExpired) {
-    await expire(services, gathered, object);
-    return {};
-  }
+  const refusals = new Refusals();
+  if (decision.isExpired && (await refusals.isDone(expire(services, gathered, object)))) return {};
   services.collector.attend(gathered.key, attentionFor(decision), decision.upgrade.witness);
   services.observer.planned(gathered.key, decision);
-  const failure = await act(services, gathered, { decision, object });
-  const refused = isRefusal(failure?.error) ? failure.error : undefined;
-  const outcome = outcomeOf(decision, refused);
+  // A failure does not keep the status from being written.
+  const [acts] = await Promise.allSettled([
+    refusals.isDone(act(services, gathered, { decision, object, refusals })),
+  ]);
+  await refusals.isDone(writeNodeStatuses(services, gathered, decision));
+  const outcome = refusals.outcomeOf(decision);
   const told = services.patience.told(gathered.key, outcome, services.clock.monotonicMs());
-  await writeStatuses(services, gathered, { decision: told, object });
-  if (failure !== undefined && refused === undefined) throw failure.error;
+  await writeNetworkStatus(services, gathered, { decision: told, object });
+  if (acts.status === "rejected") throw acts.reason;
   return { requeueAfterMs: decision.requeueAfterMs };
-}
-
-/** What the conditions say after what was refused. */
-function outcomeOf(decision: Decision, refused: KubeError | TerminalError | undefined): Decision {
-  if (refused === undefined) return decision;
-  if (!(refused instanceof ScaleRefusal)) return refusedBy(decision, wordsOf(refused));
-  const { reason, message } = refused;
-  return scaleRefusedBy(decision, { status: "True", reason, message });
 }
 
 const FIRST_ROUND_MS = 500;
@@ -103,39 +94,41 @@ async function judgeBy(services: ReconcileServices, seen: Gathered): Promise<Jud
   return { gathered, decision: plan(gathered.facts) };
 }
 
-/** The acts in their order. A failure ends them, and does not keep the status from being written. */
-async function act(
-  services: ReconcileServices,
-  gathered: Gathered,
-  work: { readonly decision: Decision; readonly object: NetworkObject },
-): Promise<{ readonly error: unknown } | undefined> {
-  const { decision, object } = work;
-  const { uid, generation, spec } = gathered.facts.network;
+/** The acts in their order. A refusal holds up those that depend on it, and any other failure ends them. */
+async function act(services: ReconcileServices, gathered: Gathered, work: Work): Promise<void> {
+  const { decision, object, refusals } = work;
+  const { key, facts } = gathered;
+  const { uid, generation, spec } = facts.network;
   const intent = `${uid}/${generation}`;
   const attempt = (what: string, step: () => Promise<void>) =>
-    services.attempts.run({ what: `${what} of network ${gathered.key}`, intent }, step);
+    refusals.isDone(services.attempts.run({ what: `${what} of network ${key}`, intent }, step));
   if (spec.paused) await letGo(services, gathered);
-  if (decision.isHeld || spec.paused || gathered.facts.leftovers.length > 0) return undefined;
-  try {
-    await attempt("make keys", () => createKeys(services, gathered, decision));
-    if (isChainFixed(gathered, decision)) {
-      await attempt("make the genesis", () => settleGenesis(services, gathered, work));
-    }
-    await attempt("make the admin token", () => keepChaosSecret(services, gathered));
-    await takeDown(services, gathered, decision);
-    await applyAll(services, gathered, work);
-    await attempt("evict a pod", () => evictAsDecided(services, gathered, work));
-    await attempt("prune", () => prune(services, gathered, object));
-    await attempt("check the image", () => keepCheckPods(services, gathered, decision));
-    // Last: what the treasury or the chain refuses keeps nothing else from being done.
-    await services.attempts.run(
-      { what: `${scaleText(decision)} of network ${gathered.key}`, intent, maxPauseMs: PAY_MS },
-      () => takeScaleStep(services, gathered, work),
-    );
-    return undefined;
-  } catch (error) {
-    return { error };
+  if (decision.isHeld || spec.paused || facts.leftovers.length > 0) return;
+  const hasKeys = await attempt("make keys", () => createKeys(services, gathered, decision));
+  if (!hasKeys && isUnbegun(facts)) return;
+  if (isChainFixed(gathered, decision)) {
+    await attempt("make the genesis", () => settleGenesis(services, gathered, work));
   }
+  const hasToken = await attempt("make the admin token", () => keepChaosSecret(services, gathered));
+  // A member whose eviction was refused keeps its replica.
+  const isDown = await refusals.isDone(takeDown(services, gathered, decision));
+  const applyWorkloads = decision.applyWorkloads.filter(
+    (name) => isDown || !heldDown(facts.network).includes(name),
+  );
+  const mayStop = await applyShared(services, gathered, work);
+  const unwritten = await applyMembers(services, gathered, {
+    ...work,
+    decision: { ...decision, applyWorkloads },
+  });
+  if (!mayStop || !hasToken) return;
+  if (!unwritten.has(decision.evict?.member ?? ""))
+    await attempt("evict a pod", () => evictAsDecided(services, gathered, work));
+  await attempt("prune", () => prune(services, gathered, object));
+  await attempt("check the image", () => keepCheckPods(services, gathered, decision));
+  await services.attempts.run(
+    { what: `${scaleText(decision)} of network ${key}`, intent, maxPauseMs: PAY_MS },
+    () => takeScaleStep(services, gathered, work),
+  );
 }
 
 /** Somebody who has paid to an empty treasury does not wait longer than this. */

@@ -4,15 +4,16 @@
  */
 import type { Condition } from "../api/condition.ts";
 import { type ConditionType, UPGRADE_FAULTS } from "../api/conditions.ts";
-import { API_VERSION, NETWORK_KIND } from "../api/network.ts";
-import type { Disruption } from "../api/network-status.ts";
+import { API_VERSION, NETWORK_KIND, type TimeCoinNetwork } from "../api/network.ts";
+import type { Disruption, NetworkStatus } from "../api/network-status.ts";
 import { NODE_KIND, type NodeStatus } from "../api/node.ts";
 import { workloadName } from "../desired/names.ts";
+import { isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { Decision } from "../plan/plan.ts";
-import { networkStatus } from "../status/network-status.ts";
+import { networkStatus, unjudgedStatus } from "../status/network-status.ts";
 import { HALTED, nodeStatus } from "../status/node-status.ts";
-import { networkStatusIsDue, nodeStatusIsDue } from "../status/worth-writing.ts";
+import { networkStatusIsDue, nodeStatusIsDue, sameJson } from "../status/worth-writing.ts";
 import { eachLimited } from "./each-limited.ts";
 import type { Gathered } from "./gather.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
@@ -20,15 +21,39 @@ import type { NetworkObject, ReconcileServices } from "./services.ts";
 const STATUS_MANAGER = "timecoin-operator-status";
 const PARALLEL_WRITES = 8;
 
-export async function writeStatuses(
+export async function writeNetworkStatus(
   services: ReconcileServices,
   gathered: Gathered,
   work: { readonly decision: Decision; readonly object: NetworkObject },
 ): Promise<void> {
-  await writeNodeStatuses(services, gathered, work.decision);
   const { network, nowMs } = gathered.facts;
   const next = networkStatus(gathered.facts, work.decision);
   if (!networkStatusIsDue(network.status, next, nowMs)) return;
+  await putStatus(services, { network, object: work.object }, next);
+  logPermits(services, gathered, next.disruptions ?? []);
+  announcePace(services, work.object, work.decision);
+}
+
+interface Subject {
+  readonly network: TimeCoinNetwork;
+  readonly object: NetworkObject;
+}
+
+/** Says that the network could not be judged, because a read was refused. */
+export async function writeRefusedRead(
+  services: ReconcileServices,
+  subject: Subject,
+  words: string,
+): Promise<void> {
+  const next = unjudgedStatus(subject.network, words, services.clock.epochMs());
+  if (!sameJson(subject.network.status, next)) await putStatus(services, subject, next);
+}
+
+async function putStatus(
+  services: ReconcileServices,
+  { network, object }: Subject,
+  next: NetworkStatus,
+): Promise<void> {
   const { name, namespace, resourceVersion } = network;
   const metadata = { name, namespace, resourceVersion };
   await services.http.applyStatus(
@@ -36,9 +61,7 @@ export async function writeStatuses(
     { apiVersion: API_VERSION, kind: NETWORK_KIND, metadata, status: next },
     { fieldManager: STATUS_MANAGER, force: true },
   );
-  logPermits(services, gathered, next.disruptions ?? []);
-  announcePace(services, work.object, work.decision);
-  announce(services, work.object, {
+  announce(services, object, {
     previous: network.status.conditions ?? [],
     next: next.conditions ?? [],
   });
@@ -81,8 +104,8 @@ function logPermits(
   }
 }
 
-async function writeNodeStatuses(
-  { http, events }: ReconcileServices,
+export async function writeNodeStatuses(
+  { http, events, attempts }: ReconcileServices,
   { facts, live }: Gathered,
   { health }: Decision,
 ): Promise<void> {
@@ -93,11 +116,19 @@ async function writeNodeStatuses(
     if (node === undefined) return; // its status follows once it exists
     const status = nodeStatus(facts, subject, health);
     if (!nodeStatusIsDue(subject.node?.status ?? {}, status)) return;
-    await http.applyStatus(
-      KINDS.TimeCoinNode,
-      { apiVersion: API_VERSION, kind: NODE_KIND, metadata: { name, namespace }, status },
-      { fieldManager: STATUS_MANAGER, force: true },
-    );
+    const what = `write the status of TimeCoinNode ${namespace}/${name}`;
+    try {
+      await attempts.run({ what, intent: node.metadata.uid ?? "" }, () =>
+        http.applyStatus(
+          KINDS.TimeCoinNode,
+          { apiVersion: API_VERSION, kind: NODE_KIND, metadata: { name, namespace }, status },
+          { fieldManager: STATUS_MANAGER, force: true },
+        ),
+      );
+    } catch (error) {
+      if (isNotFound(error)) return; // it was deleted just now
+      throw error;
+    }
     const isHalted = ({ conditions = [] }: Pick<NodeStatus, "conditions">): Condition | undefined =>
       conditions.find(({ reason }) => reason === HALTED);
     const halted = isHalted(status);

@@ -54,6 +54,23 @@ export function networkStatus(facts: Facts, decision: Decision): NetworkStatus {
   };
 }
 
+/** Where the facts could not be read. `observedAt` stands still, because the rest of the status is as old as that. */
+export function unjudgedStatus(
+  { status, generation }: Facts["network"],
+  message: string,
+  nowMs: number,
+): NetworkStatus {
+  const previous = status.conditions ?? [];
+  const context = { previous, generation, now: rfc3339(nowMs) };
+  const conditions = CONDITION_ORDER.map((type) => {
+    if (type === "Ready" || type === "Accepted")
+      return conditionOf(type, { status: "False", reason: "Refused", message }, context);
+    const unknown = { status: "Unknown", reason: "NotApplicable", message } as const;
+    return previous.find((each) => each.type === type) ?? conditionOf(type, unknown, context);
+  });
+  return { ...status, conditions };
+}
+
 const isReady = ({ pod }: MemberFacts) => pod?.ready === true;
 
 /**

@@ -43,7 +43,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   })),
 });
 
-function sameJson(a: unknown, b: unknown): boolean {
+export function sameJson(a: unknown, b: unknown): boolean {
   if (Array.isArray(a) && Array.isArray(b)) {
     return a.length === b.length && a.every((item, i) => sameJson(item, b[i]));
   }

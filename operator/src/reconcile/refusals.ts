@@ -1,0 +1,30 @@
+/** What was refused in one pass. The pass goes on with all that does not depend on it, and a condition tells the first. */
+import { type Decision, refusedBy, scaleRefusedBy } from "../plan/plan.ts";
+import { isRefusal, wordsOf } from "./attempts.ts";
+import { ScaleRefusal } from "./scale-refusal.ts";
+
+export class Refusals {
+  #words: string | undefined;
+  #ofScale: ScaleRefusal | undefined;
+
+  /** False where the act is refused. Any other failure is thrown. */
+  async isDone(act: Promise<unknown>): Promise<boolean> {
+    try {
+      await act;
+      return true;
+    } catch (error) {
+      if (!isRefusal(error)) throw error;
+      if (error instanceof ScaleRefusal) this.#ofScale = error;
+      else this.#words ??= wordsOf(error);
+      return false;
+    }
+  }
+
+  /** What the conditions say after them. */
+  outcomeOf(decision: Decision): Decision {
+    const told = this.#words === undefined ? decision : refusedBy(decision, this.#words);
+    if (this.#ofScale === undefined) return told;
+    const { reason, message } = this.#ofScale;
+    return scaleRefusedBy(told, { status: "True", reason, message });
+  }
+}
