@@ -10,7 +10,9 @@ export const LIFECYCLE_FIELDS = {
   paused: z
     .boolean()
     .default(false)
-    .describe("The operator changes nothing of this network, and goes on reporting its status"),
+    .describe(
+      "The operator changes nothing of this network, and goes on reporting its status. Only a change of template.storage.deletionPolicy still takes effect",
+    ),
   ttl: duration("1m", "8760h")
     .optional()
     .describe(

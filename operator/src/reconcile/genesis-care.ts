@@ -1,10 +1,8 @@
 /**
- * What happens to a genesis after it was made. Its content never changes. Its labels, its owner and the roster do: it is
- * kept or deleted with the claims, also where the policy was changed later. One that was deleted under its
+ * What happens to a genesis after it was made. Its content never changes. Its labels and the roster do, and so
+ * does its owner (owners.ts). One that was deleted under its
  * chain is put back by the operator that has seen it.
  */
-import { ownerOf } from "../api/network.ts";
-import { ownedUnless } from "../desired/context.ts";
 import { genesisConfigMap } from "../desired/genesis-config-map.ts";
 import { GENESIS_HASH_ANNOTATION, networkLabels, ROSTER_ANNOTATION } from "../desired/labels.ts";
 import { genesisName } from "../desired/names.ts";
@@ -37,7 +35,7 @@ export async function restoreGenesis(
   });
 }
 
-/** Labels and owner as the spec wants them now. */
+/** Labels and roster as they should be now. */
 export async function keepGenesisMetadata(
   services: ReconcileServices,
   gathered: Gathered,
@@ -48,8 +46,6 @@ export async function keepGenesisMetadata(
   const roster = services.genesisReader.lastOf(network)?.rosterText;
   if (live === undefined || !isMetadataStale(gathered, live, roster)) return;
   const { namespace, name } = network;
-  const retained = network.spec.template.storage.deletionPolicy === "Retain";
-  const { ownerReferences = null } = ownedUnless(retained, contextOf(services, gathered));
   const metadata: JsonObject = {
     resourceVersion: live.metadata.resourceVersion,
     labels: networkLabels(name),
@@ -57,7 +53,6 @@ export async function keepGenesisMetadata(
       [GENESIS_HASH_ANNOTATION]: genesis.genesis.hash,
       ...(roster === undefined ? {} : { [ROSTER_ANNOTATION]: roster }),
     },
-    ownerReferences,
   };
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(name) };
   await services.http.mergePatch(ref, { metadata, immutable: true });
@@ -68,12 +63,10 @@ function isMetadataStale(
   { metadata, ...rest }: KubeObject,
   roster: string | undefined,
 ): boolean {
-  const { labels = {}, ownerReferences = [], annotations = {} } = metadata;
-  const isOwned = ownerReferences.some(({ uid }) => uid === ownerOf(network).uid);
-  const isWantedOwned = network.spec.template.storage.deletionPolicy === "Delete";
+  const { labels = {}, annotations = {} } = metadata;
   const hasLabels = Object.entries(networkLabels(network.name)).every(
     ([name, value]) => labels[name] === value,
   );
   const hasRoster = annotations[ROSTER_ANNOTATION] === roster;
-  return isOwned !== isWantedOwned || !hasLabels || !hasRoster || rest["immutable"] !== true;
+  return !hasLabels || !hasRoster || rest["immutable"] !== true;
 }

@@ -18,6 +18,7 @@ import { evictAsDecided } from "./evict.ts";
 import { keepChaosSecret, letGo, takeDown } from "./experiments.ts";
 import { expire } from "./expire.ts";
 import { type Gathered, gather, targetsOf } from "./gather.ts";
+import { keepOwners } from "./owners.ts";
 import { prune } from "./prune.ts";
 import { Refusals } from "./refusals.ts";
 import { writeNetworkStatus, writeNodeStatuses, writeRefusedRead } from "./report.ts";
@@ -51,7 +52,9 @@ async function reconcileNetwork(
   if (judged === undefined) return { requeueAfterMs: FIRST_ROUND_MS };
   const { gathered, decision } = judged;
   const refusals = new Refusals();
-  if (decision.isExpired && (await refusals.isDone(expire(services, gathered, object)))) return {};
+  const hasOwners = await refusals.isDone(keepOwners(services, gathered));
+  const isOver = decision.isExpired && hasOwners;
+  if (isOver && (await refusals.isDone(expire(services, gathered, object)))) return {};
   services.collector.attend(gathered.key, attentionFor(decision), decision.upgrade.witness);
   services.observer.planned(gathered.key, decision);
   // A failure does not keep the status from being written.
