@@ -116,7 +116,7 @@ export const NETWORK_CONDITIONS = {
       ...PAUSED,
       ExperimentRunning: "An experiment holds the permit. Wait for its verdict, or abort it.",
       DataAtRisk:
-        "A claim, key or genesis was deleted under its pod. Save it first: docs/operations/recovery.md.",
+        "A claim, key, genesis or TimeCoinNode was deleted under its pod. Save it first: docs/operations/recovery.md.",
       FinalityDegraded: "No blocks are decided.",
       MemberCatchingUp: "The member that was replaced is not back yet.",
       MemberNotStarting: "The member that was replaced cannot start. Correct the spec.",
@@ -134,6 +134,8 @@ export const NETWORK_CONDITIONS = {
       TreasuryEmpty: "The treasury cannot pay. The message says how much to pay to which address.",
       ChainRefused: "The chain refused the request. The message has its words.",
       ExperimentRunning: "An experiment holds the permit. Wait for its verdict, or abort it.",
+      DataAtRisk:
+        "The data of the validator whose turn it is would go with its pod. Save it first: docs/operations/recovery.md.",
       RolloutOpen: "A member that was stopped for a rollout is not back yet.",
       QuorumReserve: "Too few others sign.",
       FinalityDegraded: "No blocks are decided.",

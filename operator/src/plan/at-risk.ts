@@ -2,22 +2,25 @@
  * What would be gone for good if a member's pod stopped now. A claim that somebody deleted lives on until
  * its pod ends, and a pod has the last copy of a key or a genesis that was deleted under it. Such a member is
  * left alone by every step of the plan, and its budget lets no drain take it. Called by the rollout, the
- * arbiter and the budget.
+ * arbiter, the budget, scaling and expiry.
  */
 import type { Verdict } from "../api/condition.ts";
-import { claimName, genesisName, keysName } from "../desired/names.ts";
-import { type Facts, isValidator, isVoter, type MemberFacts } from "./facts.ts";
+import { claimName, genesisName, keysName, workloadName } from "../desired/names.ts";
+import { type Facts, isVoter, type MemberFacts } from "./facts.ts";
 
 /** One sentence for each object that the member's next pod would lack; empty where it may stop. */
 export function risksOf(facts: Facts, subject: MemberFacts): readonly string[] {
-  const { member, claim, pod } = subject;
+  const { member, claim, pod, node } = subject;
   if (pod === undefined || facts.leftovers.length > 0) return [];
-  if (isValidator(subject) && !isVoter(subject)) return [];
   const { name } = facts.network;
   const claimText = `PersistentVolumeClaim ${claimName(name, member.name)}`;
   if (claim?.deleting === true) return [`${claimText} is being deleted`];
-  if (!isValidator(subject)) return [];
+  const nodeText = `TimeCoinNode ${workloadName(name, member.name)}`;
+  const ofNode =
+    node?.deleting === true ? [`${nodeText} is being deleted, and a finalizer holds it`] : [];
+  if (!isVoter(subject)) return ofNode;
   return [
+    ...ofNode,
     ...(claim === undefined ? [`${claimText} is gone`] : []),
     ...keyRisk(facts, subject),
     ...genesisRisk(facts),

@@ -137,7 +137,9 @@ export interface MemberFacts {
   readonly pod: PodFacts | undefined;
   readonly answer: AnswerFacts | undefined;
   readonly safety: SafetyFacts | undefined;
-  readonly node: { readonly generation: number; readonly status: NodeStatus } | undefined;
+  readonly node:
+    | { readonly generation: number; readonly status: NodeStatus; readonly deleting?: boolean }
+    | undefined;
 }
 
 /** The genesis ConfigMap: absent, there, or there and unusable. */

@@ -10,6 +10,7 @@ import type { ExperimentPermit } from "../api/network-chaos.ts";
 import type { Disruption } from "../api/network-status.ts";
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import { imageName } from "../desired/member-image.ts";
+import { riskVerdict } from "./at-risk.ts";
 import { budgetFigures } from "./budget.ts";
 import { acceptedVerdict } from "./checks.ts";
 import {
@@ -39,7 +40,7 @@ import { planUpgrade, type UpgradeDecision } from "./upgrade.ts";
 export interface Decision {
   /** The spec is refused and nothing exists yet: nothing is made for it. */
   readonly isHeld: boolean;
-  /** Its ttl is over: it is deleted, and nothing else is done. */
+  /** Its ttl is over and no data is at risk: it is deleted, and nothing else is done. */
   readonly isExpired: boolean;
   /** Names of members, each list in member order. */
   readonly createKeys: readonly string[];
@@ -99,7 +100,9 @@ function planRunning(all: Facts): Decision {
   const experiment = planExperiment(all, accepted, isAtRest);
   return {
     isHeld,
-    isExpired: facts.nowMs >= (expiryMsOf(facts.network) ?? Number.POSITIVE_INFINITY),
+    isExpired:
+      facts.nowMs >= (expiryMsOf(facts.network) ?? Number.POSITIVE_INFINITY) &&
+      riskVerdict(all) === undefined,
     createKeys: namesOf(keysToCreate(facts)),
     applyClaims: namesOf(claimsToApply(facts)),
     markClaims: namesOf(claimsToMark(facts)),

@@ -4,6 +4,7 @@
  * whatever came of the last one (docs/adr/0038). Called by plan.ts, done by reconcile/scale.ts.
  */
 import type { Verdict } from "../api/condition.ts";
+import { risksOf } from "./at-risk.ts";
 import { experimentInTheWay } from "./experiments.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, type Standing } from "./facts.ts";
 import { type Health, signersOf } from "./health.ts";
@@ -67,7 +68,7 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
   if (facts.chain === undefined && validators.length === wanted) return AT_REST;
   const next = nextPlan(facts, validators, input);
   if (next === undefined) return AT_REST;
-  const { step, text, refused = NOT_REFUSED } = next;
+  const { step, text, refused = NOT_REFUSED } = unlessAtRisk(facts, next);
   const voting = validators.filter(isVoter).length;
   const isLeaving = validators.some(({ standing }) => standing === "Leaving");
   return {
@@ -76,6 +77,15 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
     refused,
     isSetChanging: isLeaving || step?.kind === "Begin" || step?.kind === "Exit",
   };
+}
+
+/** No step is taken for a member whose data would go with its pod. */
+function unlessAtRisk(facts: Facts, next: Plan): Plan {
+  const { step } = next;
+  if (step === undefined || step.kind === "Add") return next;
+  const subject = facts.members.find(({ member }) => member.name === step.member);
+  const [risk] = subject === undefined ? [] : risksOf(facts, subject);
+  return risk === undefined ? next : waits(`${step.member} is left alone: ${risk}`, "DataAtRisk");
 }
 
 /** Those without a vote that they could lose first, then the highest number. */

@@ -39,6 +39,32 @@ describe("a claim that is being deleted", () => {
     ]);
   });
 
+  it.each([
+    ["val-4", "before", { validators: { replicas: 5 } }],
+    ["val-4", "during", { validators: { replicas: 5 } }],
+    ["rpc-0", "before", { fullNodes: [{ name: "rpc", replicas: 1 }] }],
+    ["rpc-0", "during", { fullNodes: [{ name: "rpc", replicas: 1 }] }],
+  ])("keeps %s, where it is deleted %s the scaling", async (member, when, spec) => {
+    bench.applyNetwork({ spec });
+    await bench.converge();
+    const claim = `demo-${member}-data`;
+    if (when === "before") bench.markDeleted("PersistentVolumeClaim", claim);
+    bench.beforeGet = (name) => {
+      if (name === claim) bench.markDeleted("PersistentVolumeClaim", claim);
+    };
+    bench.applyNetwork();
+    await passes(20);
+    expect(bench.cluster.evicted).toEqual([]);
+    expect(bench.condition("DisruptionBlocked").reason).toBe("DataAtRisk");
+    bench.beforeGet = () => undefined;
+    bench.change("PersistentVolumeClaim", claim, (object) => {
+      const { deletionTimestamp: _, ...metadata } = object.metadata;
+      return { ...object, metadata };
+    });
+    await bench.settle();
+    expect(bench.names("StatefulSet")).toHaveLength(4);
+  });
+
   it("is seen by the eviction itself where the caches are behind", async () => {
     bench.applyNetwork(image("1.4.0"));
     await bench.converge();
@@ -54,6 +80,17 @@ describe("a claim that is being deleted", () => {
     await passes(20);
     expect(bench.cluster.evicted).toEqual([]);
   });
+});
+
+it("a TimeCoinNode that is being deleted is told, and its member is not evicted", async () => {
+  bench.applyNetwork();
+  await bench.converge();
+  bench.markDeleted("TimeCoinNode", "demo-val-0");
+  bench.applyNetwork({ spec: { logLevel: "debug" } });
+  await bench.converge();
+  expect(bench.cluster.evicted).toEqual(["demo-val-1-0", "demo-val-2-0", "demo-val-3-0"]);
+  expect(bench.condition("DisruptionBlocked").message).toContain("TimeCoinNode demo-val-0");
+  expect(bench.events.find(({ reason }) => reason === "DataAtRisk")?.type).toBe("Warning");
 });
 
 describe("a genesis", () => {

@@ -65,3 +65,16 @@ export async function wouldComeBack(
     (object) => object !== undefined && object.metadata.deletionTimestamp === undefined,
   );
 }
+
+/** Whether the member's claim is being deleted and only waits for its pod to stop, by fresh reads. */
+export async function wouldLoseClaim(
+  { http }: ReconcileServices,
+  { facts }: Gathered,
+  member: string,
+): Promise<boolean> {
+  const { name: network, namespace } = facts.network;
+  const claim = { kind: KINDS.PersistentVolumeClaim, namespace, name: claimName(network, member) };
+  if ((await readIfThere(http, claim))?.metadata.deletionTimestamp === undefined) return false;
+  const pod = { kind: KINDS.Pod, namespace, name: podName(network, member) };
+  return (await readIfThere(http, pod)) !== undefined;
+}

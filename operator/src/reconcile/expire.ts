@@ -1,6 +1,8 @@
 /** Deletes a network whose ttl is over: the very version that was looked at, so that a ttl that was raised wins. */
 import { isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
+import { isVoter } from "../plan/facts.ts";
+import { wouldComeBack } from "./evict.ts";
 import type { Gathered } from "./gather.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
@@ -21,4 +23,15 @@ export async function expire(
   }
   const note = `deleted the network: its ttl of ${spec.ttl} is over`;
   events.record({ regarding: object, type: "Normal", reason: "Expired", action: "Delete", note });
+}
+
+/** Whether no validator's pod has the last copy of something, by fresh reads. */
+export async function losesNothing(
+  services: ReconcileServices,
+  gathered: Gathered,
+): Promise<boolean> {
+  for (const { member, pod } of gathered.facts.members.filter(isVoter)) {
+    if (pod !== undefined && !(await wouldComeBack(services, gathered, member.name))) return false;
+  }
+  return true;
 }

@@ -27,13 +27,13 @@ import type {
   Standing,
   WorkloadFacts,
 } from "../plan/facts.ts";
-import { membersOf } from "../plan/membership.ts";
 import { answerFactsOf } from "./answer-facts.ts";
 import { claimsOf, genesisObjectOf } from "./by-name.ts";
 import { chainFactsOf, standingsOf } from "./chain-facts.ts";
 import type { CollectorTarget, NodeCollector } from "./collector.ts";
 import { driftOf, isStray } from "./drift.ts";
 import { eachLimited } from "./each-limited.ts";
+import { membersNow } from "./found-members.ts";
 import type { GenesisReader } from "./genesis-reader.ts";
 import type { KeyCustody } from "./key-custody.ts";
 import {
@@ -90,7 +90,7 @@ export async function gather(
       ? stored.configMaps.get(genesisName(network.name))
       : await genesisObjectOf(services.http, network, stored.configMaps);
   const genesis = services.genesisReader.read(network, genesisObject);
-  const members = membersOf(network, genesis);
+  const members = membersNow(network, genesis, stored);
   const claims = await claimsOf(services.http, network, { members, known: stored.claims });
   const live = { ...stored, claims };
   const identities =
@@ -117,7 +117,7 @@ type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
 export function factsFrom(services: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
   const { network, genesis, live, identities, leftovers, experiments = [] } = found;
   const key = `${network.namespace}/${network.name}`;
-  const members = membersOf(network, genesis);
+  const members = membersNow(network, genesis, live);
   const workloads = wantedWorkloads(
     { network, operator: services.operator },
     { members, identities, genesis, live },
@@ -266,7 +266,10 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
       read.services.collector.answerOf(read.key, member.name, pod?.metadata.uid ?? ""),
       read.services.clock.monotonicMs(),
     ),
-    node: node === undefined ? undefined : parseNode(node),
+    node:
+      node === undefined
+        ? undefined
+        : { ...parseNode(node), deleting: node.metadata.deletionTimestamp !== undefined },
   };
 }
 

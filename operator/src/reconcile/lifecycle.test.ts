@@ -120,3 +120,12 @@ it("status.endpoints names the Service and the Ingress", async () => {
   const endpoints = { rpc: "http://demo-rpc.chain.svc:24101", ingress: "https://rpc.example.org" };
   expect(status()).toMatchObject({ endpoints });
 });
+
+it("spec.ttl waits while a pod has the last copy of a key", async () => {
+  bench.makeOld();
+  bench.remove("Secret", "demo-val-1-keys");
+  await apply({ ttl: "1h" });
+  bench.later(5_000);
+  await bench.converge();
+  expect(bench.condition("DisruptionBlocked").reason).toBe("DataAtRisk");
+});

@@ -16,7 +16,7 @@ import type { Attention } from "./collector.ts";
 import { createKeys, settleGenesis } from "./create-once.ts";
 import { evictAsDecided } from "./evict.ts";
 import { keepChaosSecret, letGo, takeDown } from "./experiments.ts";
-import { expire } from "./expire.ts";
+import { expire, losesNothing } from "./expire.ts";
 import { type Gathered, gather, targetsOf } from "./gather.ts";
 import { keepOwners } from "./owners.ts";
 import { prune } from "./prune.ts";
@@ -53,7 +53,7 @@ async function reconcileNetwork(
   const { gathered, decision } = judged;
   const refusals = new Refusals();
   const hasOwners = await refusals.isDone(keepOwners(services, gathered));
-  const isOver = decision.isExpired && hasOwners;
+  const isOver = decision.isExpired && hasOwners && (await losesNothing(services, gathered));
   if (isOver && (await refusals.isDone(expire(services, gathered, object)))) return {};
   services.collector.attend(gathered.key, attentionFor(decision), decision.upgrade.witness);
   services.observer.planned(gathered.key, decision);

@@ -11,7 +11,8 @@ import { isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { isAtRisk } from "../plan/at-risk.ts";
-import { isValidator } from "../plan/facts.ts";
+import { isVoter } from "../plan/facts.ts";
+import { wouldLoseClaim } from "./evict.ts";
 import type { Gathered } from "./gather.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 import { childrenOf, type WatchedKind } from "./stores.ts";
@@ -27,6 +28,8 @@ export async function prune(
   for (const kind of PRUNED) {
     for (const child of childrenOf(services.reflectors, kind, gathered.facts.network).values()) {
       if (!isLeftOver(kind, child, names) || !mayGo(gathered, kind, child)) continue;
+      const member = child.metadata.labels?.[MEMBER_LABEL] ?? "";
+      if (kind === "StatefulSet" && (await wouldLoseClaim(services, gathered, member))) continue;
       await remove(services, kind, { child, object });
     }
   }
@@ -41,7 +44,7 @@ async function pruneShared(
 ): Promise<void> {
   const { network, members } = facts;
   const unwanted = [
-    ...(members.some((member) => isValidator(member) && isAtRisk(facts, member))
+    ...(members.some((member) => isVoter(member) && isAtRisk(facts, member))
       ? []
       : [["PodDisruptionBudget", keptBudgetName(network.name)] as const]),
     ...(members.some(({ member }) => member.role === "FullNode")

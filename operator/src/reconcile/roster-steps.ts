@@ -19,6 +19,7 @@ import { formatRoster, withJoined, withoutMember } from "../desired/roster.ts";
 import { TerminalError } from "../kube/controller.ts";
 import { isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
+import { wouldLoseClaim } from "./evict.ts";
 import { contextOf, type Gathered } from "./gather.ts";
 import { readIfThere } from "./read-if-there.ts";
 import type { ReconcileServices } from "./services.ts";
@@ -54,6 +55,7 @@ export async function removeValidator(
   const workload = { kind: KINDS.StatefulSet, namespace, name: workloadName(network.name, name) };
   const statefulSet = await readIfThere(services.http, workload);
   if (statefulSet !== undefined) {
+    if (await wouldLoseClaim(services, gathered, name)) return "Stopping";
     const { uid = "" } = statefulSet.metadata;
     await unlessGone(services.http.delete(workload, { uid, propagation: "Background" }));
     return "Stopping";
