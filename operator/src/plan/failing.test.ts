@@ -107,3 +107,19 @@ describe("a network with a member that fails", () => {
     expect(readyOf("ContainerCreating", [])).toBe("False");
   });
 });
+
+it.each([
+  ["finds no node", { ...podless(MINUTE_MS), pod: nowhere }, "MemberFailing"],
+  ["crashes", unready(MINUTE_MS, "CrashLoopBackOff"), "MemberFailing"],
+  [
+    "runs between crashes",
+    { pod: podOf("demo", "val-2", { ready: false, restarts: 3 }) },
+    "MemberFailing",
+  ],
+  ["has only just failed", unready(10_000, "ErrImagePull"), "Ready"],
+  ["gets its image", unready(MINUTE_MS, "ContainerCreating"), "Ready"],
+  ["catches up", unready(MINUTE_MS), "Ready"],
+  ["waits for its vote", idle, "Ready"],
+])("judges a newcomer that %s", (_, change, reason) => {
+  expect(plan(withVal2({ ...change, standing: "New" })).verdicts.Ready.reason).toBe(reason);
+});

@@ -23,7 +23,24 @@ const COMING_OR_GOING: ReadonlySet<Standing> = new Set(["New", "Registered", "Le
 
 /** One sentence for each member that fails. */
 export function failures(facts: Facts, health: Health): readonly string[] {
-  return facts.members.filter((member) => isFailing(facts, health, member)).map(whatFails);
+  return facts.members
+    .filter((member) => isFailing(facts, health, member) || cannotJoin(facts, health, member))
+    .map(whatFails);
+}
+
+/** A container that crashes again and again runs in between. */
+const LOOP_RESTARTS = 2;
+
+/** A newcomer may take long to get its image and to catch up. It fails where its pod cannot run. */
+function cannotJoin(facts: Facts, health: Health, subject: MemberFacts): boolean {
+  const { standing, pod } = subject;
+  if (standing !== "New" && standing !== "Registered") return false;
+  if (pod?.ready === true || isStopped(facts, subject)) return false;
+  const isOnItsWay =
+    pod !== undefined &&
+    pod.restarts < LOOP_RESTARTS &&
+    (pod.waiting === "" || PREPARING.has(pod.waiting));
+  return !isOnItsWay && facts.nowMs - failingSinceMs(facts, health, subject) >= PATIENCE_MS;
 }
 
 export function isFailing(facts: Facts, health: Health, subject: MemberFacts): boolean {
