@@ -39,7 +39,7 @@ export interface PodFacts {
   /** When it became ready or unready last, by the kubelet's clock; undefined where it never was either. */
   readonly readyTurnedAtMs: number | undefined;
   readonly deleting: boolean;
-  /** A container runs. A pod that waits for an image, a claim or its next crash does not. */
+  /** The node's container runs. A pod that waits for an image, a claim or its next crash does not. */
   readonly running: boolean;
   /** "" where it was made from a template that somebody had changed, or was changed itself. */
   readonly templateHash: string;

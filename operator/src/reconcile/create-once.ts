@@ -27,7 +27,7 @@ import { loadAddress } from "./experiments.ts";
 import { contextOf, type Gathered } from "./gather.ts";
 import { keepGenesisMetadata, restoreGenesis } from "./genesis-care.ts";
 import { wipe } from "./key-custody.ts";
-import { podFactsOf } from "./read.ts";
+import { runsAnything } from "./read.ts";
 import { readIfThere } from "./read-if-there.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 import { openTreasury } from "./treasury.ts";
@@ -182,7 +182,7 @@ async function anythingLeft({ http }: ReconcileServices, { facts }: Gathered): P
     const pod = { kind: KINDS.Pod, name: podName(network, member.name) };
     if ((await readIfThere(http, { ...claim, namespace })) !== undefined) isLeft = true;
     const found = await readIfThere(http, { ...pod, namespace });
-    if (found !== undefined && podFactsOf(found).running) isLeft = true;
+    if (found !== undefined && runsAnything(found)) isLeft = true;
   });
   return isLeft;
 }

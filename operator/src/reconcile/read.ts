@@ -32,28 +32,40 @@ export function podFactsOf(pod: KubeObject): PodFacts {
   const conditions = listIn(pod.status, "conditions");
   const readiness = conditions.find((each) => textIn(each, "type") === "Ready");
   const turnedAtMs = Date.parse(textIn(readiness, "lastTransitionTime"));
-  const [first] = listIn(pod.spec, "containers");
+  const own = withoutSidecars(containers);
   return {
     name: pod.metadata.name ?? "",
     uid: pod.metadata.uid ?? "",
     ready: textIn(readiness, "status") === "True" && pod.metadata.deletionTimestamp === undefined,
     readyTurnedAtMs: Number.isNaN(turnedAtMs) ? undefined : turnedAtMs,
     deleting: pod.metadata.deletionTimestamp !== undefined,
-    running: containers.some((each) => "running" in objectIn(each, "state")),
+    running: own.some(isRunning),
     templateHash: pod.metadata.annotations?.[TEMPLATE_ANNOTATION] ?? "",
     nodeName: textIn(pod.spec, "nodeName"),
-    waiting: waitingReason(containers, conditions),
+    waiting: waitingReason([...own, ...containers], conditions),
     noNode: schedulerWords(conditions),
-    halted: containers.some(isHalted),
-    image: textIn(first, "image"),
+    halted: own.some(isHalted),
+    image: textIn(nodeContainerIn(pod.spec), "image"),
     restarts: Number(nodeContainerOf(pod)?.["restartCount"] ?? 0),
     createdAtMs: Date.parse(pod.metadata.creationTimestamp ?? ""),
   };
 }
 
-/** Others may have been injected beside it. */
-const nodeContainerOf = (pod: KubeObject) =>
-  listIn(pod.status, "containerStatuses").find((each) => textIn(each, "name") === "timed");
+const isNode = (container: JsonObject) => textIn(container, "name") === "timed";
+const isRunning = (container: JsonObject) => "running" in objectIn(container, "state");
+
+/** Others may have been injected beside the node's container. The pod of a runner has no node. */
+const withoutSidecars = (containers: readonly JsonObject[]) =>
+  containers.some(isNode) ? containers.filter(isNode) : containers;
+
+const nodeContainerOf = (pod: KubeObject) => listIn(pod.status, "containerStatuses").find(isNode);
+
+const nodeContainerIn = (podSpec: JsonObject | undefined) =>
+  withoutSidecars(listIn(podSpec, "containers"))[0];
+
+/** While a sidecar runs, the pod has its volumes and the node may start again. */
+export const runsAnything = (pod: KubeObject): boolean =>
+  listIn(pod.status, "containerStatuses").some(isRunning);
 
 /** The pods among these that check an image. */
 export const checkFactsOf = (pods: Iterable<KubeObject>): readonly CheckFacts[] =>
