@@ -52,6 +52,18 @@ describe("a network that somebody edits", () => {
     expect(stdout).toContain("put back StatefulSet demo-val-0: spec.replicas was changed");
   });
 
+  it("replaces a pod whose image was set by hand", async () => {
+    const { kube } = fixture();
+    await kube.run(["set", "image", "pod/demo-val-3-0", "timed=registry.invalid/mine:1"]);
+    await waitFor("the pod is replaced", WAIT_MS, async () => {
+      const pod = await kube.find("pod", "demo-val-3-0");
+      return pod === undefined || JSON.stringify(pod.spec).includes("mine:1")
+        ? { waiting: "no new pod" }
+        : { done: undefined };
+    });
+    await isAsBefore();
+  });
+
   it("is as it was also where it happens during a rollout", async () => {
     const change = async (cpu: string) => {
       const resources = { requests: { cpu, memory: "96Mi" } };

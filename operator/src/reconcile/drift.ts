@@ -7,6 +7,7 @@
 import type { JsonMap, Manifest } from "../api/manifest.ts";
 import { isJsonObject } from "../kube/errors.ts";
 import type { JsonObject, KubeObject } from "../kube/types.ts";
+import { listIn, nodeContainerIn, objectIn, textIn } from "./read.ts";
 
 export const FIELD_MANAGER = "timecoin-operator";
 
@@ -121,5 +122,33 @@ export function isStray(pod: KubeObject, statefulSet: KubeObject): boolean {
   const revision = pod.metadata.labels?.["controller-revision-hash"];
   if (revision === undefined || typeof updateRevision !== "string") return false;
   if (observedGeneration !== statefulSet.metadata.generation) return false;
-  return revision !== updateRevision && !JSON.stringify(pod.spec).includes('"--init"');
+  return revision !== updateRevision && !isFirstPodOf(pod, statefulSet);
 }
+
+/**
+ * Whether the pod runs what the template says, with `--init`. Only here are values compared. That cannot loop: the
+ * next pod is no first one. A webhook may have changed the registry, pinned a digest and added variables.
+ */
+function isFirstPodOf(pod: KubeObject, { spec }: KubeObject): boolean {
+  const actual = nodeContainerIn(pod.spec) ?? {};
+  const wanted = nodeContainerIn(objectIn(objectIn(spec, "template"), "spec")) ?? {};
+  const variables = listIn(wanted, "env").map(({ name }) => name);
+  const programOf = (container: JsonObject, ...more: readonly string[]) =>
+    JSON.stringify([
+      textIn(container, "image").replaceAll(/^.*\/|@.*$/g, ""),
+      [container["command"], container["args"], more].flat(),
+      listIn(container, "env").filter(({ name }) => variables.includes(name)),
+    ]);
+  return programOf(actual) === programOf(wanted, "--init");
+}
+
+/**
+ * Whether somebody has set the node's image in the pod itself. Whoever made the pod owns the arguments, too. What a
+ * webhook changes at the creation is booked to that maker.
+ */
+export const hasEditedImage = ({ metadata }: KubeObject): boolean =>
+  (metadata.managedFields ?? []).filter(isJsonObject).some((entry) => {
+    const path = ["fieldsV1", "f:spec", "f:containers", 'k:{"name":"timed"}'];
+    const owned = path.reduce((parent, field) => objectIn(parent, field), entry);
+    return "f:image" in owned && !("f:args" in owned);
+  });

@@ -31,7 +31,7 @@ import { answerFactsOf } from "./answer-facts.ts";
 import { claimsOf, genesisObjectOf } from "./by-name.ts";
 import { chainFactsOf, standingsOf } from "./chain-facts.ts";
 import type { CollectorTarget, NodeCollector } from "./collector.ts";
-import { driftOf, isStray } from "./drift.ts";
+import { driftOf, hasEditedImage, isStray } from "./drift.ts";
 import { eachLimited } from "./each-limited.ts";
 import { membersNow } from "./found-members.ts";
 import type { GenesisReader } from "./genesis-reader.ts";
@@ -290,5 +290,5 @@ function podFacts(
   // An annotation of a pod can be edited, and its next container starts with it.
   const config = pod.metadata.annotations?.[CONFIG_ANNOTATION];
   const edited = facts.templateHash === wanted?.templateHash && config !== wanted.config;
-  return stray || edited ? { ...facts, templateHash: "" } : facts;
+  return stray || edited || hasEditedImage(pod) ? { ...facts, templateHash: "" } : facts;
 }

@@ -12,17 +12,17 @@ import type { JsonObject, KubeObject } from "../kube/types.ts";
 import type { CheckFacts, ClaimFacts, PodFacts, WorkloadFacts } from "../plan/facts.ts";
 import { STARTING } from "../plan/rollout.ts";
 
-const objectIn = (parent: JsonObject | undefined, field: string): JsonObject => {
+export const objectIn = (parent: JsonObject | undefined, field: string): JsonObject => {
   const value = parent?.[field];
   return isJsonObject(value) ? value : {};
 };
 
-const listIn = (parent: JsonObject | undefined, field: string): readonly JsonObject[] => {
+export const listIn = (parent: JsonObject | undefined, field: string): readonly JsonObject[] => {
   const value = parent?.[field];
   return Array.isArray(value) ? value.filter(isJsonObject) : [];
 };
 
-const textIn = (parent: JsonObject | undefined, field: string): string => {
+export const textIn = (parent: JsonObject | undefined, field: string): string => {
   const value = parent?.[field];
   return typeof value === "string" ? value : "";
 };
@@ -60,7 +60,7 @@ const withoutSidecars = (containers: readonly JsonObject[]) =>
 
 const nodeContainerOf = (pod: KubeObject) => listIn(pod.status, "containerStatuses").find(isNode);
 
-const nodeContainerIn = (podSpec: JsonObject | undefined) =>
+export const nodeContainerIn = (podSpec: JsonObject | undefined) =>
   withoutSidecars(listIn(podSpec, "containers"))[0];
 
 /** While a sidecar runs, the pod has its volumes and the node may start again. */

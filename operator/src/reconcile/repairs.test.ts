@@ -183,3 +183,30 @@ describe("a pod that was made from a template that somebody had changed", () => 
     expect(JSON.stringify(bench.object("Pod", "demo-val-1-0")?.spec)).toContain("timed:1.4.0");
   });
 });
+
+describe("a validator's first pod", () => {
+  const POD = "demo-val-1-0";
+
+  it.each([
+    ["kubectl-set", { "f:image": {} }, [POD]],
+    ["k3s", { "f:image": {}, "f:args": {} }, []],
+  ])("whose image is owned by %s as in %j: replaced are %j", async (manager, fields, evicted) => {
+    const fieldsV1 = { "f:spec": { "f:containers": { 'k:{"name":"timed"}': fields } } };
+    const managedFields = [{ manager, operation: "Update", fieldsV1 }];
+    bench.change("Pod", POD, (pod) => ({ ...pod, metadata: { ...pod.metadata, managedFields } }));
+    await bench.converge();
+    expect(bench.cluster.evicted).toEqual(evicted);
+  });
+
+  it.each([
+    ["timed:1.4.0", "mine:1", [POD]],
+    ["--max-old-space-size", "--inspect", [POD]],
+    ["registry.example/", "mirror.example/cache/", []],
+  ])("that was made with %s changed to %s: replaced are %j", async (from, to, evicted) => {
+    const text = JSON.stringify(bench.object("Pod", POD)?.spec).replace(from, to);
+    expect(text).toContain("--init");
+    bench.change("Pod", POD, (pod) => ({ ...pod, spec: JSON.parse(text) as JsonObject }));
+    await bench.converge();
+    expect(bench.cluster.evicted).toEqual(evicted);
+  });
+});

@@ -54,7 +54,7 @@ export function makeReflectors(input: ReflectorInput): Reflectors {
       ...(namespace === undefined ? {} : { namespace }),
       ...(isChildKind(name) ? { labelSelector: `${MANAGED_BY_LABEL}=${MANAGED_BY}` } : {}),
     };
-    const keepsOwners = isChildKind(name) && name !== "Pod";
+    const keepsOwners = isChildKind(name);
     const store = new ObjectStore({ labels: [NETWORK_LABEL, RUNNER_LABEL], keepsOwners });
     return [name, new Reflector({ ...rest, scope, store })] as const;
   });
