@@ -23,7 +23,7 @@ logLevel: info
 # Networks worked on at once.
 workers: 2
 
-# Refuse to delete keys and claims of validators in use, unless an annotation confirms it. It needs Kubernetes
+# Refuse to delete treasuries, keys and claims in use, unless an annotation confirms it. It needs Kubernetes
 # 1.30, and the right to make admission policies at the installation.
 deletionGuard: true
 

@@ -41,11 +41,19 @@ describe("a network that loses parts of itself", () => {
   };
 
   it("refuses to delete a key or a claim in use, and says what confirms it", async () => {
-    for (const object of ["secret/demo-val-2-keys", "pvc/demo-val-2-data"]) {
+    for (const object of [
+      "secret/demo-val-2-keys",
+      "secret/demo-treasury",
+      "pvc/demo-val-2-data",
+    ]) {
       const { exitCode, stderr } = await kubectl("delete", object, "--wait=false");
       expect(exitCode).not.toBe(0);
       expect(stderr).toContain("timecoin.dev/confirm-deletion");
     }
+  });
+
+  it("gives a backup of genesis and treasury", async () => {
+    await expect(follow("A backup", "val-0")).resolves.toBe("");
   });
 
   it("stops no member whose claim is being deleted, whatever the spec says, and its volume is saved", async () => {
@@ -80,6 +88,8 @@ describe("a network that loses parts of itself", () => {
     const refused = await network().waitForCondition("Accepted", "False", 60_000);
     expect(refused.reason).toBe("KeyMissing");
     await follow("A key", "val-1");
+    const { stderr } = await kubectl("delete", "secret/demo-val-1-keys", "--dry-run=server");
+    expect(stderr).toContain("timecoin.dev/confirm-deletion");
     await network().waitForCondition("Accepted", "True", 60_000);
     await kubectl("delete", "pod/demo-val-1-0");
     await signsAgain("demo-val-1-0");

@@ -1,6 +1,6 @@
 {{- if .Values.deletionGuard }}
 {{- $name := printf "%s-%s-deletion-guard" .Release.Namespace .Release.Name }}
-# The key and the claim of a validator cannot be made again. While their network is there, they are deleted
+# A validator's key and claim and the treasury cannot be made again. While their network is there, they are deleted
 # only where an annotation says that it is meant. What goes with an earlier network of the name is let go.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -14,13 +14,16 @@ spec:
     objectSelector:
       matchLabels:
         app.kubernetes.io/managed-by: timecoin-operator
-        timecoin.dev/role: Validator
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]
         operations: [DELETE]
         resources: [secrets, persistentvolumeclaims]
   matchConditions:
+    - name: of-a-validator-or-the-treasury
+      expression: >-
+        oldObject.metadata.labels[?'timecoin.dev/role'].orValue('') == 'Validator' ||
+        oldObject.metadata.name.endsWith('-treasury')
     - name: not-confirmed
       expression: "!('timecoin.dev/confirm-deletion' in oldObject.metadata.?annotations.orValue({}))"
   variables:

@@ -129,8 +129,7 @@ export const NETWORK_CONDITIONS = {
     reasons: {
       None: "Nothing does, or not for long.",
       BelowMinimum: "The chain lets no more validators leave. Ask for more of them.",
-      TreasuryMissing:
-        "The Secret that the spec names for the treasury is not there, or has no key.",
+      TreasuryMissing: "The Secret of the treasury is not there, or has no key.",
       TreasuryEmpty: "The treasury cannot pay. The message says how much to pay to which address.",
       ChainRefused: "The chain refused the request. The message has its words.",
       ExperimentRunning: "An experiment holds the permit. Wait for its verdict, or abort it.",

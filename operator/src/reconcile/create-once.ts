@@ -30,7 +30,7 @@ import { wipe } from "./key-custody.ts";
 import { runsAnything } from "./read.ts";
 import { readIfThere } from "./read-if-there.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
-import { openTreasury } from "./treasury.ts";
+import { makeTreasury, openTreasury } from "./treasury.ts";
 
 const PARALLEL = 8;
 
@@ -81,6 +81,7 @@ async function createGenesis(
   const context = contextOf(services, gathered);
   const validators = await genesisValidators(services, gathered);
   if (validators === undefined) return;
+  await makeTreasury(services, context);
   const file = genesisFileOf(context, {
     nonce: toHex(services.randomBytes(32)),
     timeMs: services.clock.epochMs(),

@@ -151,6 +151,14 @@ describe("the treasury", () => {
     expect(bench.condition("ScaleRefused").status).toBe("False");
   });
 
+  it("that is lost is asked for, and not made anew", async () => {
+    await started(4);
+    bench.remove("Secret", "demo-treasury");
+    await started(5);
+    expect(bench.condition("ScaleRefused").reason).toBe("TreasuryMissing");
+    expect(bench.names("Secret")).not.toContain("demo-treasury");
+  });
+
   it("without money names its address, and the network goes on", async () => {
     const chainSpec = { id: "main-1", profile: "Mainnet" } as const;
     scaleTo(4, { chain: chainSpec });

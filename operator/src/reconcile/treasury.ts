@@ -29,18 +29,12 @@ const networkOf = ({ spec }: BuildContext["network"]): AddressNetwork =>
   addressNetworkOf(spec.chain.profile);
 
 /**
- * The key of the treasury. Where the spec names no Secret and there is none, it is made.
- * @throws ScaleRefusal where the spec's Secret is missing, or holds no key.
+ * The key of the treasury.
+ * @throws ScaleRefusal where its Secret is missing, or holds no key.
  */
 export async function openTreasury(services: Services, context: BuildContext): Promise<Treasury> {
-  const isNamed = context.network.spec.validators.membership.treasurySecretRef !== undefined;
   const found = await readTreasury(services, context);
   if (found.ok) return found;
-  if (!isNamed && found.isMissing) {
-    await makeTreasury(services, context);
-    const made = await readTreasury(services, context);
-    if (made.ok) return made;
-  }
   const name = secretNameOf(context);
   const words = `Secret ${name} ${found.reason}. It must hold the key of the treasury: kubectl create secret generic ${name} --from-file=${TREASURY_KEY_FILE}`;
   throw new ScaleRefusal("TreasuryMissing", words);
@@ -60,9 +54,7 @@ export async function findTreasury(
 const secretNameOf = ({ network }: BuildContext): string =>
   network.spec.validators.membership.treasurySecretRef?.name ?? treasuryName(network.name);
 
-type Found =
-  | (Treasury & { readonly ok: true })
-  | { readonly ok: false; readonly isMissing: boolean; readonly reason: string };
+type Found = (Treasury & { readonly ok: true }) | { readonly ok: false; readonly reason: string };
 
 async function readTreasury(
   { http }: Pick<Services, "http">,
@@ -71,17 +63,20 @@ async function readTreasury(
   const { network } = context;
   const ref = { kind: KINDS.Secret, namespace: network.namespace, name: secretNameOf(context) };
   const secret = await readIfThere(http, ref);
-  if (secret === undefined) return { ok: false, isMissing: true, reason: "is not there" };
+  if (secret === undefined) return { ok: false, reason: "is not there" };
   if (secret.metadata.deletionTimestamp !== undefined || isLeftover(secret, network))
-    return { ok: false, isMissing: false, reason: "is about to be deleted" };
+    return { ok: false, reason: "is about to be deleted" };
   const file = fileIn(secret, TREASURY_KEY_FILE);
-  if (!file.ok) return { ok: false, isMissing: false, reason: file.reason };
+  if (!file.ok) return { ok: false, reason: file.reason };
   const key = { seed: file.seed, publicKey: publicKeyOf(file.seed) };
   return { ok: true, key, address: addressOf(key.publicKey, networkOf(network)) };
 }
 
-async function makeTreasury(services: Services, context: BuildContext): Promise<void> {
+/** Only for a new genesis: later a new key would hide that the money of the old one is lost. */
+export async function makeTreasury(services: Services, context: BuildContext): Promise<void> {
   const { network } = context;
+  if (network.spec.validators.membership.treasurySecretRef !== undefined) return;
+  if ((await findTreasury(services, context)) !== undefined) return;
   const seed = services.randomBytes(32);
   try {
     await services.http.create(KINDS.Secret, treasurySecret(context, formatSeed(seed)));
