@@ -12,6 +12,7 @@ import { intentOf } from "../desired/intent-hash.ts";
 import { CONFIG_ANNOTATION } from "../desired/labels.ts";
 import { claimName, genesisName, type Member, podName, workloadName } from "../desired/names.ts";
 import { portsOf } from "../desired/ports.ts";
+import { formatRoster } from "../desired/roster.ts";
 import type { Clock } from "../kube/clock.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import type { KubeObject } from "../kube/types.ts";
@@ -33,7 +34,7 @@ import { chainFactsOf, standingsOf } from "./chain-facts.ts";
 import type { CollectorTarget, NodeCollector } from "./collector.ts";
 import { driftOf, hasEditedImage, isStray } from "./drift.ts";
 import { eachLimited } from "./each-limited.ts";
-import { membersNow } from "./found-members.ts";
+import { foundRoster, membersNow } from "./found-members.ts";
 import type { GenesisReader } from "./genesis-reader.ts";
 import type { KeyCustody } from "./key-custody.ts";
 import {
@@ -89,7 +90,7 @@ export async function gather(
     from === "Stores"
       ? stored.configMaps.get(genesisName(network.name))
       : await genesisObjectOf(services.http, network, stored.configMaps);
-  const genesis = services.genesisReader.read(network, genesisObject);
+  const genesis = await readGenesis(services, network, { object: genesisObject, live: stored });
   const members = membersNow(network, genesis, stored);
   const claims = await claimsOf(services.http, network, { members, known: stored.claims });
   const live = { ...stored, claims };
@@ -103,6 +104,18 @@ export async function gather(
     genesisObject,
     ...factsFrom(services, { network, genesis, live, identities, leftovers, experiments }),
   };
+}
+
+async function readGenesis(
+  { genesisReader, custody }: GatherServices,
+  network: TimeCoinNetwork,
+  { object, live }: { readonly object: KubeObject | undefined; readonly live: LiveObjects },
+): Promise<GenesisState> {
+  const state = genesisReader.read(network, object);
+  if (state.state !== "Present" || genesisReader.lastOf(network)?.rosterText !== undefined)
+    return state;
+  const roster = await foundRoster(custody, network, { genesis: state.genesis, live });
+  return roster === undefined ? state : genesisReader.read(network, object, formatRoster(roster));
 }
 
 interface FactSources extends Pick<GatherServices, "clock" | "operator"> {

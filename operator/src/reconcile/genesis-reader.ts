@@ -35,8 +35,8 @@ export class GenesisReader {
 
   readonly #last = new LRUCache<string, SeenGenesis>({ max: MAX_KEPT });
 
-  /** The state of the network's genesis, given its ConfigMap or the lack of one. */
-  read(network: Network, configMap: KubeObject | undefined): GenesisState {
+  /** The state of the network's genesis, given its ConfigMap or the lack of one. `foundRoster` stands in for a lost one. */
+  read(network: Network, configMap: KubeObject | undefined, foundRoster?: string): GenesisState {
     if (configMap === undefined) {
       const remembered = this.lastOf(network)?.hash;
       return { state: "Missing", ...(remembered === undefined ? {} : { remembered }) };
@@ -51,7 +51,7 @@ export class GenesisReader {
     }
     const { hash, firstClaims } = state.genesis;
     const text = configMap.data?.[GENESIS_KEY] ?? "";
-    const rosterText = this.#rosterText(network, hash, configMap);
+    const rosterText = this.#rosterText(network, hash, configMap) ?? foundRoster;
     this.#last.set(placeOf(network), { text, hash, firstClaims, rosterText });
     const genesis = { ...state.genesis, roster: parseRoster(rosterText) ?? state.genesis.roster };
     const isDeleting = configMap.metadata.deletionTimestamp !== undefined;

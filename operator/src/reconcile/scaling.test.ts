@@ -197,3 +197,23 @@ describe("a network that is applied again", () => {
     expect(bench.condition("Ready").status).toBe("True");
   });
 });
+
+it("a genesis that is restored from its file alone gets its roster back", async () => {
+  await started(4);
+  for (const replicas of [5, 4, 6, 5]) {
+    scaleTo(replicas);
+    await bench.settle();
+  }
+  const genesis = () => bench.object("ConfigMap", "demo-genesis");
+  const [before, pods] = [genesis(), podUids()];
+  bench.remove("ConfigMap", "demo-genesis");
+  bench.restart();
+  await bench.converge();
+  const metadata = { name: "demo-genesis", namespace: "chain" };
+  const data = { "genesis.json": before?.data?.["genesis.json"] ?? "" };
+  await bench.createForeign("ConfigMap", { apiVersion: "v1", kind: "ConfigMap", metadata, data });
+  await bench.converge();
+  expect(genesis()?.metadata.annotations).toEqual(before?.metadata.annotations);
+  expect(podUids()).toEqual(pods);
+  expect(bench.condition("Ready").status).toBe("True");
+});
