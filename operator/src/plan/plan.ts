@@ -34,7 +34,7 @@ import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle.ts";
 import { canEverStopOne } from "./quorum.ts";
 import { type Eviction, outdatedMembers, planRollout, type RolloutDecision } from "./rollout.ts";
 import { planScaling, type ScaleStep, type ScalingDecision } from "./scaling.ts";
-import { isUnbegun, specFault } from "./spec-checks.ts";
+import { isUnbegun, membersToWrite, specFault } from "./spec-checks.ts";
 import { planUpgrade, type UpgradeDecision } from "./upgrade.ts";
 
 export interface Decision {
@@ -103,7 +103,7 @@ function planRunning(all: Facts): Decision {
     isExpired:
       facts.nowMs >= (expiryMsOf(facts.network) ?? Number.POSITIVE_INFINITY) &&
       riskVerdict(all) === undefined,
-    createKeys: namesOf(keysToCreate(facts)),
+    createKeys: namesOf(keysToCreate({ ...facts, members: membersToWrite(facts) })),
     applyClaims: namesOf(claimsToApply(facts)),
     markClaims: namesOf(claimsToMark(facts)),
     applyWorkloads: [...missing, ...rollout.update],

@@ -10,11 +10,19 @@ import type { Verdict } from "../api/condition.ts";
 import type { BuildContext } from "../desired/context.ts";
 import { genesisPlanOf } from "../desired/genesis-config-map.ts";
 import { hasLostGenesis } from "./custody.ts";
-import type { Facts } from "./facts.ts";
+import type { Facts, MemberFacts } from "./facts.ts";
 
 /** Nothing of this network runs or ran: it has no genesis, and nothing is there of a lost one. */
 export const isUnbegun = (facts: Facts): boolean =>
   facts.genesis.state === "Missing" && !hasLostGenesis(facts);
+
+/** A full node that the spec has just asked for. Nothing is made for it while the spec is refused. */
+export const isUnmade = ({ member, claim, workload }: MemberFacts): boolean =>
+  member.role === "FullNode" && claim === undefined && workload === undefined;
+
+/** The members for which objects may be written. */
+export const membersToWrite = (facts: Facts): readonly MemberFacts[] =>
+  facts.refusal === undefined ? facts.members : facts.members.filter((each) => !isUnmade(each));
 
 /** Whether the status says already that nothing can be begun with this very spec. */
 export function isToldRefused({ generation, status }: Facts["network"]): boolean {

@@ -18,6 +18,7 @@ import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject, ResourceKind } from "../kube/types.ts";
 import type { Decision } from "../plan/plan.ts";
+import { membersToWrite } from "../plan/spec-checks.ts";
 import { isRefusal } from "./attempts.ts";
 import { type Drift, driftOf, FIELD_MANAGER, isApplied } from "./drift.ts";
 import { eachLimited } from "./each-limited.ts";
@@ -43,7 +44,7 @@ export async function applyShared(
   { decision, object, refusals }: Work,
 ): Promise<boolean> {
   const { facts } = gathered;
-  const members = facts.members.map(({ member }) => member);
+  const members = membersToWrite(facts).map(({ member }) => member);
   const shared = networkManifests(contextOf(services, gathered), members, decision.budget);
   const isAccess = ({ kind, metadata }: Manifest) =>
     kind === "NetworkPolicy" || metadata.name === rpcServiceName(facts.network.name);
@@ -67,7 +68,8 @@ export async function applyMembers(
   const genesisHash = facts.genesis.state === "Present" ? facts.genesis.genesis.hash : "";
   const apply = (manifest: Manifest) => applyOne(services, object, manifest);
   const unwritten = new Set<string>();
-  const parts = eachLimited(facts.members, PARALLEL_WRITES, async ({ member, claim: known }) => {
+  const members = membersToWrite(facts);
+  const parts = eachLimited(members, PARALLEL_WRITES, async ({ member, claim: known }) => {
     const isBegun = decision.markClaims.includes(member.name);
     const signsFor = isBegun ? genesisHash : (known?.signsFor ?? "");
     const { node, claim } = memberManifests(context, member, signsFor);

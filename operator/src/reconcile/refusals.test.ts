@@ -73,3 +73,16 @@ it("a refused status of a member is told by the network", async () => {
   await bench.converge();
   expect(bench.condition("Ready")).toMatchObject(REFUSED);
 });
+
+it("nothing is made for a new group whose StorageClass does not exist", async () => {
+  const kinds = ["Secret", "PersistentVolumeClaim", "TimeCoinNode", "PodDisruptionBudget"] as const;
+  const made = () => kinds.flatMap((kind) => bench.names(kind));
+  const before = made();
+  const template = { storage: { className: "fsat" } };
+  await apply({ fullNodes: [{ name: "rpc", replicas: 1, template }] });
+  expect(bench.condition("Accepted").message).toContain("StorageClass fsat does not exist");
+  expect(made()).toEqual(before);
+  await apply({});
+  await apply({ fullNodes: [{ name: "rpc", replicas: 1 }] });
+  expect(bench.condition("Ready").status).toBe("True");
+});

@@ -7,13 +7,14 @@
 import { LRUCache } from "lru-cache";
 import type { Manifest } from "../api/manifest.ts";
 import { intentHash, intentOf } from "../desired/intent-hash.ts";
+import { templateOf } from "../desired/member-template.ts";
 import { podOf, specimensOf } from "../desired/specimen.ts";
 import { TerminalError } from "../kube/controller.ts";
 import { isConflict, isNotFound, KubeError } from "../kube/errors.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { Facts, MemberFacts } from "../plan/facts.ts";
-import { isUnbegun } from "../plan/spec-checks.ts";
+import { isUnbegun, isUnmade } from "../plan/spec-checks.ts";
 import { refuseStranger } from "./apply.ts";
 import { type Attempts, isRefusal, wordsOf } from "./attempts.ts";
 import { FIELD_MANAGER } from "./drift.ts";
@@ -47,8 +48,9 @@ export class SpecTrial {
     const isReplacing = !isUnbegun(gathered.facts) && manifests.length > 1;
     const { uid } = gathered.facts.network;
     const intent = intentHash(manifests.map(intentOf));
-    if (manifests.length === 0 || this.#taken.get(uid) === intent) return undefined;
     try {
+      await this.#findNewClasses(gathered);
+      if (manifests.length === 0 || this.#taken.get(uid) === intent) return undefined;
       const act = { what: `dry run for network ${gathered.key}`, intent };
       await this.#options.attempts.run(act, () => this.#try(uid, manifests, isReplacing));
       // A pod that is missing is asked about until it is there: a quota fills up at any time.
@@ -57,6 +59,18 @@ export class SpecTrial {
     } catch (error) {
       if (isRefusal(error)) return wordsOf(error);
       throw error;
+    }
+  }
+
+  /** The classes of full nodes that are added to a running network. */
+  async #findNewClasses({ key, facts }: Gathered): Promise<void> {
+    if (isUnbegun(facts)) return;
+    const names = facts.members
+      .filter(isUnmade)
+      .map(({ member }) => templateOf(facts.network.spec, member).storage.className);
+    for (const name of new Set(names.filter((each) => each !== ""))) {
+      const act = { what: `find a StorageClass for network ${key}`, intent: name };
+      await this.#options.attempts.run(act, () => this.#findClass(name));
     }
   }
 
@@ -97,7 +111,7 @@ export class SpecTrial {
       if (error instanceof KubeError && error.code === "Forbidden") return;
       if (!isNotFound(error)) throw error;
       throw new TerminalError(
-        `storage.className: StorageClass ${name} does not exist; create it or name another`,
+        `storage.className: StorageClass ${name} does not exist; create it or name another. A group of full nodes gets another when you remove it from the spec and add it again`,
       );
     }
   }
