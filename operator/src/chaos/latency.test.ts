@@ -1,7 +1,8 @@
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { healthyFacts } from "../../test/facts-fixture.ts";
+import { OperatorBench } from "../../test/operator-bench.ts";
 import { plan } from "../plan/plan.ts";
-import { latencyCalls } from "./latency.ts";
+import { latencyCalls, latencyReconcile } from "./latency.ts";
 
 const MINUTE_MS = 60_000;
 const RULE = { peers: ["a"], delayMs: 40 };
@@ -29,4 +30,23 @@ it("does not accept a region that the preset does not have", () => {
   expect(plan(facts).verdicts.Accepted.message).toContain(
     "spec.latency: neither preset nor links know Tokio",
   );
+});
+
+it("tries a member that fails at most nine times in ten minutes", async () => {
+  const bench = await OperatorBench.start();
+  onTestFinished(() => bench.close());
+  const status = bench.cluster.status.bind(bench.cluster);
+  bench.cluster.status = async (target) => {
+    const answer = await status(target);
+    return answer && { ...answer, faults: LISTED };
+  };
+  const genesis = { create: { faultInjection: true } };
+  bench.applyNetwork({ spec: { chain: { id: "demo-1", profile: "Testnet", genesis } } });
+  await bench.converge();
+  bench.forbid("get", /demo-chaos/);
+  for (let i = 0; i < 200; i++) {
+    await bench.passOf(latencyReconcile, "demo");
+    await bench.pauses.advance(3_000);
+  }
+  expect(bench.events.filter(({ note }) => note.startsWith("val-0 did not take"))).toHaveLength(9);
 });

@@ -12,8 +12,9 @@ import { hasFaultInjection } from "../desired/chaos-secret.ts";
 import { intentHash } from "../desired/intent-hash.ts";
 import { chaosSecretName } from "../desired/names.ts";
 import { adminPortOf } from "../desired/ports.ts";
-import type { Reconcile } from "../kube/controller.ts";
+import { type Reconcile, TerminalError } from "../kube/controller.ts";
 import { KINDS } from "../kube/kinds.ts";
+import type { KubeObject } from "../kube/types.ts";
 import { eachLimited } from "../reconcile/each-limited.ts";
 import type { NodeAnswer } from "../reconcile/node-probe.ts";
 import type { ReconcileServices } from "../reconcile/services.ts";
@@ -67,7 +68,7 @@ function workOf(
     const rules = latency === undefined ? [] : latencyRules(latency, member, validators);
     const calls = latencyCalls(rules, listed, clock.epochMs());
     const url = `https://${hostOf(address)}:${adminPortOf(chain.profile)}`;
-    return calls.length === 0 ? [] : [{ ...member, url, calls }];
+    return calls.length === 0 ? [] : [{ ...member, uid, url, calls }];
   });
 }
 
@@ -85,9 +86,11 @@ export function latencyReconcile(services: ReconcileServices): Reconcile {
       namespace: network.namespace,
       name: chaosSecretName(network.name),
     };
-    const token = atob((await services.http.get(secret)).data?.[RUNNER_FILES.token] ?? "");
-    await eachLimited(work, PARALLEL, async ({ name, nodeId, region, url, calls }) => {
+    let read: Promise<KubeObject> | undefined;
+    const setLatency = async ({ name, nodeId, region, url, calls }: (typeof work)[number]) => {
       try {
+        read ??= services.http.get(secret);
+        const token = atob((await read).data?.[RUNNER_FILES.token] ?? "");
         for (const one of calls) await callAdmin({ url, nodeId, token }, one);
         const reason = region === undefined ? "the spec has no latency" : `it stands in ${region}`;
         services.journal.did("set the latency of a member", { network: key, member: name, reason });
@@ -100,7 +103,16 @@ export function latencyReconcile(services: ReconcileServices): Reconcile {
           action: "SetLatency",
           note,
         });
+        throw new TerminalError(note);
       }
+    };
+    await eachLimited(work, PARALLEL, (member) => {
+      const what = `set the latency of ${member.name} of network ${key}`;
+      const intent = `${member.uid}/${network.generation}`;
+      return services.attempts.run({ what, intent }, () => setLatency(member));
+    }).catch((error: unknown) => {
+      // The Event has told it, and the other members keep their pace.
+      if (!(error instanceof TerminalError)) throw error;
     });
     return { requeueAfterMs: LOOK_MS };
   };
