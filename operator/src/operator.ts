@@ -15,7 +15,7 @@ import type { Endpoint } from "./kube/endpoint.ts";
 import { EventRecorder } from "./kube/events.ts";
 import { KubeHttp } from "./kube/http.ts";
 import { LeaderElector } from "./kube/lease.ts";
-import { missingRights } from "./kube/rights.ts";
+import { leaseRights, missingRights } from "./kube/rights.ts";
 import { keyOf } from "./kube/store.ts";
 import { OperatorMetrics } from "./metrics.ts";
 import { httpProbe, NodeCollector, type NodeProbe } from "./reconcile/collector.ts";
@@ -131,6 +131,11 @@ const networkController = (services: ReconcileServices, shared: Shared): Control
     reconcile: networkReconcile(services),
   });
 
+const leaseOf = (config: OperatorConfig) => ({
+  namespace: config.leaseNamespace,
+  name: `timecoin-operator-${config.operatorClass}`,
+});
+
 /** The elector, with a client of its own, so that renewals never queue behind reconciles. */
 function electorOf(
   { config, endpoint, logger, onLost, identity }: OperatorParts,
@@ -138,8 +143,7 @@ function electorOf(
 ): LeaderElector {
   return new LeaderElector({
     http: new KubeHttp({ endpoint, clock, random }),
-    namespace: config.leaseNamespace,
-    name: `timecoin-operator-${config.operatorClass}`,
+    ...leaseOf(config),
     identity: identity ?? `${config.instance}_${randomUUID()}`,
     clock,
     random,
@@ -167,7 +171,8 @@ async function tellMissingRights(
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    const missing = await missingRights(http, config.watchNamespace, signal);
+    const election = config.leaderElection ? leaseRights(leaseOf(config)) : [];
+    const missing = await missingRights(http, config.watchNamespace, signal, election);
     if (missing.length === 0) logger.info("the account has every right that the operator needs");
     else logger.error({ missing }, "rights are missing: install the chart of this version");
   } catch (error) {

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { parse } from "yaml";
 import { FakeApiServer } from "../../test/fake-apiserver/server.ts";
 import { clientOf } from "../../test/kube-harness.ts";
-import { missingRights, RIGHTS } from "./rights.ts";
+import { leaseRights, missingRights, RIGHTS } from "./rights.ts";
 
 interface Rule {
   readonly apiGroups: readonly string[];
@@ -47,4 +47,13 @@ it("are asked one by one, and the missing ones named", async () => {
     "create secrets",
     "create pods/eviction",
   ]);
+});
+
+it("of the election are asked for the Lease by its name, in its own namespace", async () => {
+  const { signal } = new AbortController();
+  const rights = leaseRights({ namespace: "system", name: "lead" });
+  fake.denied.add("update leases");
+  expect(await missingRights(clientOf(fake), "chain", signal, rights)).toEqual(["update leases"]);
+  const named = fake.seen.filter(({ body }) => body.includes('"namespace":"system","name":"lead"'));
+  expect(named).toHaveLength(2);
 });

@@ -11,6 +11,8 @@ interface Right {
   readonly kind: ResourceKind;
   readonly subresource?: string;
   readonly verbs: readonly string[];
+  /** Where it is not needed in the namespace of the networks, or for one object only. */
+  readonly place?: { readonly namespace: string; readonly name?: string };
 }
 
 const WATCH = ["get", "list", "watch"] as const;
@@ -41,6 +43,12 @@ export const RIGHTS: readonly Right[] = [
   { kind: KINDS.Event, verbs: ["create", "patch"] },
 ];
 
+/** What the election needs. No rule can limit a create to a name. */
+export const leaseRights = (lease: Required<NonNullable<Right["place"]>>): readonly Right[] => [
+  { kind: KINDS.Lease, verbs: ["create"], place: { namespace: lease.namespace } },
+  { kind: KINDS.Lease, verbs: ["get", "update"], place: lease },
+];
+
 const PARALLEL = 8;
 
 /** The rights that this account lacks, as "verb resource", in `namespace` or, where undefined, in all. */
@@ -48,9 +56,12 @@ export async function missingRights(
   http: Pick<KubeHttp, "create">,
   namespace: string | undefined,
   signal: AbortSignal,
+  more: readonly Right[] = [],
 ): Promise<string[]> {
   const limited = pLimit(PARALLEL);
-  const questions = RIGHTS.flatMap((right) => right.verbs.map((verb) => ({ right, verb })));
+  const questions = [...RIGHTS, ...more].flatMap((right) =>
+    right.verbs.map((verb) => ({ right, verb })),
+  );
   const answers = await Promise.all(
     questions.map(async ({ right, verb }) => {
       const review = reviewOf(right, verb, namespace);
@@ -65,7 +76,7 @@ const resourceOf = ({ kind, subresource }: Right): string =>
   subresource === undefined ? kind.plural : `${kind.plural}/${subresource}`;
 
 function reviewOf(
-  { kind, subresource }: Right,
+  { kind, subresource, place }: Right,
   verb: string,
   namespace: string | undefined,
 ): KubeObject {
@@ -76,6 +87,7 @@ function reviewOf(
     resource: kind.plural,
     ...(subresource === undefined ? {} : { subresource }),
     ...(isInOne ? { namespace } : {}),
+    ...place,
   };
   return {
     apiVersion: apiVersionOf(ACCESS_REVIEW),
