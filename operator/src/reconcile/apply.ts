@@ -20,7 +20,7 @@ import type { KubeObject, ResourceKind } from "../kube/types.ts";
 import type { Decision } from "../plan/plan.ts";
 import { membersToWrite } from "../plan/spec-checks.ts";
 import { isRefusal } from "./attempts.ts";
-import { type Drift, driftOf, FIELD_MANAGER, isApplied } from "./drift.ts";
+import { type Drift, driftOf, FIELD_MANAGER, formerManagersOf, isApplied } from "./drift.ts";
 import { eachLimited } from "./each-limited.ts";
 import { wouldComeBack } from "./evict.ts";
 import { contextOf, type Gathered } from "./gather.ts";
@@ -133,7 +133,7 @@ async function applyOne(
   if (live?.metadata.deletionTimestamp !== undefined) return;
   if (live !== undefined) refuseForeign(live, uid);
   const isClaim = kind === "PersistentVolumeClaim";
-  const isChanged = live === undefined || intentOf(live) !== intentOf(manifest);
+  const isChanged = live === undefined || !isCurrent(live, manifest);
   const drift = isChanged ? [] : driftOf(isClaim ? { ...manifest, spec: {} } : manifest, live);
   // The labels of a claim guard its data: without them the API server lets anybody delete it.
   const isDue = isClaim || pace.isDue(live?.metadata.uid ?? "");
@@ -150,6 +150,7 @@ async function applyOne(
       await putBackLists(http, KINDS[kind], sent);
       await http.apply(KINDS[kind], sent, options);
     }
+    await retireManagers(http, sent, live);
   });
   journal.did("applied an object", {
     network: `${namespace}/${name}`,
@@ -160,6 +161,24 @@ async function applyOne(
   if (live === undefined || !hasDrifted) return;
   pace.note(live.metadata.uid ?? "");
   tellRepair(services, network, { live, drift });
+}
+
+const isCurrent = (live: KubeObject, manifest: Manifest): boolean =>
+  intentOf(live) === intentOf(manifest) && formerManagersOf(live).length === 0;
+
+/** A field stays while any manager has it. An apply of nothing gives up all that a former name has. */
+async function retireManagers(
+  http: Pick<KubeHttp, "apply">,
+  { apiVersion, kind, metadata: { name, namespace } }: Manifest,
+  live: KubeObject | undefined,
+): Promise<void> {
+  const nothing = {
+    apiVersion,
+    kind,
+    metadata: { name, namespace, uid: live?.metadata.uid ?? "" },
+  };
+  for (const fieldManager of formerManagersOf(live))
+    await http.apply(KINDS[kind as ChildKind], nothing, { fieldManager, force: false });
 }
 
 const isInvalid = (error: unknown): boolean =>

@@ -9,6 +9,8 @@ import { isJsonObject } from "../kube/errors.ts";
 import type { JsonObject, KubeObject } from "../kube/types.ts";
 import { listIn, nodeContainerIn, objectIn, textIn } from "./read.ts";
 
+/** Every name under which a version of the operator applies begins so. */
+const MANAGER_PREFIX = "timecoin-operator";
 export const FIELD_MANAGER = "timecoin-operator";
 
 export interface Drift {
@@ -36,6 +38,14 @@ export const isApplied = (live: KubeObject): boolean =>
   (live.metadata.managedFields ?? []).some(
     (entry) => isJsonObject(entry) && entry["manager"] === FIELD_MANAGER,
   );
+
+/** The names under which other versions of the operator have applied the object. */
+export const formerManagersOf = (live: KubeObject | undefined): readonly string[] =>
+  (live?.metadata.managedFields ?? [])
+    .filter(isJsonObject)
+    .filter((entry) => entry["operation"] === "Apply" && entry["subresource"] === undefined)
+    .map((entry) => textIn(entry, "manager"))
+    .filter((manager) => manager !== FIELD_MANAGER && manager.startsWith(MANAGER_PREFIX));
 
 /** The API server gives nobody the fields that say which object it is. */
 function withoutIdentity({ apiVersion: _a, kind: _k, metadata, ...rest }: Manifest): JsonMap {

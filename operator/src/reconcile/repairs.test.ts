@@ -210,3 +210,26 @@ describe("a validator's first pod", () => {
     expect(bench.cluster.evicted).toEqual(evicted);
   });
 });
+
+describe("the field manager", () => {
+  it("takes a child over from a former name, and what only that had goes", async () => {
+    const before = withoutBooks("StatefulSet", "demo-val-1");
+    const { labels = {}, annotations = {} } = before;
+    const metadata = { name: "demo-val-1", namespace: NAMESPACE, labels, annotations };
+    const spec = { ...bench.object("StatefulSet", metadata.name)?.spec, minReadySeconds: 5 };
+    bench.remove("StatefulSet", metadata.name);
+    const old = { apiVersion: "apps/v1", kind: "StatefulSet", metadata, spec };
+    await clientOf(bench.fake).apply(KINDS.StatefulSet, old, {
+      fieldManager: "timecoin-operator-old",
+      force: false,
+    });
+    await bench.converge();
+    expect(withoutBooks("StatefulSet", metadata.name)).toEqual(before);
+    expect(bench.cluster.evicted).toEqual([]);
+  });
+
+  it("of the status keeps its name, because nothing migrates it", () => {
+    const { managedFields } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};
+    expect(managedFields).toMatchObject([{ manager: "timecoin-operator-status" }]);
+  });
+});

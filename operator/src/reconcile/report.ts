@@ -18,6 +18,7 @@ import { eachLimited } from "./each-limited.ts";
 import type { Gathered } from "./gather.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
+/** Never renamed: a permit that a former name had written would stay for ever. */
 const STATUS_MANAGER = "timecoin-operator-status";
 const PARALLEL_WRITES = 8;
 
