@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { NodeConfigSchema } from "@timecoin/node/config";
 import { describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import { genesisOf, healthyFacts, networkOf } from "../../test/facts-fixture.ts";
+import { genesisOf, healthyFacts, networkObject, networkOf } from "../../test/facts-fixture.ts";
 import type { Manifest } from "../api/manifest.ts";
 import type { NetworkSpecInput } from "../api/network-spec.ts";
 import { neededBeside } from "../plan/quorum.ts";
@@ -113,6 +113,21 @@ describe("a template field that is empty", () => {
     );
     expect(hashOf({ scheduling: { nodeSelector: { a: "b" } } })).not.toBe(hashOf(undefined));
   });
+});
+
+it("empty lists and maps in a spec give the same objects and hashes as absent ones", () => {
+  const of = (more: Partial<NetworkSpecInput>) => manifestsOf(networkObject({ spec: more }));
+  const group = { name: "rpc", replicas: 1 };
+  const host = "rpc.example";
+  const template = { metadata: {}, scheduling: { tolerations: [] }, resources: {}, storage: {} };
+  const empty = of({
+    image: { ...networkObject().spec.image, pullSecrets: [] },
+    validators: { replicas: 4, members: [], keys: {}, membership: {} },
+    fullNodes: [{ ...group, template }],
+    template,
+    expose: { rpc: { ingress: { host, annotations: {} } } },
+  });
+  expect(empty).toEqual(of({ fullNodes: [group], expose: { rpc: { ingress: { host } } } }));
 });
 
 describe("first peers", () => {

@@ -2,6 +2,7 @@
  * The hash of what the operator means to apply: SHA-256 over its canonical JSON, so that two intents
  * with one hash are one intent (a collision would skip an apply). Live objects are never compared with
  * the intent, because defaults and injected sidecars would look like drift for ever.
+ * Empty and absent differ here, as they do for a selector. The builders leave out what is empty and means nothing.
  */
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
