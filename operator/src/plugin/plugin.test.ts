@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { OperatorBench } from "../../test/operator-bench.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { JsonObject } from "../kube/types.ts";
+import { PluginError } from "./errors.ts";
 import { runPlugin } from "./program.ts";
 
 const SPEC = { fullNodes: [{ name: "rpc", replicas: 1 }], upgrade: { canary: 0 } };
@@ -29,6 +30,8 @@ async function run(args: readonly string[]): Promise<string> {
   const [verb, plurals = "", name = "", , patch = ""] = args;
   calls.push(`${verb} ${plurals}`);
   if (verb === "patch") {
+    if (patch.includes("suspnd") && args.includes("--warnings-as-errors"))
+      throw new PluginError("PLUGIN_KUBECTL", 'unknown field "spec.suspnd"');
     const sent = JSON.parse(patch.replace("--patch=", "")) as JsonObject | JsonObject[];
     // The one JSON patch is that of the fences; its last step sets their list.
     const merge = Array.isArray(sent)
@@ -62,7 +65,7 @@ it("shows a tree with the margin, and warns of a status that nobody keeps", asyn
     ...network,
     status: { ...network.status, observedAt: "2020-01-01T00:00:00Z" },
   }));
-  expect((await plugin("status", "demo")).text).toContain("warning: no operator");
+  expect((await plugin("status", "demo")).text).toContain("the status is stale");
 });
 
 it.each([
@@ -78,6 +81,11 @@ it.each([
   expect(replaced.map(({ subject }) => `demo-${subject}-0`)).toEqual(bench.cluster.evicted);
   expect(replaced).toHaveLength(count);
   expect(calls.filter((call) => !call.startsWith("get"))).toEqual([]);
+});
+
+it("plans nothing for a misspelt field", async () => {
+  const { text } = await plugin("plan", "demo", "--patch", '{"spec":{"suspnd":true}}');
+  expect(text).toContain("unknown field");
 });
 
 it("keeps other fences, and says why a second one waits", async () => {

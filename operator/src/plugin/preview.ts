@@ -48,8 +48,11 @@ export async function showPlan(view: View, proposal: Proposal): Promise<Output> 
 async function proposed({ kubectl, network }: View, proposal: Proposal): Promise<TimeCoinNetwork> {
   const { tag, filename, patch = tag && JSON.stringify({ spec: { image: { tag } } }) } = proposal;
   if (patch === undefined && filename === undefined) return network;
+  // An apply refuses an unknown field. A patch only warns of it.
   const args =
-    patch === undefined ? ["apply", `--filename=${filename}`] : patchArgs(network.name, patch);
+    patch === undefined
+      ? ["apply", `--filename=${filename}`]
+      : [...patchArgs(network.name, patch), "--warnings-as-errors"];
   const next = await networkBy(kubectl, [...args, "--dry-run=server"]);
   if (next.uid === network.uid) return next;
   throw new PluginError(

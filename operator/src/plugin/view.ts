@@ -75,7 +75,9 @@ export function warningsOf({ status, generation }: TimeCoinNetwork): readonly st
   const { observedAt, observedGeneration } = status;
   if (observedAt === undefined) return ["warning: no operator has looked at this network yet"];
   if (Date.now() - Date.parse(observedAt) > STALE_MS) {
-    return [`warning: no operator has looked at this network since ${observedAt}`];
+    return [
+      `warning: the status is stale: no operator has judged this network since ${observedAt}`,
+    ];
   }
   return observedGeneration === generation ? [] : ["warning: the status is of an earlier spec"];
 }
