@@ -1,9 +1,10 @@
 /**
- * A token bucket over an injected clock. A caller reserves its token at once and is told how long it
+ * The node's token bucket over an injected clock. A caller reserves its token at once and is told how long it
  * has to wait for it, so callers are served in order and the bucket holds no queue of its own: the
  * debt is bounded by the longest wait a caller accepts. Used by the client (50/s, burst 1,000), the
  * work queue (10/s, burst 100) and the event recorder.
  */
+import { TokenBucket as Budget } from "@timecoin/node/types/token-bucket";
 import type { Clock } from "./clock.ts";
 
 export interface TokenBucketOptions {
@@ -13,14 +14,12 @@ export interface TokenBucketOptions {
 }
 
 export class TokenBucket {
-  readonly #options: TokenBucketOptions;
-  #tokens: number;
-  #filledAtMs: number;
+  readonly #clock: Clock;
+  readonly #budget: Budget;
 
-  constructor(options: TokenBucketOptions) {
-    this.#options = options;
-    this.#tokens = options.burst;
-    this.#filledAtMs = options.clock.monotonicMs();
+  constructor({ ratePerSecond, burst, clock }: TokenBucketOptions) {
+    this.#clock = clock;
+    this.#budget = new Budget(ratePerSecond, burst, clock.monotonicMs());
   }
 
   /**
@@ -28,19 +27,10 @@ export class TokenBucket {
    * would exceed `maxWaitMs` nothing is taken and the answer is undefined.
    */
   reserveMs(maxWaitMs = Number.POSITIVE_INFINITY): number | undefined {
-    this.#refill();
-    const missing = 1 - this.#tokens;
-    const waitMs = missing <= 0 ? 0 : (missing / this.#options.ratePerSecond) * 1000;
-    if (waitMs > maxWaitMs) return undefined;
-    this.#tokens -= 1;
-    return waitMs;
-  }
-
-  #refill(): void {
-    const { burst, clock, ratePerSecond } = this.#options;
-    const nowMs = clock.monotonicMs();
-    const earned = ((nowMs - this.#filledAtMs) / 1000) * ratePerSecond;
-    this.#tokens = Math.min(burst, this.#tokens + earned);
-    this.#filledAtMs = nowMs;
+    const nowMs = this.#clock.monotonicMs();
+    const waitMs = this.#budget.take(1, nowMs);
+    if (waitMs <= maxWaitMs) return waitMs;
+    this.#budget.take(-1, nowMs); // gives it back
+    return undefined;
   }
 }
