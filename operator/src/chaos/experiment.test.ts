@@ -218,6 +218,7 @@ describe("an experiment that runs", () => {
       "whose data would go with it",
       () => bench.markDeleted("PersistentVolumeClaim", "demo-val-1-data"),
     ],
+    ["whose budget cannot be written", () => bench.forbid("apply", /poddisruptionbudgets/)],
     ["that would come back with another spec", () => applyNetwork({ logLevel: "debug" })],
   ])("deletes no pod %s", async (_, happen) => {
     happen();

@@ -77,10 +77,9 @@ export async function loadAddress(
 export async function takeDown(
   services: ReconcileServices,
   gathered: Gathered,
-  { experiment, verdicts }: Decision,
+  { experiment }: Decision,
 ): Promise<void> {
   const { network, members } = gathered.facts;
-  if (verdicts.Accepted.status !== "True") return await letGo(services, gathered);
   const written = (experiment?.down ?? []).filter(({ member }) =>
     heldDown(network).includes(member),
   );

@@ -105,7 +105,8 @@ async function act(services: ReconcileServices, gathered: Gathered, work: Work):
   const intent = `${uid}/${generation}`;
   const attempt = (what: string, step: () => Promise<void>) =>
     refusals.isDone(services.attempts.run({ what: `${what} of network ${key}`, intent }, step));
-  if (spec.paused) await letGo(services, gathered);
+  if (spec.paused || decision.verdicts.Accepted.status !== "True")
+    await refusals.isDone(letGo(services, gathered));
   if (decision.isHeld || spec.paused || facts.leftovers.length > 0) return;
   const hasKeys = await attempt("make keys", () => createKeys(services, gathered, decision));
   if (!hasKeys && isUnbegun(facts)) return;
@@ -113,17 +114,17 @@ async function act(services: ReconcileServices, gathered: Gathered, work: Work):
     await attempt("make the genesis", () => settleGenesis(services, gathered, work));
   }
   const hasToken = await attempt("make the admin token", () => keepChaosSecret(services, gathered));
-  // A member whose eviction was refused keeps its replica.
-  const isDown = await refusals.isDone(takeDown(services, gathered, decision));
+  const mayStop = (await applyShared(services, gathered, work)) && hasToken;
+  // A member that an experiment could not evict keeps its replica.
+  const isDown = mayStop && (await refusals.isDone(takeDown(services, gathered, decision)));
   const applyWorkloads = decision.applyWorkloads.filter(
     (name) => isDown || !heldDown(facts.network).includes(name),
   );
-  const mayStop = await applyShared(services, gathered, work);
   const unwritten = await applyMembers(services, gathered, {
     ...work,
     decision: { ...decision, applyWorkloads },
   });
-  if (!mayStop || !hasToken) return;
+  if (!mayStop) return;
   if (!unwritten.has(decision.evict?.member ?? ""))
     await attempt("evict a pod", () => evictAsDecided(services, gathered, work));
   await attempt("prune", () => prune(services, gathered, object));
