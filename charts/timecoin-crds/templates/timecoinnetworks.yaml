@@ -84,7 +84,8 @@ spec:
                   type: boolean
                 paused:
                   default: false
-                  description: The operator changes nothing of this network, and goes on reporting its status
+                  description: The operator changes nothing of this network, and goes on reporting its status. Only a
+                    change of template.storage.deletionPolicy still takes effect
                   type: boolean
                 ttl:
                   description: The operator deletes the network so long after its creation. Keys and claims follow
