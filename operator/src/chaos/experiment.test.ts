@@ -155,6 +155,13 @@ describe("an experiment that runs", () => {
       return { ...network, status: { ...network.status, experiment } };
     });
 
+  it("deletes no pod while the budget cannot be written", async () => {
+    bench.forbid("apply", /poddisruptionbudgets/);
+    answer = KILLING;
+    await beats();
+    expect([bench.cluster.evicted, bench.condition("Accepted").reason]).toEqual([[], "Refused"]);
+  });
+
   it("tells its runner of an abort", async () => {
     abort();
     await beats(1);
@@ -218,7 +225,6 @@ describe("an experiment that runs", () => {
       "whose data would go with it",
       () => bench.markDeleted("PersistentVolumeClaim", "demo-val-1-data"),
     ],
-    ["whose budget cannot be written", () => bench.forbid("apply", /poddisruptionbudgets/)],
     ["that would come back with another spec", () => applyNetwork({ logLevel: "debug" })],
   ])("deletes no pod %s", async (_, happen) => {
     happen();

@@ -49,8 +49,8 @@ describe("more validators", () => {
     );
     expect(plan(stuck).scale).toBeUndefined();
     expect(plan(stuck).verdicts.Progressing.message).toContain("val-4 is not ready yet (ErrImage");
+    expect(plan(stuck).verdicts.Ready.reason).toBe("MemberFailing");
     // The chain does not count on it.
-    expect(plan(stuck).verdicts.Ready.status).toBe("True");
     expect(plan(stuck).health.total).toBe(4);
   });
 
