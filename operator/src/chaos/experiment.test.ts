@@ -155,6 +155,13 @@ describe("an experiment that runs", () => {
       return { ...network, status: { ...network.status, experiment } };
     });
 
+  it("deletes no pod while the budget cannot be written", async () => {
+    bench.forbid("apply", /poddisruptionbudgets/);
+    answer = KILLING;
+    await beats();
+    expect([bench.cluster.evicted, bench.condition("Accepted").reason]).toEqual([[], "Refused"]);
+  });
+
   it("tells its runner of an abort", async () => {
     abort();
     await beats(1);
@@ -177,6 +184,15 @@ describe("an experiment that runs", () => {
         bench.fake.admission = (object) =>
           object.spec?.["priorityClassName"] === "urgent" ? "no PriorityClass urgent" : undefined;
         applyNetwork({ template: { scheduling: { priorityClassName: "urgent" } } });
+      },
+    ],
+    [
+      "it is aborted beside a claim that may not grow",
+      "Aborted",
+      () => {
+        bench.forbid("apply", /persistentvolumeclaims/);
+        applyNetwork({ template: { storage: { size: "20Gi" } } });
+        abort();
       },
     ],
     ["the network is paused", "PermitLost", () => applyNetwork({ paused: true })],

@@ -10,6 +10,7 @@ import type { ExperimentPermit } from "../api/network-chaos.ts";
 import type { Disruption } from "../api/network-status.ts";
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import { imageName } from "../desired/member-image.ts";
+import { riskVerdict } from "./at-risk.ts";
 import { budgetFigures } from "./budget.ts";
 import { acceptedVerdict } from "./checks.ts";
 import {
@@ -33,13 +34,13 @@ import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle.ts";
 import { canEverStopOne } from "./quorum.ts";
 import { type Eviction, outdatedMembers, planRollout, type RolloutDecision } from "./rollout.ts";
 import { planScaling, type ScaleStep, type ScalingDecision } from "./scaling.ts";
-import { isUnbegun, specFault } from "./spec-checks.ts";
+import { isUnbegun, membersToWrite, specFault } from "./spec-checks.ts";
 import { planUpgrade, type UpgradeDecision } from "./upgrade.ts";
 
 export interface Decision {
   /** The spec is refused and nothing exists yet: nothing is made for it. */
   readonly isHeld: boolean;
-  /** Its ttl is over: it is deleted, and nothing else is done. */
+  /** Its ttl is over and no data is at risk: it is deleted, and nothing else is done. */
   readonly isExpired: boolean;
   /** Names of members, each list in member order. */
   readonly createKeys: readonly string[];
@@ -99,8 +100,10 @@ function planRunning(all: Facts): Decision {
   const experiment = planExperiment(all, accepted, isAtRest);
   return {
     isHeld,
-    isExpired: facts.nowMs >= (expiryMsOf(facts.network) ?? Number.POSITIVE_INFINITY),
-    createKeys: namesOf(keysToCreate(facts)),
+    isExpired:
+      facts.nowMs >= (expiryMsOf(facts.network) ?? Number.POSITIVE_INFINITY) &&
+      riskVerdict(all) === undefined,
+    createKeys: namesOf(keysToCreate({ ...facts, members: membersToWrite(facts) })),
     applyClaims: namesOf(claimsToApply(facts)),
     markClaims: namesOf(claimsToMark(facts)),
     applyWorkloads: [...missing, ...rollout.update],
@@ -194,7 +197,7 @@ function progressingVerdict(
   { progress }: ScalingDecision,
 ): Verdict {
   const before = facts.network.status.conditions?.find(({ type }) => type === "Progressing");
-  const isNew = before === undefined || before.reason === "Creating";
+  const isNew = before === undefined || ["Creating", "NotApplicable"].includes(before.reason);
   // Once all were ready, one that fails later is a matter of health, not of creation.
   const missing = facts.members.filter(
     (each) =>

@@ -1,22 +1,37 @@
 /** Deletes a network whose ttl is over: the very version that was looked at, so that a ttl that was raised wins. */
 import { isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
+import { isVoter } from "../plan/facts.ts";
+import { wouldComeBack } from "./evict.ts";
 import type { Gathered } from "./gather.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
 export async function expire(
-  { http, events }: ReconcileServices,
-  { facts }: Gathered,
+  { http, events, attempts }: ReconcileServices,
+  { key, facts }: Gathered,
   object: NetworkObject,
 ): Promise<void> {
   const { name, namespace, uid, resourceVersion, spec } = facts.network;
   const ref = { kind: KINDS.TimeCoinNetwork, namespace, name };
   try {
-    await http.delete(ref, { uid, resourceVersion, propagation: "Background" });
+    await attempts.run({ what: `delete network ${key}`, intent: uid }, () =>
+      http.delete(ref, { uid, resourceVersion, propagation: "Background" }),
+    );
   } catch (error) {
     if (isNotFound(error)) return;
     throw error;
   }
   const note = `deleted the network: its ttl of ${spec.ttl} is over`;
   events.record({ regarding: object, type: "Normal", reason: "Expired", action: "Delete", note });
+}
+
+/** Whether no validator's pod has the last copy of something, by fresh reads. */
+export async function losesNothing(
+  services: ReconcileServices,
+  gathered: Gathered,
+): Promise<boolean> {
+  for (const { member, pod } of gathered.facts.members.filter(isVoter)) {
+    if (pod !== undefined && !(await wouldComeBack(services, gathered, member.name))) return false;
+  }
+  return true;
 }

@@ -12,6 +12,7 @@ import { intentOf } from "../desired/intent-hash.ts";
 import { CONFIG_ANNOTATION } from "../desired/labels.ts";
 import { claimName, genesisName, type Member, podName, workloadName } from "../desired/names.ts";
 import { portsOf } from "../desired/ports.ts";
+import { formatRoster } from "../desired/roster.ts";
 import type { Clock } from "../kube/clock.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import type { KubeObject } from "../kube/types.ts";
@@ -27,13 +28,13 @@ import type {
   Standing,
   WorkloadFacts,
 } from "../plan/facts.ts";
-import { membersOf } from "../plan/membership.ts";
 import { answerFactsOf } from "./answer-facts.ts";
 import { claimsOf, genesisObjectOf } from "./by-name.ts";
 import { chainFactsOf, standingsOf } from "./chain-facts.ts";
 import type { CollectorTarget, NodeCollector } from "./collector.ts";
-import { driftOf, isStray } from "./drift.ts";
+import { driftOf, hasEditedImage, isStray } from "./drift.ts";
 import { eachLimited } from "./each-limited.ts";
+import { foundRoster, membersNow } from "./found-members.ts";
 import type { GenesisReader } from "./genesis-reader.ts";
 import type { KeyCustody } from "./key-custody.ts";
 import {
@@ -89,8 +90,8 @@ export async function gather(
     from === "Stores"
       ? stored.configMaps.get(genesisName(network.name))
       : await genesisObjectOf(services.http, network, stored.configMaps);
-  const genesis = services.genesisReader.read(network, genesisObject);
-  const members = membersOf(network, genesis);
+  const genesis = await readGenesis(services, network, { object: genesisObject, live: stored });
+  const members = membersNow(network, genesis, stored);
   const claims = await claimsOf(services.http, network, { members, known: stored.claims });
   const live = { ...stored, claims };
   const identities =
@@ -105,6 +106,18 @@ export async function gather(
   };
 }
 
+async function readGenesis(
+  { genesisReader, custody }: GatherServices,
+  network: TimeCoinNetwork,
+  { object, live }: { readonly object: KubeObject | undefined; readonly live: LiveObjects },
+): Promise<GenesisState> {
+  const state = genesisReader.read(network, object);
+  if (state.state !== "Present" || genesisReader.lastOf(network)?.rosterText !== undefined)
+    return state;
+  const roster = await foundRoster(custody, network, { genesis: state.genesis, live });
+  return roster === undefined ? state : genesisReader.read(network, object, formatRoster(roster));
+}
+
 interface FactSources extends Pick<GatherServices, "clock" | "operator"> {
   readonly collector: Pick<NodeCollector, "answerOf" | "listOf" | "signedRecently">;
 }
@@ -117,7 +130,7 @@ type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
 export function factsFrom(services: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
   const { network, genesis, live, identities, leftovers, experiments = [] } = found;
   const key = `${network.namespace}/${network.name}`;
-  const members = membersOf(network, genesis);
+  const members = membersNow(network, genesis, live);
   const workloads = wantedWorkloads(
     { network, operator: services.operator },
     { members, identities, genesis, live },
@@ -266,7 +279,10 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
       read.services.collector.answerOf(read.key, member.name, pod?.metadata.uid ?? ""),
       read.services.clock.monotonicMs(),
     ),
-    node: node === undefined ? undefined : parseNode(node),
+    node:
+      node === undefined
+        ? undefined
+        : { ...parseNode(node), deleting: node.metadata.deletionTimestamp !== undefined },
   };
 }
 
@@ -287,5 +303,5 @@ function podFacts(
   // An annotation of a pod can be edited, and its next container starts with it.
   const config = pod.metadata.annotations?.[CONFIG_ANNOTATION];
   const edited = facts.templateHash === wanted?.templateHash && config !== wanted.config;
-  return stray || edited ? { ...facts, templateHash: "" } : facts;
+  return stray || edited || hasEditedImage(pod) ? { ...facts, templateHash: "" } : facts;
 }

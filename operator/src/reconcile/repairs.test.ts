@@ -183,3 +183,53 @@ describe("a pod that was made from a template that somebody had changed", () => 
     expect(JSON.stringify(bench.object("Pod", "demo-val-1-0")?.spec)).toContain("timed:1.4.0");
   });
 });
+
+describe("a validator's first pod", () => {
+  const POD = "demo-val-1-0";
+
+  it.each([
+    ["kubectl-set", { "f:image": {} }, [POD]],
+    ["k3s", { "f:image": {}, "f:args": {} }, []],
+  ])("whose image is owned by %s as in %j: replaced are %j", async (manager, fields, evicted) => {
+    const fieldsV1 = { "f:spec": { "f:containers": { 'k:{"name":"timed"}': fields } } };
+    const managedFields = [{ manager, operation: "Update", fieldsV1 }];
+    bench.change("Pod", POD, (pod) => ({ ...pod, metadata: { ...pod.metadata, managedFields } }));
+    await bench.converge();
+    expect(bench.cluster.evicted).toEqual(evicted);
+  });
+
+  it.each([
+    ["timed:1.4.0", "mine:1", [POD]],
+    ["--max-old-space-size", "--inspect", [POD]],
+    ["registry.example/", "mirror.example/cache/", []],
+  ])("that was made with %s changed to %s: replaced are %j", async (from, to, evicted) => {
+    const text = JSON.stringify(bench.object("Pod", POD)?.spec).replace(from, to);
+    expect(text).toContain("--init");
+    bench.change("Pod", POD, (pod) => ({ ...pod, spec: JSON.parse(text) as JsonObject }));
+    await bench.converge();
+    expect(bench.cluster.evicted).toEqual(evicted);
+  });
+});
+
+describe("the field manager", () => {
+  it("takes a child over from a former name, and what only that had goes", async () => {
+    const before = withoutBooks("StatefulSet", "demo-val-1");
+    const { labels = {}, annotations = {} } = before;
+    const metadata = { name: "demo-val-1", namespace: NAMESPACE, labels, annotations };
+    const spec = { ...bench.object("StatefulSet", metadata.name)?.spec, minReadySeconds: 5 };
+    bench.remove("StatefulSet", metadata.name);
+    const old = { apiVersion: "apps/v1", kind: "StatefulSet", metadata, spec };
+    await clientOf(bench.fake).apply(KINDS.StatefulSet, old, {
+      fieldManager: "timecoin-operator-old",
+      force: false,
+    });
+    await bench.converge();
+    expect(withoutBooks("StatefulSet", metadata.name)).toEqual(before);
+    expect(bench.cluster.evicted).toEqual([]);
+  });
+
+  it("of the status keeps its name, because nothing migrates it", () => {
+    const { managedFields } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};
+    expect(managedFields).toMatchObject([{ manager: "timecoin-operator-status" }]);
+  });
+});

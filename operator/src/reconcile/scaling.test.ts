@@ -151,6 +151,14 @@ describe("the treasury", () => {
     expect(bench.condition("ScaleRefused").status).toBe("False");
   });
 
+  it("that is lost is asked for, and not made anew", async () => {
+    await started(4);
+    bench.remove("Secret", "demo-treasury");
+    await started(5);
+    expect(bench.condition("ScaleRefused").reason).toBe("TreasuryMissing");
+    expect(bench.names("Secret")).not.toContain("demo-treasury");
+  });
+
   it("without money names its address, and the network goes on", async () => {
     const chainSpec = { id: "main-1", profile: "Mainnet" } as const;
     scaleTo(4, { chain: chainSpec });
@@ -188,4 +196,24 @@ describe("a network that is applied again", () => {
     ]);
     expect(bench.condition("Ready").status).toBe("True");
   });
+});
+
+it("a genesis that is restored from its file alone gets its roster back", async () => {
+  await started(4);
+  for (const replicas of [5, 4, 6, 5]) {
+    scaleTo(replicas);
+    await bench.settle();
+  }
+  const genesis = () => bench.object("ConfigMap", "demo-genesis");
+  const [before, pods] = [genesis(), podUids()];
+  bench.remove("ConfigMap", "demo-genesis");
+  bench.restart();
+  await bench.converge();
+  const metadata = { name: "demo-genesis", namespace: "chain" };
+  const data = { "genesis.json": before?.data?.["genesis.json"] ?? "" };
+  await bench.createForeign("ConfigMap", { apiVersion: "v1", kind: "ConfigMap", metadata, data });
+  await bench.converge();
+  expect(genesis()?.metadata.annotations).toEqual(before?.metadata.annotations);
+  expect(podUids()).toEqual(pods);
+  expect(bench.condition("Ready").status).toBe("True");
 });
