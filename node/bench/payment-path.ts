@@ -66,6 +66,7 @@ async function startNode(i: number, directory: string): Promise<ConsensusNode> {
       transport: new MemoryTransport({ hub, id, nodeKey, role: "validator", address, peers }),
       signer: new MemorySigner({ publicKey: key.publicKey, sign: (bytes) => key.sign(bytes) }),
       identity: { nodeKey, sign: (bytes) => signWithSeed(nodeSeed(i), bytes) },
+      startNonce: BigInt(i + 1),
       metrics: createMetrics({ runtime: false }),
       log: { debug: ignore, info: ignore, warn: ignore, error: console.error },
     },

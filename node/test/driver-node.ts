@@ -109,6 +109,7 @@ export class TestNode {
   #written: readonly BlockCommit[] = [];
   #running: Running | undefined;
   #points = 0;
+  #starts = 0n;
   #dieAt = Infinity;
 
   constructor(options: TestNodeOptions) {
@@ -162,6 +163,7 @@ export class TestNode {
         transport: this.#tracedTransport(transport),
         signer: this.#tracedSigner(),
         identity,
+        startNonce: BigInt(`0x${id.slice(0, 15)}`) + ++this.#starts,
         verify: (...signed) => {
           this.verifications++;
           return verify(...signed);

@@ -117,6 +117,7 @@ export class Machine {
   trace: PointKind[] | undefined;
   readonly #key: SigningKey;
   #running: Running | undefined;
+  #starts = 0n;
 
   constructor(options: MachineOptions) {
     this.options = options;
@@ -199,6 +200,7 @@ export class Machine {
       }),
       signer: this.#heard(this.options.forgetful === true ? forgetful(this.#key) : signer),
       identity: identityOf(chain, this.options.index),
+      startNonce: (BigInt(this.options.index) << 32n) + ++this.#starts,
       metrics,
       log: this.#log(),
       verify: fakeVerify,

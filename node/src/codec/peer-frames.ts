@@ -52,7 +52,7 @@ export const NEIGHBOUR_CODECS: FrameCodecs<NeighbourMessage> = {
     ({ missing }) => ({ type: "reach", missing }),
   ),
   heightReports: frameCodec(
-    { byte: 0x1a, name: "height reports", maxBytes: 32 * 1024 },
+    { byte: 0x1a, name: "height reports", maxBytes: 576 * 1024 },
     HeightReportsSchema,
     ({ reports }) => ({ reports: [...reports] }),
     ({ reports }) => ({ type: "heightReports", reports: reports.map(reportFromWire) }),

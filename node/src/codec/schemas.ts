@@ -4,7 +4,6 @@
 
 import {
   BitListType,
-  BooleanType,
   ByteListType,
   ByteVectorType,
   ContainerType,
@@ -211,5 +210,6 @@ export const ValidatorStateSchema = new ContainerType({
 export const HeightReportBodySchema = new ContainerType({
   height: uint64,
   timeMs: uint64,
-  isAsking: new BooleanType(),
+  question: uint64Big,
+  answers: new ListBasicType(uint64Big, MAX_VALIDATORS),
 });

@@ -48,10 +48,10 @@ export function statementSignBytes(
   return voteSignBytes(genesisHash, { type, height, round, blockHash });
 }
 
-/** Bytes that a node key signs for a height report: domain ‖ genesis hash ‖ SSZ{height, time, is asking}. */
+/** Bytes that a node key signs for a height report: domain ‖ genesis hash ‖ SSZ{height, time, question, answers}. */
 export function heightReportSignBytes(
   genesisHash: Uint8Array,
-  report: Pick<HeightReport, "height" | "timeMs" | "isAsking">,
+  report: Omit<HeightReport, "nodeKey" | "signature">,
 ): Uint8Array {
   return concatBytes(DOMAINS.heightReport, genesisHash, HeightReportBodySchema.serialize(report));
 }

@@ -24,6 +24,7 @@ type DriverPorts =
   | "transport"
   | "signer"
   | "identity"
+  | "startNonce"
   | "metrics"
   | "log";
 

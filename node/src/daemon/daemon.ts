@@ -20,6 +20,7 @@ import type { NodeLog } from "../adapters/log.ts";
 import { createMetrics, type PromMetrics } from "../adapters/metrics.ts";
 import { readSeedFile } from "../adapters/seed-file.ts";
 import { systemClock } from "../adapters/system-clock.ts";
+import { systemRandom } from "../adapters/system-random.ts";
 import {
   type NodeIdentity,
   openNodeIdentity,
@@ -237,6 +238,7 @@ function assemble(
     ...opened,
     transport: opened.links,
     clock: systemClock,
+    startNonce: Buffer.from(systemRandom.bytes(8)).readBigUInt64LE() | 1n,
     snapshots: store.snapshots,
     log: log.child({ part: "consensus" }),
   };
@@ -260,7 +262,11 @@ function assemble(
   protectValidators(transport, chain);
   const signers = new RecentSigners(chain, store);
   const newForMs = 2 * genesis.parameters.emptyBlockIntervalMs;
-  const sync = new SyncState(chain, () => Date.now() - chain.head.timestampMs < newForMs);
+  const sync = new SyncState(
+    chain,
+    () => Date.now() - chain.head.timestampMs < newForMs,
+    () => driver.signing.refusal === undefined,
+  );
   const version = buildVersion(env);
   metrics.gauge("build_info", 1, { version, chain_id: genesis.chainId });
   const about = { version, nodeId: identity.nodeId, genesis, genesisHash };

@@ -56,6 +56,20 @@ describe("SyncState", () => {
     expect(target(true, peers([0, 5], [1, 5], [2, 5]), 7)).toBeUndefined();
   });
 
+  it("of a validator with one link is its new head, once it may sign", () => {
+    const target = (isHeadNew: boolean, maySign: boolean) =>
+      new SyncState(
+        { validators: fifty },
+        () => isHeadNew,
+        () => maySign,
+      ).targetHeight(peers([0, 5]), 1, 5);
+    expect([target(true, true), target(true, false), target(false, true)]).toEqual([
+      5,
+      undefined,
+      undefined,
+    ]);
+  });
+
   it("is never behind its own head", () => {
     expect(targetOf(peers([0, 3], [1, 2]), undefined, 7)).toBe(7);
   });

@@ -4,6 +4,7 @@
 //
 // A full node of a large network has fewer links than f + 1. Its head is the target while that block is new: a
 // quorum has signed its time. With an old head it believes most of the validators that it is linked to.
+// A validator with so few links goes by a new head only once it may sign.
 
 import { faultyPower, totalPowerOf } from "../crypto/certificate.ts";
 import type { PeerState } from "../driver/peers/peer-book.ts";
@@ -22,10 +23,16 @@ const STATES = ["starting", "catchingUp", "caughtUp"] as const;
 export class SyncState {
   readonly #chain: { readonly validators: ValidatorSet };
   readonly #isHeadNew: () => boolean;
+  readonly #maySign: () => boolean;
   #wasCaughtUp = false;
 
   /** `chain.validators`: the set of the height in progress. */
-  constructor(chain: { readonly validators: ValidatorSet }, isHeadNew: () => boolean) {
+  constructor(
+    chain: { readonly validators: ValidatorSet },
+    isHeadNew: () => boolean,
+    maySign = () => false,
+  ) {
+    this.#maySign = maySign;
     this.#isHeadNew = isHeadNew;
     this.#chain = chain;
   }
@@ -49,8 +56,9 @@ export class SyncState {
       power += claim.power;
       if (power >= needed) return Math.max(claim.height, head);
     }
-    if (self !== undefined) return undefined;
-    if (head > 0 && this.#isHeadNew()) return head;
+    const isCurrent = head > 0 && this.#isHeadNew();
+    if (self !== undefined) return isCurrent && this.#maySign() ? head : undefined;
+    if (isCurrent) return head;
     const middle = claims.length < FEW_VALIDATORS ? undefined : claims[claims.length >> 1];
     return middle && Math.max(head, middle.height);
   }

@@ -36,6 +36,8 @@ export interface DriverOptions {
   /** Undefined for a node without a vote. */
   readonly signer: LastingSigner | undefined;
   readonly identity: NodeSigner;
+  /** 64 random bits, new at each start and never 0. They tell an answer from a replay (watches/height-reports.ts). */
+  readonly startNonce: bigint;
   readonly metrics: Metrics;
   readonly log: Log;
   readonly chain: ChainState;

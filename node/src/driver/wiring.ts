@@ -113,19 +113,20 @@ function openLinks(options: DriverOptions) {
 }
 
 /** What keeps the key and the chain safe beside consensus. */
-function openWatches(options: DriverOptions, { peers, outbound, punish }: Links, written: Written) {
-  const { clock, chain, store, signer, identity, hold, metrics, log, consensus, pacing } = options;
+function openWatches(options: DriverOptions, links: Links, written: Written) {
+  const { clock, chain, store, signer, identity, startNonce, hold, metrics, log } = options;
+  const { peers, outbound, punish, reach } = links;
   const onFork = (found: ForkFound): never => haltOnFork(found, { log, record: options.onFork });
-  const { precisionMs } = consensus;
+  const { precisionMs } = options.consensus;
   const voters = () => chain.nextContext();
-  const { emptyBlockIntervalMs } = pacing;
+  const { emptyBlockIntervalMs } = options.pacing;
+  const own = { identity, startNonce, hold };
   const clocks = new ClockGuard({ clock, peers, hold, metrics, log, precisionMs, voters });
   const offsetMs = () => clocks.offsetMs;
-  const links = { peers, outbound, punish };
   const watches = {
-    reports: new HeightReports({ clock, log, chain, identity, hold, precisionMs, ...links }),
+    reports: new HeightReports({ clock, log, chain, peers, outbound, punish, reach, ...own }),
     past: new OwnPast({ chain, signer, hold, log }),
-    forks: new ForkWatch({ clock, chain, store, metrics, onFork, ...links }),
+    forks: new ForkWatch({ clock, chain, store, peers, outbound, metrics, punish, onFork }),
     repair: new BlockRepair({ clock, log, metrics, chain, store, peers, outbound, written }),
     clocks,
     heights: new HeightClaims({ clock, chain, peers, precisionMs, offsetMs, punish }),

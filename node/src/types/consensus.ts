@@ -61,9 +61,11 @@ export interface HeightReport {
   readonly nodeKey: Uint8Array;
   /** Of its last block. */
   readonly height: Height;
-  /** Its wall clock, in ms since 1970. */
+  /** Its wall clock, in ms since 1970. It only says which of two reports is the newer one. */
   readonly timeMs: number;
-  /** It asks all others for their reports. */
-  readonly isAsking: boolean;
+  /** The random number of its start, where it asks all others for their reports; else 0. */
+  readonly question: bigint;
+  /** The questions of others that it answers. */
+  readonly answers: bigint[];
   readonly signature: Uint8Array;
 }

@@ -277,16 +277,15 @@ export class WsTransport implements Transport {
       this.#dials.delete(dial);
       const outcome = this.#unlessUnwanted(reached);
       if (this.#stopping && !outcome.ok) return;
+      const entry = this.#addresses.book.get(address.id);
       if (outcome.ok) {
         this.#table?.add(outcome.value);
         this.#reports.dialled(address.id);
-      } else {
-        const entry = this.#addresses.book.get(address.id);
-        this.#reports.dialFailed(address, entry, outcome);
-        // A peer of an older program refuses the newest version: the next dial speaks the one before.
-        const isOlder = outcome.code === "PEER_PROTOCOL_VERSION" && version > this.#oldest;
-        if (entry !== undefined) entry.version = isOlder ? version - 1 : undefined;
-      }
+      } else this.#reports.dialFailed(address, entry, outcome);
+      // A peer of an older program refuses the newest version. Only the next dial speaks the one before.
+      const isOlder =
+        !outcome.ok && outcome.code === "PEER_PROTOCOL_VERSION" && version > this.#oldest;
+      if (entry !== undefined) entry.version = isOlder ? version - 1 : undefined;
       this.#dialler.dialled(address.id, outcome.ok ? outcome.value.ip.group : undefined);
     });
     this.#dials.add(dial);

@@ -226,14 +226,15 @@ describe("a validator with fewer than f + 1 links", () => {
     expect(reportsSent(up)).toBe(before);
   });
 
-  it("signs again after the loss of its disks", () => {
-    const { network, up } = begin(4, { down: 0, shape: starAround(2) });
+  it("signs again after the loss of its disks, beside a mesh that does not need it", () => {
+    const shape = bothWays((low, high) => low > 0 || high === 1);
+    const { network, up } = begin(7, { down: 0, shape });
     network.at(0).crash();
     network.at(0).wipe();
     network.start(network.at(0));
     goesOn(network, up, 25);
-    network.at(3).crash();
-    goesOn(network, up.slice(0, 3), 3);
+    for (const node of up.slice(5)) node.crash();
+    goesOn(network, up.slice(0, 5), 3);
   });
 });
 

@@ -91,6 +91,11 @@ export class Reach {
     this.#height = height;
     if (this.#stops > 1) this.#findSilent(nowMs);
     this.#stoppedAtMs = nowMs;
+    this.tellUnheard();
+  }
+
+  /** Tells the linked validators which validators this node does not hear. */
+  tellUnheard(): void {
     this.#tell(this.#unheard());
   }
 

@@ -7,27 +7,31 @@ import { heightReportSignBytes } from "../../codec/sign-bytes.ts";
 import type { HeightReport } from "../../types/consensus.ts";
 import { HeightReports, type HeightReportsParts } from "./height-reports.ts";
 
-function waiting(forMs = 5_000) {
+function waiting() {
   const network = new DriverNetwork({});
   const node = network.at(0);
   const reportOf = (index: number, fields: Partial<HeightReport> = {}): HeightReport => {
     const { identity } = network.at(index).options;
-    const body = { height: 0, timeMs: network.clock.nowMs(), isAsking: false, ...fields };
+    const answers = questions().slice(0, 1);
+    const body = { height: 0, timeMs: network.clock.nowMs(), question: 0n, answers, ...fields };
     const signature = identity.sign(heightReportSignBytes(network.genesisHash, body));
     return { ...body, nodeKey: identity.nodeKey, signature };
   };
-  const old = reportOf(1);
   network.start(node);
   const liar = network.loosePeer(3);
   network.until("linked", () => liar.links.length === 1);
   liar.send(node, { type: "status", status: { height: 0, baseHeight: 0, blockHash: ZERO_HASH } });
-  network.run(forMs);
+  network.run(5_000);
+  const questions = () =>
+    liar.heard
+      .flatMap((message) => (message.type === "heightReports" ? message.reports : []))
+      .map(({ question }) => question);
   const signsAfter = (reports: readonly HeightReport[], from = liar): boolean => {
     from.send(node, { type: "heightReports", reports });
     network.run(20);
     return node.node.driver.signing.refusal === undefined;
   };
-  return { network, liar, old, reportOf, signsAfter };
+  return { network, liar, questions, reportOf, signsAfter };
 }
 
 describe("a height report", () => {
@@ -36,14 +40,32 @@ describe("a height report", () => {
     expect(signsAfter([reportOf(1)])).toBe(true);
   });
 
-  it("does not count where it was signed before the start", () => {
-    const { old, signsAfter } = waiting();
-    expect(signsAfter([old])).toBe(false);
+  it("does not count where it answers an earlier start, however new its time is", () => {
+    const { network, questions, reportOf, signsAfter } = waiting();
+    network.at(0).crash();
+    network.start(network.at(0));
+    network.run(20_000);
+    expect(signsAfter([reportOf(1), reportOf(2)])).toBe(false);
+    const answers = questions()
+      .filter((question) => question !== 0n)
+      .slice(-1);
+    expect(signsAfter([reportOf(1, { answers }), reportOf(2, { answers })])).toBe(true);
   });
 
-  it("does not count before the validator has asked", () => {
-    const { reportOf, signsAfter } = waiting(1_000);
-    expect(signsAfter([reportOf(1)])).toBe(false);
+  it("is asked for in the end, though enough linked validators say that they are further", () => {
+    const { network, questions } = waiting();
+    const other = network.loosePeer(2);
+    network.until("linked", () => other.links.length === 1);
+    other.send(network.at(0), {
+      type: "status",
+      status: { height: 1, baseHeight: 0, blockHash: ZERO_HASH },
+    });
+    network.run(1_000);
+    const before = questions().length;
+    network.run(3_000);
+    expect(questions()).toHaveLength(before);
+    network.run(3_000);
+    expect(questions().length).toBeGreaterThan(before);
   });
 
   it("does not count where its signer is further, and an older one does not take its place", () => {
@@ -78,18 +100,19 @@ describe("a height report", () => {
     expect(signsAfter([reportOf(1)], stranger)).toBe(false);
   });
 
-  it("is passed on twice a second at most, however many come", () => {
+  it("costs a few verifications and two frames per second, however many come", () => {
     const { network, liar, reportOf, signsAfter } = waiting();
     const before = liar.heard.length;
-    for (let i = 0; i < 45; i++) signsAfter([reportOf(3, { isAsking: true })]);
+    const verified = network.at(0).verifications;
+    for (let i = 0; i < 45; i++) signsAfter([reportOf(3, { question: 1n })]);
     network.run(100);
+    expect(network.at(0).verifications - verified).toBeLessThan(7);
     expect(liar.heard.slice(before).filter(({ type }) => type === "heightReports")).toHaveLength(2);
   });
 });
 
 it("counts power, not validators", () => {
   const parts = {
-    clock: { monotonicMs: () => 0 },
     chain: { validators: [{ power: 10 }, { power: 3 }, { power: 5 }] },
     peers: { claimedHeights: () => new Map([7, 7, 8].entries()) },
   };

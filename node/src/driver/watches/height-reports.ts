@@ -1,6 +1,7 @@
 // After a start a validator must learn the heights of others before it signs (sign-hold.ts). Its links tell it.
 // In a ring or a star it has too few links for that. Then it asks all validators for signed reports of their
-// heights, and every validator passes the reports on (docs/adr/0046). A mesh sends none.
+// heights, and every validator passes the reports on (docs/adr/0046).
+// Its question is the random number of its start. Only a report that repeats this number counts, so no replay does.
 //
 // Bounds: one report is kept for each validator. Each link gets at most one frame for each call of check().
 
@@ -9,11 +10,13 @@ import { heightReportSignBytes } from "../../codec/sign-bytes.ts";
 import type { Clock, Log, NodeSigner, Peer } from "../../ports.ts";
 import type { HashHex, Height } from "../../types/chain.ts";
 import type { HeightReport } from "../../types/consensus.ts";
+import { TokenBucket } from "../../types/token-bucket.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { allToAllMs, quietMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { Punish } from "../peers/penalties.ts";
+import type { Reach } from "../peers/reach.ts";
 import type { SignHold } from "./sign-hold.ts";
 
 /** The first version of the peer protocol that knows the frame. */
@@ -22,22 +25,25 @@ const REPORTS_VERSION = 3;
 const PERIOD_MS = 1_000;
 /** A validator with too few links asks after so many periods without a further link. */
 const PERIODS_FOR_LINKS = 2;
-/** A validator with enough links is usually catching up. But its peers may lie, so it asks in the end, too. */
-const PERIODS_FOR_CATCH_UP = 10;
+/** After so many periods it asks, whatever its links do: they may lie, or come late on purpose. */
+const PERIODS_AT_MOST = 10;
 /** A report from further in the future is dropped. It would hide the next reports of its signer. */
 const MAX_AHEAD_MS = 60_000;
+/** Frames that are read from one link. An honest peer sends two per second. */
+const FRAMES_PER_SECOND = 3;
+const NO_QUESTION = 0n;
 
 export interface HeightReportsParts {
   readonly clock: Pick<Clock, "nowMs" | "monotonicMs">;
   readonly log: Log;
   readonly chain: Pick<ChainState, "head" | "validators" | "selfIndex" | "verifyContext">;
   readonly identity: NodeSigner;
+  readonly startNonce: bigint;
   readonly hold: Pick<SignHold, "awaitedPower">;
   readonly peers: Pick<PeerBook, "validators" | "claimedHeights">;
   readonly outbound: Pick<Outbound, "toEach">;
   readonly punish: Punish;
-  /** How far honest clocks may be apart. */
-  readonly precisionMs: number;
+  readonly reach: Pick<Reach, "tellUnheard">;
 }
 
 export class HeightReports {
@@ -45,113 +51,129 @@ export class HeightReports {
   /** The newest report of each validator, by node key. */
   readonly #reports = new Map<HashHex, HeightReport>();
   readonly #unsent = new Map<HashHex, HeightReport>();
-  #isAsked = false;
+  /** The questions that the next report of this node answers, by node key. */
+  readonly #questions = new Map<HashHex, bigint>();
+  /** The heights in the answers to this node's question, by node key. */
+  readonly #answers = new Map<HashHex, Height>();
+  readonly #budgets = new WeakMap<Peer, TokenBucket>();
+  #hasAsked = false;
   #mostLinks = 0;
   /** These four are monotonic. */
-  #waitingSinceMs: number;
-  #askingSinceMs = Infinity;
+  #waitingSinceMs: number | undefined;
+  #linkedAtMs = 0;
   #signedAtMs = -Infinity;
   #sentAtMs = -Infinity;
 
   constructor(parts: HeightReportsParts) {
     this.#parts = parts;
-    this.#waitingSinceMs = parts.clock.monotonicMs();
   }
 
-  /** Power of the other validators that say they are at `height` or below: on their own link, or in a report. */
+  /** Power of the other validators that say they are at `height` or below: on their own link, or in an answer. */
   powerUpTo(height: Height): number {
     const { chain, peers } = this.#parts;
-    const heights = peers.claimedHeights();
-    // What a link says is never a replay, so a report cannot lower it.
-    for (const [index, said] of this.#reportedHeights())
-      heights.set(index, Math.max(said, heights.get(index) ?? 0));
-    let power = 0;
-    for (const [index, said] of heights) {
-      if (said <= height) power += chain.validators[index]?.power ?? 0;
+    const claims = peers.claimedHeights();
+    let sum = 0;
+    for (const [index, { nodeKey, power }] of chain.validators.entries()) {
+      const claim = claims.get(index);
+      const answer = this.#answers.size === 0 ? undefined : this.#answers.get(toHex(nodeKey));
+      if (claim === undefined && answer === undefined) continue;
+      if (Math.max(claim ?? 0, answer ?? 0) <= height) sum += power;
     }
-    return power;
+    return sum;
   }
 
-  /** Reports that a validator's link brought. A wrong signature costs the peer its link. */
+  /** Reports that a link brought. A wrong signature costs the peer its link. */
   received(peer: Peer, reports: readonly HeightReport[]): void {
-    const { chain, clock, peers, punish } = this.#parts;
-    const isOfValidator = peers.validators().some((state) => state.peer.id === peer.id);
-    if (!isOfValidator || chain.selfIndex === undefined) return;
+    const { chain, punish, startNonce } = this.#parts;
+    if (chain.selfIndex === undefined || !this.#admits(peer)) return;
     const { verify, genesisHash } = chain.verifyContext;
     const byKey = new Map(reports.map((report) => [toHex(report.nodeKey), report]));
     for (const [index, { nodeKey }] of chain.validators.entries()) {
       const key = toHex(nodeKey);
       const report = byKey.get(key);
-      if (report === undefined || index === chain.selfIndex) continue;
-      const isNews = report.timeMs > (this.#reports.get(key)?.timeMs ?? 0);
-      if (!isNews || report.timeMs > clock.nowMs() + MAX_AHEAD_MS) continue;
+      if (report === undefined || index === chain.selfIndex || !this.#isNews(key, report)) continue;
       if (!verify(report.signature, heightReportSignBytes(genesisHash, report), nodeKey)) {
         punish(peer, "height report with a wrong signature");
         return;
       }
       this.#reports.set(key, report);
       this.#unsent.set(key, report);
-      this.#isAsked ||= report.isAsking;
+      if (report.question !== NO_QUESTION) this.#questions.set(key, report.question);
+      if (report.answers.includes(startNonce)) this.#answers.set(key, report.height);
     }
   }
 
-  /** From time to time: asks, answers, and passes on what is new. */
+  /** Called periodically. Asks, answers, and passes on what is new. */
   check(): void {
-    const { chain, clock } = this.#parts;
+    const { chain, clock, hold } = this.#parts;
     if (chain.selfIndex === undefined) return;
+    if (hold.awaitedPower === 0) this.#answers.clear();
     const nowMs = clock.monotonicMs();
     const periodMs = Math.max(PERIOD_MS, quietMs(chain.validators));
     const isAsking = this.#mustAsk(nowMs, periodMs);
-    if ((isAsking || this.#isAsked) && nowMs - this.#signedAtMs >= periodMs) this.#sign(isAsking);
+    const isDue = nowMs - this.#signedAtMs >= periodMs;
+    if (isDue && (isAsking || this.#questions.size > 0)) this.#sign(isAsking);
     if (this.#unsent.size > 0 && nowMs - this.#sentAtMs >= allToAllMs(chain.validators))
       this.#send();
   }
 
-  /** By validator index. Only reports count that were signed after this process began to ask. */
-  #reportedHeights(): Map<number, Height> {
-    const { chain, clock, precisionMs } = this.#parts;
-    const heights = new Map<number, Height>();
-    if (this.#askingSinceMs === Infinity) return heights;
-    const askedAtMs = clock.nowMs() - (clock.monotonicMs() - this.#askingSinceMs);
-    for (const [index, { nodeKey }] of chain.validators.entries()) {
-      const report = this.#reports.get(toHex(nodeKey));
-      if (report !== undefined && report.timeMs > askedAtMs + precisionMs)
-        heights.set(index, report.height);
-    }
-    return heights;
+  #admits(peer: Peer): boolean {
+    const { clock, peers } = this.#parts;
+    if (!peers.validators().some((state) => state.peer.id === peer.id)) return false;
+    const nowMs = clock.monotonicMs();
+    const budget =
+      this.#budgets.get(peer) ?? new TokenBucket(FRAMES_PER_SECOND, FRAMES_PER_SECOND, nowMs);
+    this.#budgets.set(peer, budget);
+    return budget.affords(1, nowMs);
+  }
+
+  /** The kept report may lie in the future, too: after the clocks were corrected. */
+  #isNews(key: HashHex, { timeMs }: HeightReport): boolean {
+    const latestMs = this.#parts.clock.nowMs() + MAX_AHEAD_MS;
+    const keptMs = this.#reports.get(key)?.timeMs ?? 0;
+    return timeMs <= latestMs && (timeMs > keptMs || keptMs > latestMs);
   }
 
   #mustAsk(nowMs: number, periodMs: number): boolean {
-    const { chain, hold, peers } = this.#parts;
-    const { awaitedPower } = hold;
-    const links = peers.validators().length;
-    if (awaitedPower === 0) this.#askingSinceMs = Infinity;
-    const knowsEnough = awaitedPower === 0 || this.powerUpTo(chain.head.height) >= awaitedPower;
-    if (knowsEnough || links === 0 || links > this.#mostLinks) this.#waitingSinceMs = nowMs;
+    const { awaitedPower } = this.#parts.hold;
+    const links = this.#parts.peers.validators().length;
+    if (awaitedPower === 0 || links === 0) return false;
+    if (links > this.#mostLinks) this.#linkedAtMs = nowMs;
     this.#mostLinks = Math.max(this.#mostLinks, links);
-    if (knowsEnough) return false;
-    const hearsEnough = this.powerUpTo(Infinity) >= awaitedPower;
-    const periods = hearsEnough ? PERIODS_FOR_CATCH_UP : PERIODS_FOR_LINKS;
-    return nowMs - this.#waitingSinceMs >= periods * periodMs;
+    this.#waitingSinceMs ??= nowMs;
+    if (nowMs - this.#waitingSinceMs >= PERIODS_AT_MOST * periodMs) return true;
+    const hearsTooFew = this.powerUpTo(Infinity) < awaitedPower;
+    return hearsTooFew && nowMs - this.#linkedAtMs >= PERIODS_FOR_LINKS * periodMs;
   }
 
   #sign(isAsking: boolean): void {
-    const { chain, clock, identity, log } = this.#parts;
+    const { chain, clock, identity, log, reach, startNonce } = this.#parts;
     const { height } = chain.head;
-    const body = { height, timeMs: Math.floor(clock.nowMs()), isAsking };
+    const body = {
+      height,
+      timeMs: Math.floor(clock.nowMs()),
+      question: isAsking ? startNonce : NO_QUESTION,
+      answers: this.#keys().flatMap((key) => this.#questions.get(key) ?? []),
+    };
     const signature = identity.sign(heightReportSignBytes(chain.verifyContext.genesisHash, body));
     const { nodeKey } = identity;
     this.#unsent.set(toHex(nodeKey), { ...body, nodeKey, signature });
     this.#signedAtMs = clock.monotonicMs();
-    this.#isAsked = false;
-    if (!isAsking || this.#askingSinceMs !== Infinity) return;
-    this.#askingSinceMs = this.#signedAtMs;
+    this.#questions.clear();
+    if (!isAsking || this.#hasAsked) return;
+    this.#hasAsked = true;
+    // A validator that lost its sign state must also see the votes: blocks from catch-up extend its wait.
+    reach.tellUnheard();
     log.info({ height }, "too few linked validators confirm this height: asking all validators");
   }
 
+  #keys(): readonly HashHex[] {
+    return this.#parts.chain.validators.map(({ nodeKey }) => toHex(nodeKey));
+  }
+
   #send(): void {
-    const { chain, clock, outbound, peers } = this.#parts;
-    const keys = new Set(chain.validators.map(({ nodeKey }) => toHex(nodeKey)));
+    const { clock, outbound, peers } = this.#parts;
+    const keys = new Set(this.#keys());
     for (const key of this.#reports.keys()) if (!keys.has(key)) this.#reports.delete(key);
     const reports = [...keys].flatMap((key) => this.#unsent.get(key) ?? []);
     const takers = peers.validators().filter(({ peer }) => peer.version >= REPORTS_VERSION);
