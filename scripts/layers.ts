@@ -234,7 +234,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   ],
   "operator/src/status": [
     "operator/src/api",
-    "operator/src/desired/endpoints.ts",
+    "operator/src/desired/access/endpoints.ts",
     "operator/src/plan",
   ],
   "operator/src/kube": ["node/src/types"],

@@ -18,7 +18,7 @@ import { LeaderElector } from "./kube/lease.ts";
 import { leaseRights, missingRights } from "./kube/rights.ts";
 import { keyOf } from "./kube/store.ts";
 import { OperatorMetrics } from "./metrics.ts";
-import { httpProbe, NodeCollector, type NodeProbe } from "./reconcile/collector.ts";
+import { httpProbe, NodeCollector, type NodeProbe } from "./reconcile/gather/collector.ts";
 import { networkReconcile } from "./reconcile/network.ts";
 import { makeServices, type ReconcileServices } from "./reconcile/services.ts";
 import { makeReflectors, type Reflectors, sourcesOf } from "./reconcile/stores.ts";

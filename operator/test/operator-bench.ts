@@ -16,7 +16,7 @@ import type { KubeHttp } from "../src/kube/http.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import { keyOf } from "../src/kube/store.ts";
 import type { JsonObject, KubeObject, ObjectRef } from "../src/kube/types.ts";
-import { NodeCollector } from "../src/reconcile/collector.ts";
+import { NodeCollector } from "../src/reconcile/gather/collector.ts";
 import { networkReconcile } from "../src/reconcile/network.ts";
 import { makeServices, type ReconcileServices } from "../src/reconcile/services.ts";
 import { isChildKind, makeReflectors, type Reflectors, WATCHED } from "../src/reconcile/stores.ts";

@@ -20,7 +20,7 @@ import { fail, ok, type Result } from "../../node/src/types/errors.ts";
 import type { ChainHead } from "../../node/src/types/ledger.ts";
 import { FakeNode } from "../../node/test/fake-node-facts.ts";
 import { MemoryStore } from "../../node/test/memory/memory-store.ts";
-import { ListSchema } from "../src/reconcile/validator-list.ts";
+import { ListSchema } from "../src/reconcile/gather/validator-list.ts";
 
 const CALL = { signal: new AbortController().signal, takeWaitingPlace: () => undefined };
 

@@ -13,8 +13,8 @@ import { CHECK_LABEL, KEY_LABEL, NETWORK_LABEL, RUNNER_LABEL } from "../src/desi
 import { isJsonObject } from "../src/kube/errors.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
-import type { NodeProbe } from "../src/reconcile/collector.ts";
-import type { NodeAnswer } from "../src/reconcile/node-probe.ts";
+import type { NodeProbe } from "../src/reconcile/gather/collector.ts";
+import type { NodeAnswer } from "../src/reconcile/gather/node-probe.ts";
 import type { FakeApiServer } from "./fake-apiserver/server.ts";
 import { NAMESPACE } from "./kube-harness.ts";
 import { PretendedChain } from "./pretended-chain.ts";

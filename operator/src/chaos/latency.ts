@@ -16,7 +16,7 @@ import { type Reconcile, TerminalError } from "../kube/controller.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { eachLimited } from "../reconcile/each-limited.ts";
-import type { NodeAnswer } from "../reconcile/node-probe.ts";
+import type { NodeAnswer } from "../reconcile/gather/node-probe.ts";
 import type { ReconcileServices } from "../reconcile/services.ts";
 import { memberPods } from "./member-pods.ts";
 import { hostOf } from "./runner.ts";

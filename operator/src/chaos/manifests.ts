@@ -6,6 +6,7 @@ import { type Assignment, RUNNER_FILES, RUNNER_PORT } from "@timecoin/node/chaos
 import { CHAOS_KIND, type TimeCoinChaos } from "../api/chaos.ts";
 import type { JsonMap, Manifest, ManifestMeta } from "../api/manifest.ts";
 import { API_VERSION } from "../api/network.ts";
+import { operatorPodsOf } from "../desired/access/network-policy.ts";
 import type { BuildContext } from "../desired/context.ts";
 import { GENESIS_KEY } from "../desired/genesis-config-map.ts";
 import {
@@ -17,7 +18,6 @@ import {
 } from "../desired/labels.ts";
 import { imageOf } from "../desired/member-image.ts";
 import { chaosSecretName, genesisName } from "../desired/names.ts";
-import { operatorPodsOf } from "../desired/network-policy.ts";
 import { CONFIG_FOLDER } from "../desired/paths.ts";
 import { CONTAINER_SECURITY, podBasics } from "../desired/pod-template.ts";
 

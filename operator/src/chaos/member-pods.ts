@@ -7,7 +7,7 @@ import { z } from "zod";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { MEMBER_LABEL } from "../desired/labels.ts";
 import type { KubeObject } from "../kube/types.ts";
-import { podAddressOf } from "../reconcile/read.ts";
+import { podAddressOf } from "../reconcile/gather/read.ts";
 import { childrenOf, type Reflectors } from "../reconcile/stores.ts";
 
 const State = z

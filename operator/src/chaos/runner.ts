@@ -18,7 +18,7 @@ import { isAlreadyExists } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { permitMsOf } from "../plan/experiments.ts";
-import { podAddressOf, podFactsOf } from "../reconcile/read.ts";
+import { podAddressOf, podFactsOf } from "../reconcile/gather/read.ts";
 import { readIfThere } from "../reconcile/read-if-there.ts";
 import type { ReconcileServices } from "../reconcile/services.ts";
 import { runnerJob, runnerName, runnerPolicy } from "./manifests.ts";

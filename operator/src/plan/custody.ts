@@ -1,6 +1,6 @@
 /**
  * Custody of keys, claims and genesis. Four rules. Keys are made only while no genesis names them (those of
- * validators that join later are made in reconcile/roster-steps.ts).
+ * validators that join later are made in reconcile/scaling/roster-steps.ts).
  * Every validator's claim is made before the genesis, so once there is a genesis a missing claim is a
  * lost one and no empty one takes its place. A genesis is replaced only where all the claims of its
  * validators are gone: then nobody holds a vote of the old chain, and a fresh nonce makes sure that the

@@ -1,7 +1,7 @@
 /**
  * What the plan decides from. Absence is a fact: a member that did not answer has no answer, and the
  * plan says what follows from that. Ages are in milliseconds at the time `now` that the facts carry.
- * Made by reconcile/gather.ts.
+ * Made by reconcile/gather/gather.ts.
  */
 
 import type { TimeCoinChaos } from "../api/chaos.ts";

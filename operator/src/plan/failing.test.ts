@@ -9,7 +9,7 @@ import {
 } from "../../test/facts-fixture.ts";
 import type { Disruption } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
-import { podFactsOf } from "../reconcile/read.ts";
+import { podFactsOf } from "../reconcile/gather/read.ts";
 import type { Facts, MemberFacts } from "./facts.ts";
 import { plan } from "./plan.ts";
 

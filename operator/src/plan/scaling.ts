@@ -1,7 +1,7 @@
 /**
  * How the chain gets the number of validators that the spec asks for: the next step, or what it waits for. It
  * follows from the members and from where the chain says that each of them stands, so the next pass goes on from
- * whatever came of the last one (docs/adr/0038). Called by plan.ts, done by reconcile/scale.ts.
+ * whatever came of the last one (docs/adr/0038). Called by plan.ts, done by reconcile/scaling/scale.ts.
  */
 import type { Verdict } from "../api/condition.ts";
 import { risksOf } from "./at-risk.ts";

@@ -3,7 +3,7 @@
  * its error in its place, because the bundle is made when something is broken.
  */
 import pLimit from "p-limit";
-import { podFactsOf } from "../reconcile/read.ts";
+import { podFactsOf } from "../reconcile/gather/read.ts";
 import { CHILD_KINDS } from "../reconcile/stores.ts";
 import { type Output, writePrivate } from "./output.ts";
 import { askMembers } from "./top.ts";

@@ -8,8 +8,8 @@ import { genesisName, workloadName } from "../desired/names.ts";
 import { systemClock } from "../kube/clock.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type { Facts, IdentityFacts, MemberFacts } from "../plan/facts.ts";
-import { factsFrom } from "../reconcile/gather.ts";
-import { GenesisReader } from "../reconcile/genesis-reader.ts";
+import { factsFrom } from "../reconcile/gather/gather.ts";
+import { GenesisReader } from "../reconcile/gather/genesis-reader.ts";
 import { conditionIn, type MemberView } from "./view.ts";
 
 export const FACT_KINDS = [

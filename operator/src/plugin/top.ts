@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import pLimit from "p-limit";
 import { podName } from "../desired/names.ts";
 import { portsOf } from "../desired/ports.ts";
-import { metricIn } from "../reconcile/node-probe.ts";
+import { metricIn } from "../reconcile/gather/node-probe.ts";
 import { columns, type Output } from "./output.ts";
 import type { View } from "./view.ts";
 

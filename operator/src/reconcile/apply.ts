@@ -23,7 +23,7 @@ import { isRefusal } from "./attempts.ts";
 import { type Drift, driftOf, FIELD_MANAGER, formerManagersOf, isApplied } from "./drift.ts";
 import { eachLimited } from "./each-limited.ts";
 import { wouldComeBack } from "./evict.ts";
-import { contextOf, type Gathered } from "./gather.ts";
+import { contextOf, type Gathered } from "./gather/gather.ts";
 import { readIfThere } from "./read-if-there.ts";
 import type { Refusals } from "./refusals.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";

@@ -8,7 +8,7 @@ import { isAlreadyExists, isConflict, isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { Decision } from "../plan/plan.ts";
 import { isRefusal } from "./attempts.ts";
-import { contextOf, type Gathered } from "./gather.ts";
+import { contextOf, type Gathered } from "./gather/gather.ts";
 import type { ReconcileServices } from "./services.ts";
 
 export async function keepCheckPods(

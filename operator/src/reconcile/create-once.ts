@@ -24,13 +24,13 @@ import { type Facts, isValidator } from "../plan/facts.ts";
 import type { Decision } from "../plan/plan.ts";
 import { eachLimited } from "./each-limited.ts";
 import { loadAddress } from "./experiments.ts";
-import { contextOf, type Gathered } from "./gather.ts";
+import { contextOf, type Gathered } from "./gather/gather.ts";
+import { runsAnything } from "./gather/read.ts";
 import { keepGenesisMetadata, restoreGenesis } from "./genesis-care.ts";
 import { wipe } from "./key-custody.ts";
-import { runsAnything } from "./read.ts";
 import { readIfThere } from "./read-if-there.ts";
+import { makeTreasury, openTreasury } from "./scaling/treasury.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
-import { makeTreasury, openTreasury } from "./treasury.ts";
 
 const PARALLEL = 8;
 

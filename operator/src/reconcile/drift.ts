@@ -7,7 +7,7 @@
 import type { JsonMap, Manifest } from "../api/manifest.ts";
 import { isJsonObject } from "../kube/errors.ts";
 import type { JsonObject, KubeObject } from "../kube/types.ts";
-import { listIn, nodeContainerIn, objectIn, textIn } from "./read.ts";
+import { listIn, nodeContainerIn, objectIn, textIn } from "./gather/read.ts";
 
 /** Every name under which a version of the operator applies begins so. */
 const MANAGER_PREFIX = "timecoin-operator";

@@ -7,8 +7,8 @@ import { claimName, genesisName, keysName, podName } from "../desired/names.ts";
 import { isBudgetRefusal, isConflict, isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { Decision } from "../plan/plan.ts";
-import type { Gathered } from "./gather.ts";
-import { podFactsOf } from "./read.ts";
+import type { Gathered } from "./gather/gather.ts";
+import { podFactsOf } from "./gather/read.ts";
 import { readIfThere } from "./read-if-there.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 

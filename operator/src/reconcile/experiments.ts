@@ -17,9 +17,9 @@ import type { KubeObject } from "../kube/types.ts";
 import { heldDown } from "../plan/experiments.ts";
 import type { Decision } from "../plan/plan.ts";
 import { wouldComeBack } from "./evict.ts";
-import { contextOf, type Gathered } from "./gather.ts";
+import { contextOf, type Gathered } from "./gather/gather.ts";
+import { isLeftover } from "./gather/read.ts";
 import { fileIn } from "./key-custody.ts";
-import { isLeftover } from "./read.ts";
 import { readIfThere } from "./read-if-there.ts";
 import type { ReconcileServices } from "./services.ts";
 

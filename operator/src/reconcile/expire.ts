@@ -3,7 +3,7 @@ import { isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import { isVoter } from "../plan/facts.ts";
 import { wouldComeBack } from "./evict.ts";
-import type { Gathered } from "./gather.ts";
+import type { Gathered } from "./gather/gather.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
 export async function expire(

@@ -9,7 +9,7 @@ import { genesisName } from "../desired/names.ts";
 import { isAlreadyExists } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../kube/types.ts";
-import { contextOf, type Gathered } from "./gather.ts";
+import { contextOf, type Gathered } from "./gather/gather.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
 export async function restoreGenesis(

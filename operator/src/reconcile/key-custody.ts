@@ -23,7 +23,7 @@ import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type { IdentityFacts } from "../plan/facts.ts";
-import { isLeftover } from "./read.ts";
+import { isLeftover } from "./gather/read.ts";
 import { readIfThere } from "./read-if-there.ts";
 
 export interface KeyCustodyOptions {

@@ -12,17 +12,17 @@ import { isToldRefused, isUnbegun } from "../plan/spec-checks.ts";
 import { applyMembers, applyShared, type Work } from "./apply.ts";
 import { isRefusal, wordsOf } from "./attempts.ts";
 import { keepCheckPods } from "./check-pods.ts";
-import type { Attention } from "./collector.ts";
 import { createKeys, settleGenesis } from "./create-once.ts";
 import { evictAsDecided } from "./evict.ts";
 import { keepChaosSecret, letGo, takeDown } from "./experiments.ts";
 import { expire, losesNothing } from "./expire.ts";
-import { type Gathered, gather, targetsOf } from "./gather.ts";
+import type { Attention } from "./gather/collector.ts";
+import { type Gathered, gather, targetsOf } from "./gather/gather.ts";
 import { keepOwners } from "./owners.ts";
 import { prune } from "./prune.ts";
 import { Refusals } from "./refusals.ts";
 import { writeNetworkStatus, writeNodeStatuses, writeRefusedRead } from "./report.ts";
-import { takeScaleStep } from "./scale.ts";
+import { takeScaleStep } from "./scaling/scale.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
 /** The reconcile function of the controller. */

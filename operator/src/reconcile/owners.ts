@@ -8,7 +8,7 @@ import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject, ResourceKind } from "../kube/types.ts";
 import { isApplied } from "./drift.ts";
 import { eachLimited } from "./each-limited.ts";
-import type { Gathered } from "./gather.ts";
+import type { Gathered } from "./gather/gather.ts";
 import type { ReconcileServices } from "./services.ts";
 
 const PARALLEL_WRITES = 8;

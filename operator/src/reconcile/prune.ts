@@ -13,7 +13,7 @@ import type { KubeObject } from "../kube/types.ts";
 import { isAtRisk } from "../plan/at-risk.ts";
 import { isVoter } from "../plan/facts.ts";
 import { wouldLoseClaim } from "./evict.ts";
-import type { Gathered } from "./gather.ts";
+import type { Gathered } from "./gather/gather.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 import { childrenOf, type WatchedKind } from "./stores.ts";
 

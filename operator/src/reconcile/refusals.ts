@@ -1,7 +1,7 @@
 /** What was refused in one pass. The pass goes on with all that does not depend on it, and a condition tells the first. */
 import { type Decision, refusedBy, scaleRefusedBy } from "../plan/plan.ts";
 import { isRefusal, wordsOf } from "./attempts.ts";
-import { ScaleRefusal } from "./scale-refusal.ts";
+import { ScaleRefusal } from "./scaling/scale-refusal.ts";
 
 export class Refusals {
   #words: string | undefined;

@@ -15,7 +15,7 @@ import { networkStatus, unjudgedStatus } from "../status/network-status.ts";
 import { HALTED, nodeStatus } from "../status/node-status.ts";
 import { networkStatusIsDue, nodeStatusIsDue, sameJson } from "../status/worth-writing.ts";
 import { eachLimited } from "./each-limited.ts";
-import type { Gathered } from "./gather.ts";
+import type { Gathered } from "./gather/gather.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
 /** Never renamed: a permit that a former name had written would stay for ever. */

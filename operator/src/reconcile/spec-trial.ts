@@ -18,7 +18,7 @@ import { isUnbegun, isUnmade } from "../plan/spec-checks.ts";
 import { refuseStranger } from "./apply.ts";
 import { type Attempts, isRefusal, wordsOf } from "./attempts.ts";
 import { FIELD_MANAGER } from "./drift.ts";
-import { contextOf, type Gathered, type GatherServices } from "./gather.ts";
+import { contextOf, type Gathered, type GatherServices } from "./gather/gather.ts";
 import type { WatchedKind } from "./stores.ts";
 
 export interface SpecTrialOptions {

@@ -10,9 +10,9 @@ import type { Facts } from "../plan/facts.ts";
 import { plan } from "../plan/plan.ts";
 import { networkStatus } from "../status/network-status.ts";
 import { networkStatusIsDue } from "../status/worth-writing.ts";
-import { answerFactsOf } from "./answer-facts.ts";
-import { NodeCollector } from "./collector.ts";
-import type { NodeAnswer } from "./node-probe.ts";
+import { answerFactsOf } from "./gather/answer-facts.ts";
+import { NodeCollector } from "./gather/collector.ts";
+import type { NodeAnswer } from "./gather/node-probe.ts";
 
 const KEY = "chain/demo";
 const MEMBERS = 50;

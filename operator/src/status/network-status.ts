@@ -7,7 +7,7 @@ import type { ConditionType } from "../api/conditions.ts";
 import { VALIDATOR_GROUP } from "../api/network-spec.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
-import { endpointsOf } from "../desired/endpoints.ts";
+import { endpointsOf } from "../desired/access/endpoints.ts";
 import { type Facts, isStopped, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { quorumFigures } from "../plan/health.ts";
 import { expiryMsOf } from "../plan/lifecycle.ts";

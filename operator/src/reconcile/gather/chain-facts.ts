@@ -1,7 +1,7 @@
 /** The chain's list of validators as the plan looks at it. A list of another chain counts as none. */
-import type { ChainFacts, GenesisState, Standing } from "../plan/facts.ts";
-import { standingOf, votersIn } from "../plan/membership.ts";
-import { toleratedFaults } from "../plan/quorum.ts";
+import type { ChainFacts, GenesisState, Standing } from "../../plan/facts.ts";
+import { standingOf, votersIn } from "../../plan/membership.ts";
+import { toleratedFaults } from "../../plan/quorum.ts";
 import type { KnownList } from "./validator-list.ts";
 
 /** Where each validator of the roster stands, by member name; empty while that is not known. */

@@ -4,20 +4,20 @@
  * here, too, because the plan compares them with what is.
  */
 
-import type { TimeCoinNetwork } from "../api/network.ts";
-import { parseNode } from "../api/node.ts";
-import type { BuildContext, OperatorSettings } from "../desired/context.ts";
-import { type Workload, withoutPod, workloadOf } from "../desired/desired.ts";
-import { intentOf } from "../desired/intent-hash.ts";
-import { CONFIG_ANNOTATION } from "../desired/labels.ts";
-import { claimName, genesisName, type Member, podName, workloadName } from "../desired/names.ts";
-import { portsOf } from "../desired/ports.ts";
-import { formatRoster } from "../desired/roster.ts";
-import type { Clock } from "../kube/clock.ts";
-import type { KubeHttp } from "../kube/http.ts";
-import type { KubeObject } from "../kube/types.ts";
-import { isFirstClaim } from "../plan/custody.ts";
-import { heldDown } from "../plan/experiments.ts";
+import type { TimeCoinNetwork } from "../../api/network.ts";
+import { parseNode } from "../../api/node.ts";
+import type { BuildContext, OperatorSettings } from "../../desired/context.ts";
+import { type Workload, withoutPod, workloadOf } from "../../desired/desired.ts";
+import { intentOf } from "../../desired/intent-hash.ts";
+import { CONFIG_ANNOTATION } from "../../desired/labels.ts";
+import { claimName, genesisName, type Member, podName, workloadName } from "../../desired/names.ts";
+import { portsOf } from "../../desired/ports.ts";
+import { formatRoster } from "../../desired/roster.ts";
+import type { Clock } from "../../kube/clock.ts";
+import type { KubeHttp } from "../../kube/http.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { isFirstClaim } from "../../plan/custody.ts";
+import { heldDown } from "../../plan/experiments.ts";
 import type {
   ClaimFacts,
   Facts,
@@ -27,16 +27,17 @@ import type {
   PodFacts,
   Standing,
   WorkloadFacts,
-} from "../plan/facts.ts";
+} from "../../plan/facts.ts";
+import { driftOf, hasEditedImage, isStray } from "../drift.ts";
+import { eachLimited } from "../each-limited.ts";
+import type { KeyCustody } from "../key-custody.ts";
+import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors } from "../stores.ts";
 import { answerFactsOf } from "./answer-facts.ts";
 import { claimsOf, genesisObjectOf } from "./by-name.ts";
 import { chainFactsOf, standingsOf } from "./chain-facts.ts";
 import type { CollectorTarget, NodeCollector } from "./collector.ts";
-import { driftOf, hasEditedImage, isStray } from "./drift.ts";
-import { eachLimited } from "./each-limited.ts";
 import { foundRoster, membersNow } from "./found-members.ts";
 import type { GenesisReader } from "./genesis-reader.ts";
-import type { KeyCustody } from "./key-custody.ts";
 import {
   checkFactsOf,
   claimFactsOf,
@@ -46,7 +47,6 @@ import {
   restartsOf,
   workloadFactsOf,
 } from "./read.ts";
-import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors } from "./stores.ts";
 
 const PARALLEL_READS = 8;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { systemClock } from "../kube/clock.ts";
+import { systemClock } from "../../kube/clock.ts";
 import { NodeCollector, type NodeProbe } from "./collector.ts";
 import type { NodeAnswer } from "./node-probe.ts";
 

@@ -5,7 +5,7 @@
  */
 import { type Agent, request } from "node:http";
 import { z } from "zod";
-import { type FinalityFacts } from "../plan/facts.ts";
+import { type FinalityFacts } from "../../plan/facts.ts";
 
 export interface NodeAnswer {
   readonly genesisHash: string;

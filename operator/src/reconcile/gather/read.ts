@@ -3,14 +3,14 @@
  * or of another type is absent. Turns the objects of the stores into the facts of plan/.
  */
 import { DAEMON_EXITS } from "@timecoin/node/exit-codes";
-import { NETWORK_KIND } from "../api/network.ts";
-import { intentOf } from "../desired/intent-hash.ts";
-import { CHECK_LABEL, SIGNS_FOR_ANNOTATION, TEMPLATE_ANNOTATION } from "../desired/labels.ts";
-import { type Restarts, restartsIn } from "../desired/restarts.ts";
-import { isJsonObject } from "../kube/errors.ts";
-import type { JsonObject, KubeObject } from "../kube/types.ts";
-import type { CheckFacts, ClaimFacts, PodFacts, WorkloadFacts } from "../plan/facts.ts";
-import { STARTING } from "../plan/rollout.ts";
+import { NETWORK_KIND } from "../../api/network.ts";
+import { intentOf } from "../../desired/intent-hash.ts";
+import { CHECK_LABEL, SIGNS_FOR_ANNOTATION, TEMPLATE_ANNOTATION } from "../../desired/labels.ts";
+import { type Restarts, restartsIn } from "../../desired/restarts.ts";
+import { isJsonObject } from "../../kube/errors.ts";
+import type { JsonObject, KubeObject } from "../../kube/types.ts";
+import type { CheckFacts, ClaimFacts, PodFacts, WorkloadFacts } from "../../plan/facts.ts";
+import { STARTING } from "../../plan/rollout.ts";
 
 export const objectIn = (parent: JsonObject | undefined, field: string): JsonObject => {
   const value = parent?.[field];

@@ -1,5 +1,5 @@
 /** A node's last answer as the plan looks at it: with ages instead of times, at `nowMs` (monotonic). */
-import type { MemberFacts } from "../plan/facts.ts";
+import type { MemberFacts } from "../../plan/facts.ts";
 import type { CollectedAnswer } from "./collector.ts";
 
 export function answerFactsOf(

@@ -6,16 +6,16 @@ import { type AddressNetwork, addressOf } from "@timecoin/node/address";
 import { addressNetworkOf } from "@timecoin/node/genesis";
 import { formatSeed } from "@timecoin/node/key-file";
 import { type KeyPair, publicKeyOf } from "@timecoin/node/keys";
-import type { BuildContext } from "../desired/context.ts";
-import { treasuryName } from "../desired/names.ts";
-import { TREASURY_KEY_FILE, treasurySecret } from "../desired/treasury-secret.ts";
-import { isAlreadyExists } from "../kube/errors.ts";
-import { KINDS } from "../kube/kinds.ts";
-import { fileIn } from "./key-custody.ts";
-import { isLeftover } from "./read.ts";
-import { readIfThere } from "./read-if-there.ts";
+import type { BuildContext } from "../../desired/context.ts";
+import { treasuryName } from "../../desired/names.ts";
+import { TREASURY_KEY_FILE, treasurySecret } from "../../desired/treasury-secret.ts";
+import { isAlreadyExists } from "../../kube/errors.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import { isLeftover } from "../gather/read.ts";
+import { fileIn } from "../key-custody.ts";
+import { readIfThere } from "../read-if-there.ts";
+import type { ReconcileServices } from "../services.ts";
 import { ScaleRefusal } from "./scale-refusal.ts";
-import type { ReconcileServices } from "./services.ts";
 
 export interface Treasury {
   /** The caller wipes the seed. */

@@ -9,13 +9,13 @@ import { genesisHashOf, parseGenesis } from "@timecoin/node/genesis";
 import { nodeIdOf } from "@timecoin/node/keys";
 import { LRUCache } from "lru-cache";
 import { z } from "zod";
-import type { TimeCoinNetwork } from "../api/network.ts";
-import type { GenesisFacts } from "../desired/context.ts";
-import { FIRST_CLAIMS_KEY, GENESIS_KEY } from "../desired/genesis-config-map.ts";
-import { ROSTER_ANNOTATION } from "../desired/labels.ts";
-import { firstRoster, parseRoster } from "../desired/roster.ts";
-import type { KubeObject } from "../kube/types.ts";
-import type { GenesisState } from "../plan/facts.ts";
+import type { TimeCoinNetwork } from "../../api/network.ts";
+import type { GenesisFacts } from "../../desired/context.ts";
+import { FIRST_CLAIMS_KEY, GENESIS_KEY } from "../../desired/genesis-config-map.ts";
+import { ROSTER_ANNOTATION } from "../../desired/labels.ts";
+import { firstRoster, parseRoster } from "../../desired/roster.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import type { GenesisState } from "../../plan/facts.ts";
 
 const MAX_KEPT = 200;
 

@@ -8,8 +8,8 @@
 import { Agent } from "node:http";
 import { createRpcClient, type RpcClient } from "@timecoin/node/rpc-client";
 import pLimit from "p-limit";
-import { type Clock, sleep } from "../kube/clock.ts";
-import { type FinalityFacts, SIGNING_WINDOW } from "../plan/facts.ts";
+import { type Clock, sleep } from "../../kube/clock.ts";
+import { type FinalityFacts, SIGNING_WINDOW } from "../../plan/facts.ts";
 import {
   askFinality,
   askSafeToStop,

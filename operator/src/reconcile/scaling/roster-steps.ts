@@ -4,9 +4,9 @@
  * last, once nothing of it runs.
  */
 
-import { VALIDATOR_GROUP } from "../api/network-spec.ts";
-import type { GenesisFacts, Roster } from "../desired/context.ts";
-import { CONFIRMED_ANNOTATION, ROSTER_ANNOTATION } from "../desired/labels.ts";
+import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
+import type { GenesisFacts, Roster } from "../../desired/context.ts";
+import { CONFIRMED_ANNOTATION, ROSTER_ANNOTATION } from "../../desired/labels.ts";
 import {
   claimName,
   genesisName,
@@ -14,15 +14,15 @@ import {
   memberOf,
   podName,
   workloadName,
-} from "../desired/names.ts";
-import { formatRoster, withJoined, withoutMember } from "../desired/roster.ts";
-import { TerminalError } from "../kube/controller.ts";
-import { isNotFound } from "../kube/errors.ts";
-import { KINDS } from "../kube/kinds.ts";
-import { wouldLoseClaim } from "./evict.ts";
-import { contextOf, type Gathered } from "./gather.ts";
-import { readIfThere } from "./read-if-there.ts";
-import type { ReconcileServices } from "./services.ts";
+} from "../../desired/names.ts";
+import { formatRoster, withJoined, withoutMember } from "../../desired/roster.ts";
+import { TerminalError } from "../../kube/controller.ts";
+import { isNotFound } from "../../kube/errors.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import { wouldLoseClaim } from "../evict.ts";
+import { contextOf, type Gathered } from "../gather/gather.ts";
+import { readIfThere } from "../read-if-there.ts";
+import type { ReconcileServices } from "../services.ts";
 
 /** Makes the key of the next number and notes it. Returns the name of the new member. */
 export async function addValidator(

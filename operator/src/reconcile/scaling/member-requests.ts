@@ -9,14 +9,14 @@ import { ask, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
 import { type Asking, backOf, prepareTransfer } from "@timecoin/node/send-transfer";
 import { CodedError, type ErrorCode } from "@timecoin/node/types/errors";
 import { z } from "zod";
-import type { GenesisFacts } from "../desired/context.ts";
-import type { Standing } from "../plan/facts.ts";
-import { standingOf } from "../plan/membership.ts";
-import type { RequestKind } from "../plan/scaling.ts";
-import type { MemberSeeds } from "./key-custody.ts";
+import type { GenesisFacts } from "../../desired/context.ts";
+import type { Standing } from "../../plan/facts.ts";
+import { standingOf } from "../../plan/membership.ts";
+import type { RequestKind } from "../../plan/scaling.ts";
+import { ListSchema } from "../gather/validator-list.ts";
+import type { MemberSeeds } from "../key-custody.ts";
 import { ScaleRefusal } from "./scale-refusal.ts";
 import type { Treasury } from "./treasury.ts";
-import { ListSchema } from "./validator-list.ts";
 
 const MAX_COINS = 1_000;
 

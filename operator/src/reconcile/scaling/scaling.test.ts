@@ -1,9 +1,9 @@
 // `kubectl scale` on the fake API server, with the real ledger behind the pretended nodes.
 
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { Crash, OperatorBench } from "../../test/operator-bench.ts";
-import type { NetworkSpecInput } from "../api/network-spec.ts";
-import type { NetworkStatus } from "../api/network-status.ts";
+import { Crash, OperatorBench } from "../../../test/operator-bench.ts";
+import type { NetworkSpecInput } from "../../api/network-spec.ts";
+import type { NetworkStatus } from "../../api/network-status.ts";
 
 let bench: OperatorBench;
 

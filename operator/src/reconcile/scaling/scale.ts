@@ -2,18 +2,18 @@
  * Takes the step that the plan has chosen (plan/scaling.ts). The network is read afresh first: what was decided on
  * an older spec, or before a member was stopped, is not done.
  */
-import type { GenesisFacts } from "../desired/context.ts";
-import { KINDS } from "../kube/kinds.ts";
-import type { Decision } from "../plan/plan.ts";
-import type { RequestKind } from "../plan/scaling.ts";
-import { contextOf, type Gathered } from "./gather.ts";
-import { wipe } from "./key-custody.ts";
+import type { GenesisFacts } from "../../desired/context.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import type { Decision } from "../../plan/plan.ts";
+import type { RequestKind } from "../../plan/scaling.ts";
+import { contextOf, type Gathered } from "../gather/gather.ts";
+import { answerOrNothing } from "../gather/validator-list.ts";
+import { wipe } from "../key-custody.ts";
+import { readIfThere } from "../read-if-there.ts";
+import type { NetworkObject, ReconcileServices } from "../services.ts";
 import { isWithoutVote, sendRequest } from "./member-requests.ts";
-import { readIfThere } from "./read-if-there.ts";
 import { addValidator, removeValidator } from "./roster-steps.ts";
-import type { NetworkObject, ReconcileServices } from "./services.ts";
 import { findTreasury, openTreasury } from "./treasury.ts";
-import { answerOrNothing } from "./validator-list.ts";
 
 interface Work {
   readonly decision: Decision;

@@ -1,8 +1,8 @@
 /** Where clients call a network: the addresses of its Service and its Ingress. */
-import type { NetworkStatus } from "../api/network-status.ts";
-import type { BuildContext } from "./context.ts";
-import { rpcServiceName } from "./names.ts";
-import { portsOf } from "./ports.ts";
+import type { NetworkStatus } from "../../api/network-status.ts";
+import type { BuildContext } from "../context.ts";
+import { rpcServiceName } from "../names.ts";
+import { portsOf } from "../ports.ts";
 
 export function endpointsOf({
   name,

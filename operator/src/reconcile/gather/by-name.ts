@@ -3,13 +3,13 @@
  * asked for it by name: it may have lost only the label by which the stores know it, or a person has restored
  * it without. Called by gather.ts.
  */
-import type { TimeCoinNetwork } from "../api/network.ts";
-import { claimName, genesisName, type Member } from "../desired/names.ts";
-import type { KubeHttp } from "../kube/http.ts";
-import { KINDS } from "../kube/kinds.ts";
-import type { KubeObject } from "../kube/types.ts";
-import { eachLimited } from "./each-limited.ts";
-import { readIfThere } from "./read-if-there.ts";
+import type { TimeCoinNetwork } from "../../api/network.ts";
+import { claimName, genesisName, type Member } from "../../desired/names.ts";
+import type { KubeHttp } from "../../kube/http.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { eachLimited } from "../each-limited.ts";
+import { readIfThere } from "../read-if-there.ts";
 
 type Http = Pick<KubeHttp, "get">;
 type Children = ReadonlyMap<string, KubeObject>;

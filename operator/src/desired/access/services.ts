@@ -2,11 +2,11 @@
  * Two Services: the headless one names every pod from its first second (peers must find each other
  * before anyone is ready) and carries P2P only; the other leads clients to ready pods.
  */
-import type { Manifest } from "../api/manifest.ts";
-import { annotated, type BuildContext, ownedUnless } from "./context.ts";
-import { networkLabels, networkSelector, roleSelector } from "./labels.ts";
-import { p2pServiceName, rpcServiceName } from "./names.ts";
-import { portsOf } from "./ports.ts";
+import type { Manifest } from "../../api/manifest.ts";
+import { annotated, type BuildContext, ownedUnless } from "../context.ts";
+import { networkLabels, networkSelector, roleSelector } from "../labels.ts";
+import { p2pServiceName, rpcServiceName } from "../names.ts";
+import { portsOf } from "../ports.ts";
 
 export function p2pService(context: BuildContext): Manifest {
   const { p2p } = portsOf(context.network.spec.chain.profile);

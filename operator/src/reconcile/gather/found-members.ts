@@ -1,15 +1,15 @@
 /** Members that neither the spec nor the roster names, and that are known by their StatefulSets. Called by gather.ts. */
-import type { TimeCoinNetwork } from "../api/network.ts";
-import { VALIDATOR_GROUP } from "../api/network-spec.ts";
-import type { NodeRole } from "../api/node.ts";
-import type { GenesisFacts, Roster } from "../desired/context.ts";
-import { MEMBER_LABEL, ROLE_LABEL, SIGNS_FOR_ANNOTATION } from "../desired/labels.ts";
-import { claimName, type Member, memberOf, podName } from "../desired/names.ts";
-import { withJoined } from "../desired/roster.ts";
-import type { KubeObject } from "../kube/types.ts";
-import type { GenesisState } from "../plan/facts.ts";
-import { membersOf } from "../plan/membership.ts";
-import type { KeyCustody } from "./key-custody.ts";
+import type { TimeCoinNetwork } from "../../api/network.ts";
+import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
+import type { NodeRole } from "../../api/node.ts";
+import type { GenesisFacts, Roster } from "../../desired/context.ts";
+import { MEMBER_LABEL, ROLE_LABEL, SIGNS_FOR_ANNOTATION } from "../../desired/labels.ts";
+import { claimName, type Member, memberOf, podName } from "../../desired/names.ts";
+import { withJoined } from "../../desired/roster.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import type { GenesisState } from "../../plan/facts.ts";
+import { membersOf } from "../../plan/membership.ts";
+import type { KeyCustody } from "../key-custody.ts";
 
 type Live = Readonly<Record<"statefulSets" | "claims" | "pods", ReadonlyMap<string, KubeObject>>>;
 

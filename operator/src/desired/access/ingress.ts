@@ -1,8 +1,8 @@
 /** The way to RPC from outside of the cluster; nothing where the spec asks for none. */
-import type { Manifest } from "../api/manifest.ts";
-import { annotated, type BuildContext, ownedUnless } from "./context.ts";
-import { networkLabels } from "./labels.ts";
-import { rpcServiceName } from "./names.ts";
+import type { Manifest } from "../../api/manifest.ts";
+import { annotated, type BuildContext, ownedUnless } from "../context.ts";
+import { networkLabels } from "../labels.ts";
+import { rpcServiceName } from "../names.ts";
 
 export function rpcIngress(context: BuildContext): Manifest | undefined {
   const { network } = context;

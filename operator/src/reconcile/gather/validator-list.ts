@@ -7,7 +7,7 @@ import { membersDigest } from "@timecoin/node/members-digest";
 import { ask, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
 import { CodedError } from "@timecoin/node/types/errors";
 import { z } from "zod";
-import { toleratedFaults } from "../plan/quorum.ts";
+import { toleratedFaults } from "../../plan/quorum.ts";
 import type { NodeAnswer } from "./node-probe.ts";
 
 const height = z.int().min(0);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { GENESIS_HASH, genesisOf, publicKeyOf } from "../../test/facts-fixture.ts";
+import { GENESIS_HASH, genesisOf, publicKeyOf } from "../../../test/facts-fixture.ts";
 import { chainFactsOf, standingsOf } from "./chain-facts.ts";
 import type { KnownList } from "./validator-list.ts";
 

@@ -4,13 +4,13 @@
  * are always let through. Where the genesis allows faults, the runners of experiments and the operator reach the
  * operations and admin ports.
  */
-import type { JsonMap, Manifest } from "../api/manifest.ts";
-import type { NetworkSpec } from "../api/network-spec.ts";
-import { hasFaultInjection } from "./chaos-secret.ts";
-import { type BuildContext, ownedUnless } from "./context.ts";
-import { networkLabels, networkSelector, RUNS_ON_LABEL } from "./labels.ts";
-import { policyName } from "./names.ts";
-import { adminPortOf, portsOf } from "./ports.ts";
+import type { JsonMap, Manifest } from "../../api/manifest.ts";
+import type { NetworkSpec } from "../../api/network-spec.ts";
+import { hasFaultInjection } from "../chaos-secret.ts";
+import { type BuildContext, ownedUnless } from "../context.ts";
+import { networkLabels, networkSelector, RUNS_ON_LABEL } from "../labels.ts";
+import { policyName } from "../names.ts";
+import { adminPortOf, portsOf } from "../ports.ts";
 
 const OPERATOR_PODS = { matchLabels: { "app.kubernetes.io/name": "timecoin-operator" } };
 
