@@ -232,7 +232,7 @@ describe("a validator with fewer than f + 1 links", () => {
     network.at(0).crash();
     network.at(0).wipe();
     network.start(network.at(0));
-    goesOn(network, up, 25);
+    goesOn(network, up, 40);
     for (const node of up.slice(5)) node.crash();
     goesOn(network, up.slice(0, 5), 3);
   });
