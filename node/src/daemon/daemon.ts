@@ -37,7 +37,7 @@ import type { Transport } from "../ports.ts";
 import type { Result } from "../types/errors.ts";
 import { buildVersion } from "./build-version.ts";
 import { ChainUpkeep } from "./chain-upkeep.ts";
-import { buildNode, type NodeOptions } from "./consensus-node.ts";
+import { buildNode, type ConsensusNode, type NodeOptions } from "./consensus-node.ts";
 import { openControl } from "./control.ts";
 import { openOps, openRpc } from "./listeners.ts";
 import { loadFaults } from "./load-faults.ts";
@@ -261,12 +261,7 @@ function assemble(
   const { chain, driver } = node;
   protectValidators(transport, chain);
   const signers = new RecentSigners(chain, store);
-  const newForMs = 2 * genesis.parameters.emptyBlockIntervalMs;
-  const sync = new SyncState(
-    chain,
-    () => Date.now() - chain.head.timestampMs < newForMs,
-    () => driver.signing.refusal === undefined,
-  );
+  const sync = syncStateOf(node, 2 * genesis.parameters.emptyBlockIntervalMs);
   const version = buildVersion(env);
   metrics.gauge("build_info", 1, { version, chain_id: genesis.chainId });
   const about = { version, nodeId: identity.nodeId, genesis, genesisHash };
@@ -305,4 +300,9 @@ interface Tools {
   readonly config: NodeConfig;
   readonly log: NodeLog;
   readonly metrics: PromMetrics;
+}
+
+function syncStateOf({ chain, driver }: ConsensusNode, newForMs: number): SyncState {
+  const isHeadNew = () => Date.now() - chain.head.timestampMs < newForMs;
+  return new SyncState(chain, isHeadNew, () => driver.signing.refusal === undefined);
 }
