@@ -145,6 +145,21 @@ export const EQUIVALENTS: readonly Equivalent[] = [
   },
   { id: `${SLOTS} failedSlotsAfter: publicKey === undefined -> false`, reason: IS_MEMBER },
   { id: `${SLOTS} failedSlotsAfter: continue; -> ;`, reason: IS_MEMBER },
+  {
+    id: "node/src/consensus/receive-proposal.ts refusalOf: nowMs < header.timestampMs -> nowMs <= header.timestampMs",
+    reason: "a block that is stamped with this very moment is timely by the next line",
+  },
+  {
+    id: `${LEDGER_EVIDENCE} convict: evidence.length > 0 -> evidence.length >= 0`,
+    reason: "a set is never empty, so a block without evidence leaves a validator",
+  },
+  ...[
+    "last !== undefined && equalBytes(last.publicKey, piece.publicKey) -> false",
+    "continue; -> ;",
+  ].map((change) => ({
+    id: `${LEDGER_EVIDENCE} selectEvidence: ${change}`,
+    reason: "it only saves a verification: the set of culprits refuses the second piece, too",
+  })),
   { id: `${SLOTS} failedSlotsAfter: leader !== undefined -> true`, reason: IS_MEMBER },
   {
     id: `${SIGN_HOLD} module: height <= this.#elsewhereHeight -> height < this.#elsewhereHeight`,

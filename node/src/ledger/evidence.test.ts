@@ -170,6 +170,42 @@ describe("a block's evidence", () => {
     expect(verdict).toMatchObject({ ok: true, value: VALIDATORS.slice(0, 3) });
   });
 
+  it("is selected up to a tenth of the block", () => {
+    const params = { ...world.params, maxBlockBytes: 2 * EVIDENCE_BYTES * 10 };
+    expect(selectEvidence(all, { ...context, rules: { ...world.rules, params } })).toHaveLength(2);
+  });
+
+  it("takes no vote from a stranger, nor from a validator that has left", () => {
+    const stranger = doubleSigned(walletOf(1).key, place);
+    const alone = { ...context, state: { ...state, nextValidators: VALIDATORS.slice(3) } };
+    expect(convict([stranger], alone)).toMatchObject({
+      reason: expect.stringContaining("had no vote"),
+    });
+    expect(selectEvidence(all, alone)).toEqual(all.slice(0, 3));
+  });
+
+  it("convicts a validator once, though its old and its new key have signed twice", () => {
+    const old = walletOf(1).key;
+    const rotated = {
+      ...context,
+      ...withMember({ former: { publicKey: old.publicKey, until: place.height } }),
+    };
+    const both = [evidence, doubleSigned(old, { ...place, height: place.height - 1 })].sort(
+      (a, b) => Buffer.compare(a.publicKey, b.publicKey),
+    );
+    expect(convict(both, rotated)).toMatchObject({
+      reason: "its evidence convicts a validator twice",
+    });
+    expect(selectEvidence(both, rotated)).toHaveLength(1);
+  });
+
+  it("spares the last validator, also where its key changes at the next height", () => {
+    const old = walletOf(1).key;
+    const rotated = withMember({ former: { publicKey: old.publicKey, until: context.height + 1 } });
+    const alone = { ...rotated.state, nextValidators: VALIDATORS.slice(1, 2) };
+    expect(selectEvidence([doubleSigned(old, place)], { ...context, state: alone })).toEqual([]);
+  });
+
   it("is what the header's root binds, in its order", () => {
     const roots = [[], all.slice(0, 1), all.slice(0, 2), all.slice(0, 2).toReversed()].map(
       (pieces) => toHex(evidenceRootOf(pieces)),

@@ -21,13 +21,14 @@ function elsewhere(last: number | undefined, minHeight: number, isNews = true) {
       return isNews;
     },
   };
-  const log = { error: () => undefined };
+  const errors: object[] = [];
+  const log = { error: (fields: object) => errors.push(fields) };
   const chain = { hasSigned: () => true };
   const past = new OwnPast({ chain, signer, hold, log } as unknown as OwnPastParts);
   const certificate = { ...CERTIFICATE, height: BLOCK.header.height };
   const applied = { head: {} } as AppliedBlock;
   past.decided({ certified: { block: BLOCK, certificate }, applied });
-  return { found, forgotten };
+  return { found, forgotten, errors };
 }
 
 // The block is of height 1843, and holds the certificate of 1842.
@@ -45,4 +46,26 @@ it("takes the word of `timed init --signed-up-to` for all up to its height", () 
 it("lets the signer forget what it finds first, and not at every block of a catch-up", () => {
   expect(elsewhere(1_842, 0).forgotten).toEqual([1_843]);
   expect(elsewhere(1_842, 0, false).forgotten).toEqual([]);
+});
+
+it("logs a signature that it did not know", () => {
+  expect(elsewhere(1_842, 0).errors).toEqual([{ height: 1_843, lastSigned: 1_842 }]);
+});
+
+it("warns where the log ends before the last signature", () => {
+  const warnings: object[] = [];
+  const parts = {
+    chain: { head: { height: 4 } },
+    signer: { last: { height: 5 } },
+    hold: { forgot: () => undefined, signsFrom: 6 },
+    log: { warn: (fields: object) => warnings.push(fields) },
+  };
+  new OwnPast(parts as unknown as OwnPastParts).replayed(undefined);
+  expect(warnings).toEqual([{ height: 4, lastSigned: 5, signsFrom: 6 }]);
+});
+
+it("looks for nothing on a node without a key", () => {
+  const past = new OwnPast({ signer: undefined } as OwnPastParts);
+  const certified = { block: BLOCK, certificate: CERTIFICATE };
+  expect(() => past.decided({ certified, applied: {} as AppliedBlock })).not.toThrow();
 });

@@ -27,6 +27,30 @@ describe("SignHold", () => {
     expect(hold.signsFrom).toBe(51);
   });
 
+  it("lets a key that never voted sign once q - 1 others are no further", () => {
+    const hold = new SignHold(lost);
+    hold.neverVoted(1);
+    expect(hold.maySign(1)).toBe(false);
+    hold.neverVoted(2);
+    expect(hold.maySign(1)).toBe(true);
+  });
+
+  it("does not take a key for new whose signature was seen", () => {
+    const hold = new SignHold(lost);
+    hold.signedElsewhere(3);
+    hold.neverVoted(2);
+    expect(hold.maySign(4)).toBe(false);
+  });
+
+  it("says for the heights of how much power it still waits", () => {
+    const hold = new SignHold({ ...lost, othersNeeded: () => 4, comparedNeeded: () => 3 });
+    expect(hold.awaitedPower).toBe(4);
+    hold.decided(1, 4);
+    expect(hold.awaitedPower).toBe(3);
+    hold.compared(3);
+    expect(hold.awaitedPower).toBe(0);
+  });
+
   it("ends the learning only where q - 1 others are no further", () => {
     const hold = new SignHold(lost);
     hold.learned(1);
