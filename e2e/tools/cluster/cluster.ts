@@ -32,7 +32,7 @@ export interface ClusterRequest {
   /** Install packages without asking. */
   readonly yes?: boolean | undefined;
   readonly progress?: Progress | undefined;
-  /** Images that will be loaded: they are built while the cluster is made. */
+  /** Images that will be loaded: they are built and loaded while the cluster is made. */
   readonly images?: readonly ImageSpec[] | undefined;
 }
 
@@ -129,20 +129,30 @@ async function makeKind(progress: Progress, plan: KindPlan): Promise<Cluster> {
   };
   raiseWatchLimits(progress);
   const shape = { name, workers, tools, nodeImage, ownPodNetwork: fromPackages };
-  const [{ target, nodes, wasReused }] = await Promise.all([
-    ensureKindCluster(progress, shape),
-    buildImages(progress, images),
+  const built = buildImages(progress, images);
+  const fill = async (newNodes: readonly string[]): Promise<void> => {
+    await built;
+    await loadIntoNodes(
+      progress,
+      images.map(({ image }) => image),
+      newNodes,
+    );
+  };
+  const [{ target, nodes, wasReused }, helmPath] = await Promise.all([
+    ensureKindCluster(progress, { ...shape, fill }),
+    ensureTool(progress, "helm"),
+    built,
   ]);
   progress.say("cluster", `${name} is ready${wasReused ? ", reused" : ""}`);
   return {
     ...target,
     name,
-    helmPath: await ensureTool(progress, "helm"),
+    helmPath,
     isKind: true,
     imageSource,
     buildImage: async (spec) => await buildImage(progress, spec),
     loadImage: async (image) => {
-      await loadIntoNodes(progress, image, nodes);
+      await loadIntoNodes(progress, [image], nodes);
       return image;
     },
   };

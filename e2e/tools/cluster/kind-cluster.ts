@@ -30,6 +30,8 @@ export interface KindRequest {
   readonly ownPodNetwork: boolean;
   /** How to call kind and kubectl. */
   readonly tools: { readonly kind: string; readonly kubectl: string };
+  /** Puts images into the nodes of a new cluster. It runs while DNS and storage come up. */
+  readonly fill: (nodes: readonly string[]) => Promise<void>;
 }
 
 export interface KindCluster {
@@ -87,8 +89,8 @@ export async function ensureKindCluster(
   // Recorded before it is made: what an interrupted run leaves behind is known as ours.
   writeFileSync(recordOf(request.name), key);
   await create(progress, request, { config, target });
-  await settle(progress, request, target, false);
   const nodes = (await nodeContainers(request.name)).map(({ name }) => name);
+  await Promise.all([settle(progress, request, target, false), request.fill(nodes)]);
   return { target, nodes, wasReused: false };
 }
 

@@ -1,4 +1,4 @@
-// Brings a local image to the nodes of a kind cluster. Each node's containerd keeps the image's id
+// Brings local images to the nodes of a kind cluster. Each node's containerd keeps the image's id
 // as a label, so a node that has it is skipped. Called through cluster.ts.
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -18,30 +18,37 @@ export function fullImageName(image: string): string {
   return /:[^/]+$/.test(path) ? path : `${path}:latest`;
 }
 
-/** Loads the image into every node that lacks it. Errors: CLUSTER_IMAGE_MISSING, RUN_*. */
+interface LocalImage {
+  readonly name: string;
+  readonly id: string;
+}
+
+/**
+ * Loads the images into every node that lacks one of them. They travel in one archive, so a common base is copied
+ * once. Errors: CLUSTER_IMAGE_MISSING, RUN_*.
+ */
 export async function loadIntoNodes(
   progress: Progress,
-  image: string,
+  names: readonly string[],
   nodes: readonly string[],
 ): Promise<void> {
-  const id = await imageId(image);
-  if (id === undefined) throw imageMissing(image);
-  const name = fullImageName(image);
+  const images = await Promise.all(names.map(localImage));
   const lacking: string[] = [];
   for (const node of nodes) {
-    if (!(await holds(node, name, id))) lacking.push(node);
+    const held = await Promise.all(images.map((image) => holds(node, image)));
+    if (held.includes(false)) lacking.push(node);
   }
   if (lacking.length === 0) return;
   const where = lacking.length === 1 ? "1 node" : `${lacking.length} nodes`;
-  await progress.step("images", `loading ${image} into ${where}`, async () => {
+  await progress.step("images", `loading ${names.join(" and ")} into ${where}`, async () => {
     const scratch = scratchFolder("load");
     const archive = join(scratch, "image.tar");
     try {
-      await docker(["save", "-o", archive, image], options);
+      await docker(["save", "-o", archive, ...names], options);
       // Two at a time: unpacking is work for a core each.
       for (let index = 0; index < lacking.length; index += 2) {
         const pair = lacking.slice(index, index + 2);
-        await Promise.all(pair.map(async (node) => await importInto(node, { archive, name, id })));
+        await Promise.all(pair.map(async (node) => await importInto(node, archive, images)));
       }
     } finally {
       rmSync(scratch, { recursive: true, force: true });
@@ -49,26 +56,31 @@ export async function loadIntoNodes(
   });
 }
 
+async function localImage(image: string): Promise<LocalImage> {
+  const id = await imageId(image);
+  if (id === undefined) throw imageMissing(image);
+  return { name: fullImageName(image), id };
+}
+
 const ctr = (node: string) => ["exec", "-i", node, "ctr", "-n", "k8s.io", "images"];
 
-async function holds(node: string, name: string, id: string): Promise<boolean> {
+async function holds(node: string, { name, id }: LocalImage): Promise<boolean> {
   const filter = `name==${name},labels."${idLabel}"==${id}`;
   const result = await docker([...ctr(node), "ls", "-q", filter], options);
   return result.stdout.trim() !== "";
 }
 
-interface Archive {
-  readonly archive: string;
-  readonly name: string;
-  readonly id: string;
-}
-
-async function importInto(node: string, { archive, name, id }: Archive): Promise<void> {
+async function importInto(
+  node: string,
+  archive: string,
+  images: readonly LocalImage[],
+): Promise<void> {
   await docker([...ctr(node), "import", "--snapshotter=overlayfs", "-"], {
     ...options,
     inputFile: archive,
   });
-  await docker([...ctr(node), "label", name, `${idLabel}=${id}`], options);
+  for (const { name, id } of images)
+    await docker([...ctr(node), "label", name, `${idLabel}=${id}`], options);
 }
 
 function imageMissing(image: string): ToolingError {
