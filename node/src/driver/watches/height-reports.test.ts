@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
-import { ZERO_HASH } from "../../codec/bytes.ts";
+import { equalBytes, ZERO_HASH } from "../../codec/bytes.ts";
 import { heightReportSignBytes } from "../../codec/sign-bytes.ts";
 import type { HeightReport } from "../../types/consensus.ts";
 import { HeightReports, type HeightReportsParts } from "./height-reports.ts";
@@ -22,16 +22,17 @@ function waiting() {
   network.until("linked", () => liar.links.length === 1);
   liar.send(node, { type: "status", status: { height: 0, baseHeight: 0, blockHash: ZERO_HASH } });
   network.run(5_000);
-  const questions = () =>
-    liar.heard
-      .flatMap((message) => (message.type === "heightReports" ? message.reports : []))
-      .map(({ question }) => question);
+  const sent = () =>
+    liar.heard.flatMap((message) => (message.type === "heightReports" ? message.reports : []));
+  const own = () =>
+    sent().filter(({ nodeKey }) => equalBytes(nodeKey, node.options.identity.nodeKey));
+  const questions = () => sent().map(({ question }) => question);
   const signsAfter = (reports: readonly HeightReport[], from = liar): boolean => {
     from.send(node, { type: "heightReports", reports });
     network.run(20);
     return node.node.driver.signing.refusal === undefined;
   };
-  return { network, liar, questions, reportOf, signsAfter };
+  return { network, liar, sent, own, questions, reportOf, signsAfter };
 }
 
 describe("a height report", () => {
@@ -85,6 +86,33 @@ describe("a height report", () => {
     const { network, reportOf, signsAfter } = waiting();
     expect(signsAfter([reportOf(1, { timeMs: network.clock.nowMs() + 3_600_000 })])).toBe(false);
     expect(signsAfter([reportOf(1)])).toBe(true);
+  });
+
+  it("repeats each answer until its question is taken back", () => {
+    const { network, own, reportOf, signsAfter } = waiting();
+    const answersAfter = (index: number, question: bigint) => {
+      signsAfter([reportOf(index, { question, answers: [] })]);
+      network.run(2_000);
+      return new Set(own().at(-1)?.answers);
+    };
+    expect(answersAfter(1, 11n)).toEqual(new Set([11n]));
+    expect(answersAfter(3, 33n)).toEqual(new Set([11n, 33n]));
+    expect(answersAfter(1, 0n)).toEqual(new Set([33n]));
+  });
+
+  it("takes the own question back once, and then none follows", () => {
+    const { network, own, reportOf, signsAfter } = waiting();
+    signsAfter([reportOf(1)]);
+    const before = own().length;
+    network.run(10_000);
+    expect(own().slice(before)).toMatchObject([{ question: 0n }]);
+  });
+
+  it("with more answers than there are validators is not passed on", () => {
+    const { network, sent, own, reportOf, signsAfter } = waiting();
+    signsAfter([reportOf(3, { answers: [1n, 2n, 3n, 4n, 5n] })]);
+    network.run(1_000);
+    expect(sent()).toEqual(own());
   });
 
   it("that was changed costs its sender the link", () => {

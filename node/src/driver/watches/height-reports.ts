@@ -51,11 +51,13 @@ export class HeightReports {
   /** The newest report of each validator, by node key. */
   readonly #reports = new Map<HashHex, HeightReport>();
   readonly #unsent = new Map<HashHex, HeightReport>();
-  /** The questions that the next report of this node answers, by node key. */
-  readonly #questions = new Map<HashHex, bigint>();
   /** The heights in the answers to this node's question, by node key. */
   readonly #answers = new Map<HashHex, Height>();
   readonly #budgets = new WeakMap<Peer, TokenBucket>();
+  /** A question has come since the last own report. */
+  #isAsked = false;
+  /** The last own report holds a question. The next one takes it back, so that nobody repeats it for ever. */
+  #isQuestionOpen = false;
   #hasAsked = false;
   #mostLinks = 0;
   /** These four are monotonic. */
@@ -92,13 +94,14 @@ export class HeightReports {
       const key = toHex(nodeKey);
       const report = byKey.get(key);
       if (report === undefined || index === chain.selfIndex || !this.#isNews(key, report)) continue;
+      if (report.answers.length > chain.validators.length) continue;
       if (!verify(report.signature, heightReportSignBytes(genesisHash, report), nodeKey)) {
         punish(peer, "height report with a wrong signature");
         return;
       }
       this.#reports.set(key, report);
       this.#unsent.set(key, report);
-      if (report.question !== NO_QUESTION) this.#questions.set(key, report.question);
+      if (report.question !== NO_QUESTION) this.#isAsked = true;
       if (report.answers.includes(startNonce)) this.#answers.set(key, report.height);
     }
   }
@@ -112,7 +115,7 @@ export class HeightReports {
     const periodMs = Math.max(PERIOD_MS, quietMs(chain.validators));
     const isAsking = this.#mustAsk(nowMs, periodMs);
     const isDue = nowMs - this.#signedAtMs >= periodMs;
-    if (isDue && (isAsking || this.#questions.size > 0)) this.#sign(isAsking);
+    if (isDue && (isAsking || this.#isAsked || this.#isQuestionOpen)) this.#sign(isAsking);
     if (this.#unsent.size > 0 && nowMs - this.#sentAtMs >= allToAllMs(chain.validators))
       this.#send();
   }
@@ -153,18 +156,26 @@ export class HeightReports {
       height,
       timeMs: Math.floor(clock.nowMs()),
       question: isAsking ? startNonce : NO_QUESTION,
-      answers: this.#keys().flatMap((key) => this.#questions.get(key) ?? []),
+      answers: this.#openQuestions(),
     };
     const signature = identity.sign(heightReportSignBytes(chain.verifyContext.genesisHash, body));
     const { nodeKey } = identity;
     this.#unsent.set(toHex(nodeKey), { ...body, nodeKey, signature });
     this.#signedAtMs = clock.monotonicMs();
-    this.#questions.clear();
+    this.#isAsked = false;
+    this.#isQuestionOpen = isAsking;
     if (!isAsking || this.#hasAsked) return;
     this.#hasAsked = true;
     // A validator that lost its sign state must also see the votes: blocks from catch-up extend its wait.
     reach.tellUnheard();
     log.info({ height }, "too few linked validators confirm this height: asking all validators");
+  }
+
+  /** Every report answers all of them. Otherwise a relay could hide an answer by rushing a later report. */
+  #openQuestions(): readonly bigint[] {
+    return this.#keys()
+      .map((key) => this.#reports.get(key)?.question ?? NO_QUESTION)
+      .filter((question) => question !== NO_QUESTION);
   }
 
   #keys(): readonly HashHex[] {
