@@ -47,6 +47,7 @@ export const OWNED = [
 ] as const satisfies readonly (keyof typeof KINDS)[];
 /** Tells a hang; a busy machine takes a fraction of it. */
 const CATCH_UP_MS = 60_000;
+const PASS_MS = 10;
 
 const versionsOf = (objects: readonly KubeObject[]): string =>
   objects
@@ -73,6 +74,8 @@ export class OperatorBench {
   crashAt: number | undefined;
   /** Called with the name of an object before the operator reads it from the API server. */
   beforeGet: (name: string) => void = () => undefined;
+  /** Moves with the passes. By the real clock a busy machine would make the answers of members too old. */
+  #passedMs = 0;
   #aheadMs = 0;
   #stop = new AbortController();
   #reflectors: Reflectors;
@@ -206,6 +209,7 @@ export class OperatorBench {
   /** One pass over the network on caches that have caught up; the number of writes that it made. */
   async pass(name = "demo"): Promise<number> {
     await this.#caughtUp();
+    this.#passedMs += PASS_MS;
     const before = this.writes;
     const reconcile = networkReconcile(this.#services);
     const signal = this.#stop.signal;
@@ -276,15 +280,16 @@ export class OperatorBench {
     const base = { clock: systemClock, random: Math.random, logger: silent };
     const reflectors = makeReflectors({ http, namespace: undefined, ...base });
     for (const reflector of Object.values(reflectors)) void reflector.run(this.#stop.signal);
-    const monotonicMs = () => systemClock.monotonicMs() + this.#aheadMs;
+    const clock: Clock = { ...systemClock, monotonicMs: () => this.#passedMs };
+    const monotonicMs = () => this.#passedMs + this.#aheadMs;
     const memory: Clock = { ...systemClock, monotonicMs };
     const services = makeServices(
       {
         http,
         reflectors,
-        clock: systemClock,
+        clock,
         collector: new NodeCollector({
-          clock: systemClock,
+          clock,
           probe: this.cluster,
           onNews: () => undefined,
         }),
