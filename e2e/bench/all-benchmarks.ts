@@ -4,9 +4,9 @@ import type { Benchmark } from "./benchmark.ts";
 import { CLUSTER_BENCHMARKS } from "./cluster-benchmarks.ts";
 import { CONSENSUS_BENCHMARKS } from "./consensus/consensus-benchmarks.ts";
 import { DRIVER_BENCHMARKS } from "./consensus/driver-benchmarks.ts";
-import { FIRST_MINUTE_BARS } from "./consensus/first-minute-benchmarks.ts";
+import { FIRST_MINUTE_BENCHMARKS } from "./consensus/first-minute-benchmarks.ts";
 import { SIM_BENCHMARKS } from "./consensus/sim-benchmarks.ts";
-import { SIM_COVER_BARS } from "./consensus/sim-cover-benchmarks.ts";
+import { SIM_COVER_BENCHMARKS } from "./consensus/sim-cover-benchmarks.ts";
 import { DEVNET_BENCHMARKS } from "./devnet-benchmarks.ts";
 import { HOUSE_BENCHMARKS } from "./house-benchmarks.ts";
 import { MEMORY_BENCHMARKS } from "./memory-benchmarks.ts";
@@ -50,9 +50,9 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...OPERATOR_UPGRADE_BENCHMARKS,
   ...STRESS_BENCHMARKS,
   ...DEVNET_BENCHMARKS,
-  ...FIRST_MINUTE_BARS,
+  ...FIRST_MINUTE_BENCHMARKS,
   ...SIM_BENCHMARKS,
-  ...SIM_COVER_BARS,
+  ...SIM_COVER_BENCHMARKS,
   ...STRANGER_BENCHMARKS,
   ...PARTITION_BENCHMARKS,
   ...DOUBLE_SPEND_BENCHMARKS,

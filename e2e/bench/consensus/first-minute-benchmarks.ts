@@ -105,7 +105,7 @@ async function measure(say: Say, scale: number): Promise<Measurement> {
   return verdictOf(await firstMinutes({ networks, seed: FIRST_SEED, say }), scale === 1);
 }
 
-export const FIRST_MINUTE_BARS: readonly Benchmark[] = [
+export const FIRST_MINUTE_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "chain.first-minute",
     bar: "all 200 go on",

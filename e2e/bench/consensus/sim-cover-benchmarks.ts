@@ -1,7 +1,12 @@
-// sim.coverage and sim.connectivity: that the simulator takes the rare paths of the protocol, and that the
-// chain goes on wherever the honest validators are connected through each other.
+// sim.coverage, sim.plants and sim.connectivity: that the simulator takes the rare paths of the protocol, that it
+// finds planted bugs, and that the chain goes on wherever the honest validators are connected through each other.
 
+import { readFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { type Search, totalsOf } from "../../../node/sim/planted/table.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
+import { runProgram } from "../own-program.ts";
 import { jobsOf, onAllCores, runSimulator, type SeedRange, summaryOf } from "./simulations.ts";
 
 const COVERAGE_RUNS = 10_000;
@@ -21,6 +26,22 @@ async function measureCoverage(say: Say, scale: number): Promise<Measurement> {
       Object.entries(coverage)
         .map(([name, count]) => `${name} ${count}`)
         .join(", ") + (unsafe + stuck === 0 ? "" : `; ${unsafe} unsafe, ${stuck} stuck`),
+  };
+}
+
+const MEDIAN_CPU_SECONDS = 20;
+const TABLE_FOLDER = "docs/benchmarks";
+
+/** The search gives each bug 600 CPU seconds, and writes its table. */
+async function measurePlantedBugs(say: Say): Promise<Measurement> {
+  const options = ["--jobs", `${availableParallelism()}`, "--out", TABLE_FOLDER];
+  const { code } = await runProgram(["node/sim/planted/find.ts", ...options], say);
+  const table = readFileSync(fromRoot(TABLE_FOLDER, "planted-bugs.json"), "utf8");
+  const { text, medianSeconds } = totalsOf(JSON.parse(table) as readonly Search[]);
+  return {
+    figure: text,
+    pass: code === 0 && medianSeconds < MEDIAN_CPU_SECONDS,
+    detail: `${TABLE_FOLDER}/planted-bugs.md has each bug`,
   };
 }
 
@@ -88,12 +109,18 @@ async function measureConnectivity(say: Say, scale: number): Promise<Measurement
   };
 }
 
-export const SIM_COVER_BARS: readonly Benchmark[] = [
+export const SIM_COVER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "sim.coverage",
     bar: "no counter at zero",
     what: "rare paths of the protocol in 10,000 runs of mixed sizes",
     measure: measureCoverage,
+  },
+  {
+    name: "sim.plants",
+    bar: "each found in < 600 CPU seconds, the median in < 20",
+    what: "planted bugs, looked for by random seeds",
+    measure: measurePlantedBugs,
   },
   {
     name: "sim.connectivity",

@@ -7,9 +7,10 @@ import { docker } from "../../tools/cluster/docker.ts";
 import { KubeAccess } from "../../tools/network/kube-access.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import { type InstalledProduct, OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
-import { PREPARED_CLASS, PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
+import { PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import { NAME, Payer, stressNetwork } from "../stress/stress-network.ts";
 import { OWN_CLUSTER, onOwnCluster, SETTLED_MS } from "./workers.ts";
 
 const WATCHED_MS = 600_000;
@@ -128,15 +129,11 @@ async function starved(
   product: InstalledProduct,
   { watchedMs, members }: { readonly watchedMs: number; readonly members: number },
 ): Promise<number> {
-  const network = new NetworkHandle(kube, "starved");
-  const template = {
-    resources: { requests: { cpu: "10m", memory: "96Mi" }, limits: { memory: "512Mi" } },
-    storage: { size: "1Gi", className: PREPARED_CLASS },
-  };
-  const validators = { replicas: members };
-  await kube.apply(smallNetwork("starved", product, { validators, template }));
+  const network = new NetworkHandle(kube, NAME);
+  const size = { validators: members, fullNodes: 0 };
+  await kube.apply(stressNetwork(size, new Payer(), { product, isPrepared: true }));
   await network.waitForCondition("Ready", "True", STARTED_MS);
-  say(`${members} members are Ready`);
+  say((await kube.run(["get", "tcn"])).stdout);
   await limitWorkers(STARVED_MS);
   try {
     const endMs = performance.now() + watchedMs;
@@ -150,6 +147,7 @@ async function starved(
       changes += turned.length;
       before = now;
     }
+    say((await kube.run(["get", "tcn"])).stdout);
     return changes;
   } finally {
     await limitWorkers(undefined);

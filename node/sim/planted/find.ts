@@ -114,7 +114,7 @@ function firstSeed(): number {
 function isTheBug({ request }: Finding): boolean {
   const isWell = !isFailure(runRequest(request), request.faulty);
   if (!isWell)
-    console.log(`seed ${request.seed}, ${request.nodes} nodes: fails without any planted bug`);
+    console.error(`seed ${request.seed}, ${request.nodes} nodes: fails without any planted bug`);
   return isWell;
 }
 
@@ -137,7 +137,7 @@ async function runTrial(trial: Trial): Promise<TrialResult> {
 
 function tell({ name, runs, cpuSeconds, found }: Search): void {
   const what = found === undefined ? "not yet" : `${found.outcome}: ${found.reason}`;
-  console.log(`${cpuSeconds.toFixed(1)} s, ${runs} runs: ${name}: ${what}`);
+  console.error(`${cpuSeconds.toFixed(1)} s, ${runs} runs: ${name}: ${what}`);
 }
 
 function load(path: string | undefined): Map<string, Search> {
