@@ -2,36 +2,48 @@ import { defineConfig } from "vitest/config";
 
 // One project a level (docs/adr/0002): what a level needs is known before it runs. A test's timeout
 // tells a hang, never a slow machine: each is many times what its slowest test takes.
-// Unit tests share a process and its modules with other files, in no certain order: loading all anew for
-// each file was 40 % of their time. Nothing in them may change what is global.
-const project = (name: string, include: string[], testTimeout: number, isUnit = false) => ({
+// Unit and integration tests share a process and its modules with other files, in no certain order: loading all
+// anew for each file was 40 % of their time. Nothing in them may change what is global.
+const SHARED = { isolate: false };
+const ALONE = { fileParallelism: false, maxWorkers: 1 };
+
+const project = (
+  name: string,
+  include: string[],
+  testTimeout: number,
+  options: object = ALONE,
+) => ({
   extends: true as const,
-  test: {
-    name,
-    include,
-    testTimeout,
-    hookTimeout: testTimeout,
-    ...(isUnit ? { isolate: false } : { fileParallelism: false, maxWorkers: 1 }),
-  },
+  test: { name, include, testTimeout, hookTimeout: testTimeout, ...options },
 });
+
+/** Rooms whose tests run networks of nodes, the operator on a fake API server, or real disks and sockets. */
+const INTEGRATION = [
+  "node/sim/**/*.test.ts",
+  "node/src/{adapters,cli,devnet,driver,faults}/**/*.test.ts",
+  "operator/src/{chaos,plugin,reconcile}/**/*.test.ts",
+];
 
 export default defineConfig({
   test: {
     // All cores: by default one is left idle, which is half of a small machine.
     maxWorkers: "100%",
+    // Node runs the sources itself, as in production. Vite's runner costs a getter call for each use of an import.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
     expect: { poll: { timeout: 60_000 } },
     projects: [
       project(
         "unit",
         [
           "scripts/**/*.test.ts",
-          "node/{src,sim,test,mutation}/**/*.test.ts",
+          "node/{src,test,mutation}/**/*.test.ts",
           "operator/{src,test}/**/*.test.ts",
           "e2e/{bench,scenarios,tools}/**/*.test.ts",
         ],
         180_000,
-        true,
+        { ...SHARED, exclude: INTEGRATION },
       ),
+      project("integration", INTEGRATION, 180_000, SHARED),
       project("process", ["e2e/process/**/*.test.ts"], 300_000),
       project("image", ["e2e/image/**/*.test.ts"], 600_000),
       project("cluster", ["e2e/cluster/**/*.test.ts"], 900_000),

@@ -163,6 +163,7 @@ const LEVELS: Readonly<Record<string, readonly Level[]>> = {
   check: CHECK,
   all: [
     ...CHECK,
+    vitest("integration"),
     vitest("process"),
     // What an interrupted run left behind may be of another recipe.
     cluster("down"),
