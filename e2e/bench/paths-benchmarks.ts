@@ -85,14 +85,14 @@ const STEPS = [
   "network: waiting",
 ];
 
-/** Sends SIGINT to all processes of a start as soon as it prints `step`, as Ctrl-C does. */
-const interruptedAt = (step: string): string => `rm -f /tmp/start.log; bash -mc '
-  npm start > /tmp/start.log 2>&1 &
+/** Sends SIGINT to all processes of a start as soon as it prints `step`, as Ctrl-C does. The start must end by it. */
+const interruptedAt = (step: string): string => `rm -f /tmp/start.log; bash -c '
+  setsid env --default-signal=INT npm start > /tmp/start.log 2>&1 &
   until grep -qs "==> ${step}" /tmp/start.log; do
     kill -0 $! || { cat /tmp/start.log; exit 1; }
     sleep 0.5
   done
-  kill -INT -- -$!; wait $!; true'`;
+  kill -INT -- -$! && ! wait $!'`;
 
 const measureMishaps = (say: Say): Promise<Measurement> =>
   onMachine("containerd", async (machine, checkOut) => {
