@@ -49,6 +49,8 @@ export const NETWORK_CONDITIONS = {
       ...SUSPENSION,
       MemberFailing:
         "A member does not serve, or a validator does not sign, for half a minute. The others go on.",
+      LatencyNotSet:
+        "Setting spec.latency in a validator has failed for a minute. The message says why.",
       ...UPGRADE_FAULTS,
     },
   },

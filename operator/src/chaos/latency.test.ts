@@ -32,7 +32,7 @@ it("does not accept a region that the preset does not have", () => {
   );
 });
 
-it("tries a member that fails at most nine times in ten minutes", async () => {
+async function failingBench(): Promise<OperatorBench> {
   const bench = await OperatorBench.start();
   onTestFinished(() => bench.close());
   const status = bench.cluster.status.bind(bench.cluster);
@@ -44,9 +44,30 @@ it("tries a member that fails at most nine times in ten minutes", async () => {
   bench.applyNetwork({ spec: { chain: { id: "demo-1", profile: "Testnet", genesis } } });
   await bench.converge();
   bench.forbid("get", /demo-chaos/);
+  return bench;
+}
+
+it("tries a member that fails at most nine times in ten minutes", async () => {
+  const bench = await failingBench();
   for (let i = 0; i < 200; i++) {
     await bench.passOf(latencyReconcile, "demo");
     await bench.pauses.advance(3_000);
   }
   expect(bench.events.filter(({ note }) => note.startsWith("val-0 did not take"))).toHaveLength(9);
+});
+
+it("is not Ready once a member has failed for a minute, until it has its rules", async () => {
+  const bench = await failingBench();
+  const readyAfter = async (ms: number) => {
+    await bench.pauses.advance(ms);
+    await bench.passOf(latencyReconcile, "demo");
+    await bench.converge();
+    return bench.condition("Ready");
+  };
+  expect(await readyAfter(0)).toMatchObject({ status: "True" });
+  expect(await readyAfter(MINUTE_MS)).toMatchObject({ status: "False", reason: "LatencyNotSet" });
+  expect((await readyAfter(0)).message).toContain("val-0 did not take spec.latency");
+  Reflect.deleteProperty(bench.cluster, "status"); // the members list no old rule any more
+  await bench.converge();
+  expect(await readyAfter(0)).toMatchObject({ status: "True" });
 });

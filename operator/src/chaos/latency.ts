@@ -12,7 +12,7 @@ import { hasFaultInjection } from "../desired/chaos-secret.ts";
 import { intentHash } from "../desired/intent-hash.ts";
 import { chaosSecretName } from "../desired/names.ts";
 import { adminPortOf } from "../desired/ports.ts";
-import { type Reconcile, TerminalError } from "../kube/controller.ts";
+import { type Reconcile, type ReconcileResult, TerminalError } from "../kube/controller.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { eachLimited } from "../reconcile/each-limited.ts";
@@ -74,46 +74,57 @@ function workOf(
 
 export function latencyReconcile(services: ReconcileServices): Reconcile {
   return async (key) => {
-    const regarding = services.reflectors.TimeCoinNetwork.store.get(key);
-    const parsed = parseNetwork(regarding);
-    if (regarding === undefined || !parsed.ok || !hasFaultInjection(parsed.network)) return {};
-    const { network } = parsed;
-    if (network.spec.operatorClass !== services.operatorClass || network.spec.paused) return {};
-    const work = workOf(services, key, network);
-    if (work.length === 0) return { requeueAfterMs: LOOK_MS };
-    const secret = {
-      kind: KINDS.Secret,
-      namespace: network.namespace,
-      name: chaosSecretName(network.name),
-    };
-    let read: Promise<KubeObject> | undefined;
-    const setLatency = async ({ name, nodeId, region, url, calls }: (typeof work)[number]) => {
-      try {
-        read ??= services.http.get(secret);
-        const token = atob((await read).data?.[RUNNER_FILES.token] ?? "");
-        for (const one of calls) await callAdmin({ url, nodeId, token }, one);
-        const reason = region === undefined ? "the spec has no latency" : `it stands in ${region}`;
-        services.journal.did("set the latency of a member", { network: key, member: name, reason });
-      } catch (error) {
-        const note = `${name} did not take spec.latency: ${reasonOf(error)}; tried again later`;
-        services.events.record({
-          regarding,
-          type: "Warning",
-          reason: "LatencyNotSet",
-          action: "SetLatency",
-          note,
-        });
-        throw new TerminalError(note);
-      }
-    };
-    await eachLimited(work, PARALLEL, (member) => {
-      const what = `set the latency of ${member.name} of network ${key}`;
-      const intent = `${member.uid}/${network.generation}`;
-      return services.attempts.run({ what, intent }, () => setLatency(member));
-    }).catch((error: unknown) => {
-      // The Event has told it, and the other members keep their pace.
+    try {
+      const result = await keepLatency(services, key);
+      services.latencyFailures.forget(key);
+      return result;
+    } catch (error) {
       if (!(error instanceof TerminalError)) throw error;
-    });
-    return { requeueAfterMs: LOOK_MS };
+      services.latencyFailures.note(key, error.message);
+      // The other members keep their pace.
+      return { requeueAfterMs: LOOK_MS };
+    }
   };
+}
+
+/** @throws TerminalError of the first member that did not take its rules. */
+async function keepLatency(services: ReconcileServices, key: string): Promise<ReconcileResult> {
+  const regarding = services.reflectors.TimeCoinNetwork.store.get(key);
+  const parsed = parseNetwork(regarding);
+  if (regarding === undefined || !parsed.ok || !hasFaultInjection(parsed.network)) return {};
+  const { network } = parsed;
+  if (network.spec.operatorClass !== services.operatorClass || network.spec.paused) return {};
+  const work = workOf(services, key, network);
+  if (work.length === 0) return { requeueAfterMs: LOOK_MS };
+  const secret = {
+    kind: KINDS.Secret,
+    namespace: network.namespace,
+    name: chaosSecretName(network.name),
+  };
+  let read: Promise<KubeObject> | undefined;
+  const setLatency = async ({ name, nodeId, region, url, calls }: (typeof work)[number]) => {
+    try {
+      read ??= services.http.get(secret);
+      const token = atob((await read).data?.[RUNNER_FILES.token] ?? "");
+      for (const one of calls) await callAdmin({ url, nodeId, token }, one);
+      const reason = region === undefined ? "the spec has no latency" : `it stands in ${region}`;
+      services.journal.did("set the latency of a member", { network: key, member: name, reason });
+    } catch (error) {
+      const note = `${name} did not take spec.latency: ${reasonOf(error)}; tried again later`;
+      services.events.record({
+        regarding,
+        type: "Warning",
+        reason: "LatencyNotSet",
+        action: "SetLatency",
+        note,
+      });
+      throw new TerminalError(note);
+    }
+  };
+  await eachLimited(work, PARALLEL, (member) => {
+    const what = `set the latency of ${member.name} of network ${key}`;
+    const intent = `${member.uid}/${network.generation}`;
+    return services.attempts.run({ what, intent }, () => setLatency(member));
+  });
+  return { requeueAfterMs: LOOK_MS };
 }

@@ -62,7 +62,7 @@ async function reconcileNetwork(
     refusals.isDone(act(services, gathered, { decision, object, refusals })),
   ]);
   await refusals.isDone(writeNodeStatuses(services, gathered, decision));
-  const outcome = refusals.outcomeOf(decision);
+  const outcome = services.latencyFailures.told(gathered.key, refusals.outcomeOf(decision));
   const told = services.patience.told(gathered.key, outcome, services.clock.monotonicMs());
   await writeNetworkStatus(services, gathered, { decision: told, object });
   if (acts.status === "rejected") throw acts.reason;

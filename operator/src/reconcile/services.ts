@@ -9,6 +9,7 @@ import type { GatherServices } from "./gather/gather.ts";
 import { GenesisReader } from "./gather/genesis-reader.ts";
 import { Journal } from "./journal.ts";
 import { KeyCustody } from "./key-custody.ts";
+import { LatencyFailures } from "./latency-failures.ts";
 import { Patience } from "./patience.ts";
 import { RepairPace } from "./repair-pace.ts";
 import { SpecTrial } from "./spec-trial.ts";
@@ -33,6 +34,7 @@ export interface ReconcileServices extends ServiceParts, GatherServices {
   readonly attempts: Attempts;
   readonly specTrial: SpecTrial;
   readonly patience: Patience;
+  readonly latencyFailures: LatencyFailures;
   readonly pace: RepairPace;
 }
 
@@ -59,6 +61,7 @@ export function makeServices(
     genesisReader: new GenesisReader(),
     specTrial: new SpecTrial({ http, attempts }),
     patience: new Patience(),
+    latencyFailures: new LatencyFailures(pauses),
     pace: new RepairPace(memory),
   };
 }
