@@ -120,6 +120,8 @@ export const NETWORK_CONDITIONS = {
       DataAtRisk:
         "A claim, key, genesis or TimeCoinNode was deleted under its pod. Save it first: docs/operations/recovery.md.",
       FinalityDegraded: "No blocks are decided.",
+      EvictionRefused:
+        "A disruption budget does not let the member go. `kubectl get pdb` shows which.",
       MemberCatchingUp: "The member that was replaced is not back yet.",
       MemberNotStarting: "The member that was replaced cannot start. Correct the spec.",
       ...SPEC_FAULTS,

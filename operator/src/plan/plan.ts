@@ -161,6 +161,14 @@ export function scaleRefusedBy(decision: Decision, refused: Verdict): Decision {
   return { ...decision, verdicts: { ...decision.verdicts, ScaleRefused: refused } };
 }
 
+/** The decision after an eviction that a disruption budget refused. Every other reason to wait comes first. */
+export function evictionRefusedBy(decision: Decision, message: string): Decision {
+  const { verdicts } = decision;
+  if (verdicts.DisruptionBlocked.status === "True") return decision;
+  const refused: Verdict = { status: "True", reason: "EvictionRefused", message };
+  return { ...decision, verdicts: { ...verdicts, DisruptionBlocked: refused } };
+}
+
 /** The decision after an act that the API server refused: a condition says so, in its words. */
 export function refusedBy(decision: Decision, words: string): Decision {
   const { verdicts } = decision;

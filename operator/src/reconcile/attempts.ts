@@ -69,7 +69,9 @@ export function isRefusal(error: unknown): error is KubeError | TerminalError {
   if (error instanceof TerminalError) return true;
   if (!(error instanceof KubeError) || error.status < 400) return false;
   // An API server that is in trouble has judged nothing. A webhook that is has to be told, too.
-  if (error.code === "ServerError") return error.message.includes("webhook");
+  // The eviction of a pod under two budgets is refused with a 500.
+  if (error.code === "ServerError")
+    return /webhook|more than one PodDisruptionBudget/.test(error.message);
   // An API server that has just started does not know the roles yet, and forbids everything to everybody.
   if (error.code === "Forbidden" && /RBAC: .*not found/.test(error.message)) return false;
   return !PASSING.has(error.code);

@@ -10,12 +10,17 @@ import type { Decision } from "../plan/plan.ts";
 import type { Gathered } from "./gather/gather.ts";
 import { podFactsOf } from "./gather/read.ts";
 import { readIfThere } from "./read-if-there.ts";
+import type { Refusals } from "./refusals.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
 export async function evictAsDecided(
   services: ReconcileServices,
   gathered: Gathered,
-  work: { readonly decision: Decision; readonly object: NetworkObject },
+  work: {
+    readonly decision: Decision;
+    readonly object: NetworkObject;
+    readonly refusals: Refusals;
+  },
 ): Promise<void> {
   const { evict } = work.decision;
   if (evict === undefined) return;
@@ -33,11 +38,12 @@ export async function evictAsDecided(
   } catch (error) {
     if (isNotFound(error) || isConflict(error)) return; // that pod is gone already
     if (!isBudgetRefusal(error)) throw error;
-    // Each pass tries again; that is told every half minute.
+    const note = `a disruption budget does not let ${evict.member} go now; tried again later`;
+    work.refusals.noteBudget(note);
+    // Each pass tries again; an Event tells that every half minute.
     const refused = `eviction of ${evict.podUID}`;
     if (!services.pace.isDue(refused)) return;
     services.pace.note(refused);
-    const note = `a disruption budget does not let ${evict.member} go now; tried again later`;
     services.events.record({ ...event, type: "Warning", reason: "EvictionRefused", note });
     return;
   }

@@ -15,6 +15,7 @@ const PASSING: ReadonlySet<Reason> = new Set([
   "FinalityDegraded",
   "QuorumReserve",
   "RolloutOpen",
+  "EvictionRefused",
 ]);
 
 const SOON: Verdict = { status: "False", reason: "None", message: "nothing waits for long" };

@@ -1,6 +1,7 @@
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { OperatorBench } from "../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../api/network-spec.ts";
+import { systemClock } from "../kube/clock.ts";
 
 let bench: OperatorBench;
 
@@ -85,4 +86,47 @@ it("nothing is made for a new group whose StorageClass does not exist", async ()
   await apply({});
   await apply({ fullNodes: [{ name: "rpc", replicas: 1 }] });
   expect(bench.condition("Ready").status).toBe("True");
+});
+
+const EVICTIONS = { verb: "evict", times: Number.POSITIVE_INFINITY } as const;
+
+it("a budget that refuses an eviction for a minute is told, until it gives way", async () => {
+  const details = { causes: [{ reason: "DisruptionBudget" }] };
+  bench.fake.faults.inject(EVICTIONS, {
+    type: "status",
+    status: 429,
+    reason: "TooManyRequests",
+    details,
+  });
+  await apply({ logLevel: "debug" });
+  expect(bench.condition("DisruptionBlocked").status).toBe("False");
+  const { monotonicMs } = systemClock;
+  const later = vi
+    .spyOn(systemClock, "monotonicMs")
+    .mockImplementation(() => monotonicMs() + 60_000);
+  onTestFinished(() => later.mockRestore());
+  await bench.converge();
+  expect(bench.condition("DisruptionBlocked")).toMatchObject({
+    status: "True",
+    reason: "EvictionRefused",
+  });
+  bench.fake.faults.clear();
+  await bench.settle();
+  expect(bench.condition("DisruptionBlocked").status).toBe("False");
+});
+
+it("a pod under two budgets is told, and a budget that has nobody to keep still goes", async () => {
+  const budgets = bench.names("PodDisruptionBudget");
+  const claim = ["PersistentVolumeClaim", "demo-val-3-data"] as const;
+  const whole = bench.object(...claim);
+  bench.markDeleted(...claim);
+  const message =
+    "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.";
+  bench.fake.faults.inject(EVICTIONS, { type: "status", status: 500, reason: "", message });
+  await apply({ logLevel: "debug" });
+  expect(bench.condition("Ready").message).toContain(message);
+  expect(bench.names("PodDisruptionBudget")).not.toEqual(budgets);
+  bench.change(...claim, (object) => whole ?? object);
+  await bench.converge();
+  expect(bench.names("PodDisruptionBudget")).toEqual(budgets);
 });

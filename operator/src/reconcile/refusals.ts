@@ -1,10 +1,11 @@
 /** What was refused in one pass. The pass goes on with all that does not depend on it, and a condition tells the first. */
-import { type Decision, refusedBy, scaleRefusedBy } from "../plan/plan.ts";
+import { type Decision, evictionRefusedBy, refusedBy, scaleRefusedBy } from "../plan/plan.ts";
 import { isRefusal, wordsOf } from "./attempts.ts";
 import { ScaleRefusal } from "./scaling/scale-refusal.ts";
 
 export class Refusals {
   #words: string | undefined;
+  #ofBudget: string | undefined;
   #ofScale: ScaleRefusal | undefined;
 
   /** False where the act is refused. Any other failure is thrown. */
@@ -20,8 +21,15 @@ export class Refusals {
     }
   }
 
+  /** A disruption budget has refused an eviction. */
+  noteBudget(words: string): void {
+    this.#ofBudget = words;
+  }
+
   /** What the conditions say after them. */
-  outcomeOf(decision: Decision): Decision {
+  outcomeOf(planned: Decision): Decision {
+    const decision =
+      this.#ofBudget === undefined ? planned : evictionRefusedBy(planned, this.#ofBudget);
     const told = this.#words === undefined ? decision : refusedBy(decision, this.#words);
     if (this.#ofScale === undefined) return told;
     const { reason, message } = this.#ofScale;

@@ -20,6 +20,7 @@ export type Fault =
       readonly type: "status";
       readonly status: number;
       readonly reason: string;
+      readonly message?: string;
       readonly retryAfterSeconds?: number;
       readonly details?: { readonly [field: string]: unknown };
     }
