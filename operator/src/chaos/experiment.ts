@@ -13,6 +13,7 @@ import { KINDS } from "../kube/kinds.ts";
 import { keyOf } from "../kube/store.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { experimentRefusal } from "../plan/experiments.ts";
+import { applyStatus } from "../reconcile/apply-status.ts";
 import { isRefusal, wordsOf } from "../reconcile/attempts.ts";
 import type { Reflectors } from "../reconcile/stores.ts";
 import { type ChaosServices, endRunner, followRunner, type Run, startRunner } from "./runner.ts";
@@ -56,11 +57,12 @@ export function experimentReconcile(services: ChaosServices): Reconcile {
     if (!isDeepStrictEqual(status, chaos.status)) {
       const { resourceVersion = "" } = object.metadata;
       const metadata = { name: chaos.name, namespace: chaos.namespace, resourceVersion };
-      await services.http.applyStatus(
-        KINDS.TimeCoinChaos,
-        { apiVersion: API_VERSION, kind: CHAOS_KIND, metadata, status },
-        { fieldManager: "timecoin-operator-status", force: true },
-      );
+      await applyStatus(services.http, KINDS.TimeCoinChaos, {
+        apiVersion: API_VERSION,
+        kind: CHAOS_KIND,
+        metadata,
+        status,
+      });
       announce(services, object, chaos.status, state);
     }
     return { requeueAfterMs: FOLLOW_MS };

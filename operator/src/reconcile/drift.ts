@@ -12,6 +12,7 @@ import { listIn, nodeContainerIn, objectIn, textIn } from "./gather/read.ts";
 /** Every name under which a version of the operator applies begins so. */
 const MANAGER_PREFIX = "timecoin-operator";
 export const FIELD_MANAGER = "timecoin-operator";
+export const STATUS_MANAGER = "timecoin-operator-status";
 
 export interface Drift {
   /** E.g. `spec.template.spec.containers[timed].image`; "" where the whole object was written anew. */
@@ -39,13 +40,17 @@ export const isApplied = (live: KubeObject): boolean =>
     (entry) => isJsonObject(entry) && entry["manager"] === FIELD_MANAGER,
   );
 
-/** The names under which other versions of the operator have applied the object. */
-export const formerManagersOf = (live: KubeObject | undefined): readonly string[] =>
+/** The names under which other versions of the operator have applied the object, or its status. */
+export const formerManagersOf = (
+  live: KubeObject | undefined,
+  subresource?: "status",
+): readonly string[] =>
   (live?.metadata.managedFields ?? [])
     .filter(isJsonObject)
-    .filter((entry) => entry["operation"] === "Apply" && entry["subresource"] === undefined)
+    .filter((entry) => entry["operation"] === "Apply" && entry["subresource"] === subresource)
     .map((entry) => textIn(entry, "manager"))
-    .filter((manager) => manager !== FIELD_MANAGER && manager.startsWith(MANAGER_PREFIX));
+    .filter((manager) => manager !== (subresource === "status" ? STATUS_MANAGER : FIELD_MANAGER))
+    .filter((manager) => manager.startsWith(MANAGER_PREFIX));
 
 /** The API server gives nobody the fields that say which object it is. */
 function withoutIdentity({ apiVersion: _a, kind: _k, metadata, ...rest }: Manifest): JsonMap {

@@ -228,8 +228,20 @@ describe("the field manager", () => {
     expect(bench.cluster.evicted).toEqual([]);
   });
 
-  it("of the status keeps its name, because nothing migrates it", () => {
-    const { managedFields } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};
-    expect(managedFields).toMatchObject([{ manager: "timecoin-operator-status" }]);
+  it.each([
+    ["TimeCoinNetwork", "demo", { expiresAt: "2030-01-01T00:00:00Z" }],
+    ["TimeCoinNode", "demo-val-1", { podUID: "gone" }],
+  ] as const)("takes the status of a %s over from a former name", async (kind, name, stale) => {
+    bench.applyNetwork({ spec: { suspend: true } });
+    await bench.converge();
+    const status = { ...stale, observedGeneration: 0 };
+    const metadata = { name, namespace: NAMESPACE };
+    const old = { apiVersion: "timecoin.dev/v1alpha1", kind, metadata, status };
+    const options = { fieldManager: "timecoin-operator-old", force: true };
+    await clientOf(bench.fake).applyStatus(KINDS[kind], old, options);
+    await bench.converge();
+    expect(bench.object(kind, name)?.status).toHaveProperty("conditions");
+    expect(bench.object(kind, name)?.status).not.toMatchObject(stale);
+    expect(JSON.stringify(bench.object(kind, name))).not.toContain(options.fieldManager);
   });
 });

@@ -14,12 +14,11 @@ import type { Decision } from "../plan/plan.ts";
 import { networkStatus, unjudgedStatus } from "../status/network-status.ts";
 import { HALTED, nodeStatus } from "../status/node-status.ts";
 import { networkStatusIsDue, nodeStatusIsDue, sameJson } from "../status/worth-writing.ts";
+import { applyStatus } from "./apply-status.ts";
 import { eachLimited } from "./each-limited.ts";
 import type { Gathered } from "./gather/gather.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
-/** Never renamed: a permit that a former name had written would stay for ever. */
-const STATUS_MANAGER = "timecoin-operator-status";
 const PARALLEL_WRITES = 8;
 
 export async function writeNetworkStatus(
@@ -57,11 +56,12 @@ async function putStatus(
 ): Promise<void> {
   const { name, namespace, resourceVersion } = network;
   const metadata = { name, namespace, resourceVersion };
-  await services.http.applyStatus(
-    KINDS.TimeCoinNetwork,
-    { apiVersion: API_VERSION, kind: NETWORK_KIND, metadata, status: next },
-    { fieldManager: STATUS_MANAGER, force: true },
-  );
+  await applyStatus(services.http, KINDS.TimeCoinNetwork, {
+    apiVersion: API_VERSION,
+    kind: NETWORK_KIND,
+    metadata,
+    status: next,
+  });
   announce(services, object, {
     previous: network.status.conditions ?? [],
     next: next.conditions ?? [],
@@ -120,11 +120,12 @@ export async function writeNodeStatuses(
     const what = `write the status of TimeCoinNode ${namespace}/${name}`;
     try {
       await attempts.run({ what, intent: node.metadata.uid ?? "" }, () =>
-        http.applyStatus(
-          KINDS.TimeCoinNode,
-          { apiVersion: API_VERSION, kind: NODE_KIND, metadata: { name, namespace }, status },
-          { fieldManager: STATUS_MANAGER, force: true },
-        ),
+        applyStatus(http, KINDS.TimeCoinNode, {
+          apiVersion: API_VERSION,
+          kind: NODE_KIND,
+          metadata: { name, namespace },
+          status,
+        }),
       );
     } catch (error) {
       if (isNotFound(error)) return; // it was deleted just now

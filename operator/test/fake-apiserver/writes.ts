@@ -184,7 +184,8 @@ export class Writes {
 
 /** The part of an apply that its subresource may touch. */
 function scoped(route: Route, intent: KubeObject): JsonObject {
-  if (route.subresource === "status") return { status: intent.status };
+  if (route.subresource === "status")
+    return intent.status === undefined ? {} : { status: intent.status };
   if (!hasStatus(route)) return intent;
   const { status: _, ...rest } = intent;
   return rest;
