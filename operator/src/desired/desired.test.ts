@@ -151,3 +151,42 @@ describe("first peers", () => {
     expect(firstPeersOf(genesisOf(1), only.member)).toEqual([]);
   });
 });
+
+describe("what the spec passes through to Kubernetes", () => {
+  type Scheduling = NonNullable<NonNullable<NetworkSpecInput["template"]>["scheduling"]>;
+  const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
+  const PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
+  const of = (spec: Partial<NetworkSpecInput>) => manifestsOf(networkObject({ spec }));
+  const placed = (scheduling: Scheduling) => of({ template: { scheduling } });
+  const apart = (term: object) => ({
+    affinity: { podAntiAffinity: { [REQUIRED]: [{ topologyKey: "zone", ...term }] } },
+  });
+
+  it.each<[Scheduling, Scheduling]>([
+    [{ affinity: { nodeAffinity: {}, podAffinity: { [REQUIRED]: [] } } }, {}],
+    [apart({ namespaces: [], labelSelector: { matchLabels: {} } }), apart({ labelSelector: {} })],
+    [{ tolerations: [{ key: "a", value: "" }] }, { tolerations: [{ key: "a" }] }],
+  ])("is the same without the empty values of %j", (empty, absent) => {
+    expect(placed(empty)).toEqual(placed(absent));
+  });
+
+  it("is the same without the empty values of a peer", () => {
+    const open = (podSelector: object) => {
+      const from = [{ podSelector }];
+      return of({ expose: { rpc: { from }, metrics: { from } } });
+    };
+    expect(open({ matchExpressions: [] })).toEqual(open({}));
+    expect(JSON.stringify(open({}))).toContain(',{"podSelector":{}}]');
+  });
+
+  it.each<Scheduling>([
+    apart({ labelSelector: {}, namespaceSelector: {} }),
+    apart({ labelSelector: { matchLabels: { a: "" } } }),
+    apart({ labelSelector: { matchExpressions: [{ key: "a", operator: "In", values: [""] }] } }),
+    { nodeSelector: { a: "" } },
+    { affinity: { nodeAffinity: { [REQUIRED]: { nodeSelectorTerms: [{}] } } } },
+    { affinity: { nodeAffinity: { [PREFERRED]: [{ weight: 1, preference: {} }] } } },
+  ])("keeps the empty values of %j, because they mean something", (scheduling) => {
+    expect(JSON.stringify(placed(scheduling))).toContain(JSON.stringify(scheduling).slice(1, -1));
+  });
+});

@@ -6,6 +6,7 @@ import type { JsonMap } from "../api/manifest.ts";
 import { roleSelector } from "./labels.ts";
 import type { MemberTemplate } from "./member-template.ts";
 import type { Member } from "./names.ts";
+import { withoutEmpty } from "./without-empty.ts";
 
 export function schedulingOf(
   network: string,
@@ -27,11 +28,3 @@ export function schedulingOf(
     })),
   });
 }
-
-const isEmpty = (value: unknown) =>
-  value === undefined ||
-  value === "" ||
-  (typeof value === "object" && value !== null && Object.keys(value).length === 0);
-
-const withoutEmpty = (fields: JsonMap): JsonMap =>
-  Object.fromEntries(Object.entries(fields).filter(([, value]) => !isEmpty(value)));

@@ -11,6 +11,7 @@ import { type BuildContext, ownedUnless } from "../context.ts";
 import { networkLabels, networkSelector, RUNS_ON_LABEL } from "../labels.ts";
 import { policyName } from "../names.ts";
 import { adminPortOf, portsOf } from "../ports.ts";
+import { withoutEmpty } from "../without-empty.ts";
 
 const OPERATOR_PODS = { matchLabels: { "app.kubernetes.io/name": "timecoin-operator" } };
 
@@ -46,7 +47,10 @@ export function networkPolicy(context: BuildContext): Manifest {
           ports: tcp(ports.p2p),
         },
         { ...rpcClients(network.spec.expose.rpc, operatorPods), ports: tcp(ports.rpc) },
-        { from: [operatorPods, ...network.spec.expose.metrics.from], ports: tcp(ports.ops) },
+        {
+          from: [operatorPods, ...network.spec.expose.metrics.from.map(withoutEmpty)],
+          ports: tcp(ports.ops),
+        },
         ...(hasFaultInjection(network) ? [experiments] : []),
       ],
     },
@@ -64,5 +68,5 @@ function rpcClients(
 ): JsonMap {
   const isShown = type !== "ClusterIP" || ingress !== undefined;
   if (isShown && from === undefined) return {};
-  return { from: [{ podSelector: {} }, operatorPods, ...(from ?? [])] };
+  return { from: [{ podSelector: {} }, operatorPods, ...(from ?? []).map(withoutEmpty)] };
 }

@@ -1,0 +1,29 @@
+/**
+ * Leaves out the empty fields of what a spec passes through to Kubernetes, at any depth. So empty and absent give one
+ * hash. What is empty and means something stays: a selector, the value of a label, and an item of a list.
+ */
+import type { JsonMap } from "../api/manifest.ts";
+
+/** An empty selector selects everything. A preference is a required field. */
+const KEPT = new Set(["labelSelector", "namespaceSelector", "podSelector", "preference"]);
+const LABELS = new Set(["matchLabels", "nodeSelector"]);
+
+export const withoutEmpty = (fields: object): JsonMap =>
+  Object.fromEntries(
+    Object.entries(fields)
+      .map(
+        ([name, value]: [string, unknown]) =>
+          [name, LABELS.has(name) ? value : cleaned(value)] as const,
+      )
+      .filter(([name, value]) => KEPT.has(name) || !isEmpty(value)),
+  );
+
+function cleaned(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(cleaned);
+  return typeof value === "object" && value !== null ? withoutEmpty(value) : value;
+}
+
+const isEmpty = (value: unknown) =>
+  value === undefined ||
+  value === "" ||
+  (typeof value === "object" && value !== null && Object.keys(value).length === 0);
