@@ -195,6 +195,8 @@ export function conditionsReference(): string {
     "",
     "Every condition of a kind is always there. `Ready` gives the first reason that keeps the network from it. Where a question does not arise, the status is Unknown and the reason NotApplicable. A turn for the worse is told once it has lasted half a minute to a minute, so that a slow machine does not page anybody; a turn for the better at once. `status.observedAt` moves at least once a minute: an older one says that no operator looks after the network, and that the rest of the status is stale.",
     "",
+    "A column of `kubectl get` only shows a field, so it cannot say that READY is stale. The column SEEN of `kubectl get tcn` is the age of `status.observedAt`. Believe the other columns only while it is under 150 s. That holds for `kubectl get tcnode` and `kubectl wait`, too. `kubectl timecoin status` says stale in words. A network of a class that no operator has ever served has no status, so READY and SEEN are empty.",
+    "",
     ...sectionsOf("TimeCoinNetwork", NETWORK_CONDITIONS),
     ...sectionsOf("TimeCoinNode", NODE_CONDITIONS),
     ...sectionsOf("TimeCoinChaos", CHAOS_CONDITIONS),

@@ -134,3 +134,12 @@ describe("quantities", () => {
     });
   });
 });
+
+it("shows the age of the heartbeat among a network's default columns", () => {
+  const network = DEFINITIONS.find(({ kind }) => kind === "TimeCoinNetwork");
+  expect(network?.columns).toContainEqual({
+    name: "Seen",
+    type: "date",
+    jsonPath: ".status.observedAt",
+  });
+});
