@@ -30,7 +30,7 @@ function genesisReadable({ genesis, network }: Facts): Verdict | undefined {
   const name = genesisName(network.name);
   return refused(
     "GenesisMismatch",
-    `ConfigMap ${name} holds no genesis of this chain: ${genesis.reason}`,
+    `ConfigMap ${name} cannot serve as the genesis of this chain: ${genesis.reason}`,
   );
 }
 

@@ -29,14 +29,14 @@ export function membersNow(
 }
 
 /**
- * The roster for a genesis that was restored without one; undefined where nobody has joined, or while the key of one
- * who has is missing. Validators of the genesis that have left are on it, and scaling takes them off again.
+ * The roster for a genesis that was restored without one; undefined where nobody has joined. It cannot be made while
+ * the key of one who has is missing. Validators of the genesis that have left are on it, and scaling takes them off again.
  */
 export async function foundRoster(
   custody: KeyCustody,
   network: TimeCoinNetwork,
   { genesis, live }: { readonly genesis: GenesisFacts; readonly live: Live },
-): Promise<Roster | undefined> {
+): Promise<Roster | { readonly keyless: string } | undefined> {
   const joined = foundBeside(genesis.validators, live, "Validator").filter(({ name }) => {
     const claim = live.claims.get(claimName(network.name, name));
     return claim?.metadata.annotations?.[SIGNS_FOR_ANNOTATION] === genesis.hash;
@@ -45,7 +45,8 @@ export async function foundRoster(
   let { roster } = genesis;
   for (const member of joined) {
     const known = await custody.identityOf(network, member);
-    if (known.state !== "Present" || known.identity.publicKey === undefined) return undefined;
+    if (known.state !== "Present" || known.identity.publicKey === undefined)
+      return { keyless: member.name };
     const { publicKey, nodeID } = known.identity;
     roster = withJoined(roster, { name: member.name, publicKey, nodeID });
   }

@@ -10,7 +10,14 @@ import type { BuildContext, OperatorSettings } from "../../desired/context.ts";
 import { type Workload, withoutPod, workloadOf } from "../../desired/desired.ts";
 import { intentOf } from "../../desired/intent-hash.ts";
 import { CONFIG_ANNOTATION } from "../../desired/labels.ts";
-import { claimName, genesisName, type Member, podName, workloadName } from "../../desired/names.ts";
+import {
+  claimName,
+  genesisName,
+  keysName,
+  type Member,
+  podName,
+  workloadName,
+} from "../../desired/names.ts";
 import { portsOf } from "../../desired/ports.ts";
 import { formatRoster } from "../../desired/roster.ts";
 import type { Clock } from "../../kube/clock.ts";
@@ -115,7 +122,11 @@ async function readGenesis(
   if (state.state !== "Present" || genesisReader.lastOf(network)?.rosterText !== undefined)
     return state;
   const roster = await foundRoster(custody, network, { genesis: state.genesis, live });
-  return roster === undefined ? state : genesisReader.read(network, object, formatRoster(roster));
+  if (roster === undefined) return state;
+  if (!("keyless" in roster)) return genesisReader.read(network, object, formatRoster(roster));
+  // With the first roster, scaling would give this member a new key and replace the pod that has the old one.
+  const reason = `it has no roster, and Secret ${keysName(network.name, roster.keyless)} of a validator that has joined is gone or damaged. Restore that Secret`;
+  return { state: "Invalid", uid: state.genesis.uid, reason };
 }
 
 interface FactSources extends Pick<GatherServices, "clock" | "operator"> {

@@ -217,3 +217,30 @@ it("a genesis that is restored from its file alone gets its roster back", async 
   expect(podUids()).toEqual(pods);
   expect(bench.condition("Ready").status).toBe("True");
 });
+
+it("a restored genesis waits for the lost key of a validator that has joined", async () => {
+  await started(4);
+  scaleTo(5);
+  await bench.settle();
+  const pods = podUids();
+  const lose = (kind: "ConfigMap" | "Secret", name: string) => {
+    const { data = {}, metadata: { labels = {} } = {} } = bench.object(kind, name) ?? {};
+    bench.remove(kind, name);
+    const metadata = { name, namespace: "chain", labels };
+    return () =>
+      bench.createForeign(kind, { apiVersion: "v1", kind, metadata, data, immutable: true });
+  };
+  const restoreGenesis = lose("ConfigMap", "demo-genesis");
+  const restoreKey = lose("Secret", "demo-val-4-keys");
+  bench.restart();
+  await restoreGenesis();
+  await bench.converge();
+  expect(podUids()).toEqual(pods);
+  expect(bench.names("Secret")).not.toContain("demo-val-4-keys");
+  expect(bench.condition("Ready").message).toContain("Secret demo-val-4-keys");
+  await restoreKey();
+  bench.later(5_000);
+  await bench.converge();
+  expect(podUids()).toEqual(pods);
+  expect(bench.condition("Ready").status).toBe("True");
+});
