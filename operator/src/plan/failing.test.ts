@@ -118,6 +118,8 @@ it.each([
   ],
   ["has only just failed", unready(10_000, "ErrImagePull"), "Ready"],
   ["gets its image", unready(MINUTE_MS, "ContainerCreating"), "Ready"],
+  ["never gets its volume", unready(10 * MINUTE_MS, "ContainerCreating"), "MemberFailing"],
+  ["catches up for long", unready(60 * MINUTE_MS), "Ready"],
   ["catches up", unready(MINUTE_MS), "Ready"],
   ["waits for its vote", idle, "Ready"],
 ])("judges a newcomer that %s", (_, change, reason) => {

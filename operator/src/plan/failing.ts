@@ -32,16 +32,20 @@ export function failures(facts: Facts, health: Health): readonly string[] {
 /** A container that crashes again and again runs in between. */
 const LOOP_RESTARTS = 2;
 
-/** A newcomer may take long to get its image and to catch up. It fails where its pod cannot run. */
+/** As long as a rollout gives a member for its image and its volume. */
+const PREPARING_MS = 600_000;
+
+/** A newcomer may take long to catch up. It fails where its pod cannot run. */
 function cannotJoin(facts: Facts, health: Health, subject: MemberFacts): boolean {
   const { standing, pod } = subject;
   if (standing !== "New" && standing !== "Registered") return false;
   if (pod?.ready === true || isStopped(facts, subject)) return false;
+  const waitedMs = facts.nowMs - failingSinceMs(facts, health, subject);
   const isOnItsWay =
     pod !== undefined &&
     pod.restarts < LOOP_RESTARTS &&
-    (pod.waiting === "" || PREPARING.has(pod.waiting));
-  return !isOnItsWay && facts.nowMs - failingSinceMs(facts, health, subject) >= PATIENCE_MS;
+    (pod.waiting === "" || (PREPARING.has(pod.waiting) && waitedMs < PREPARING_MS));
+  return !isOnItsWay && waitedMs >= PATIENCE_MS;
 }
 
 export function isFailing(facts: Facts, health: Health, subject: MemberFacts): boolean {
