@@ -56,7 +56,7 @@ export async function ensureKindCluster(
 ): Promise<KindCluster> {
   const config = kindConfig({
     workers: request.workers,
-    usesCgroupfs: request.ownPodNetwork && (await hasCgroupV1()),
+    usesCgroupfs: await hasCgroupV1(),
   });
   const key = contentKey({ config, image: request.nodeImage });
   const target = {

@@ -5,7 +5,8 @@ export interface KindShape {
   readonly workers: number;
   /**
    * Containers get their control groups without systemd. With systemd on cgroup v1, runc freezes a container to set
-   * its limits. On a busy machine that fails ("unable to freeze"), and the pod does not start.
+   * its limits. On a busy machine that fails ("unable to freeze"), and the pod does not start. The kubelet may also
+   * never start, because its control group "has some missing paths".
    */
   readonly usesCgroupfs?: boolean;
 }
