@@ -172,7 +172,7 @@ export class HeightReports {
   }
 
   /** Every report answers all of them. Otherwise a relay could hide an answer by rushing a later report. */
-  #openQuestions(): readonly bigint[] {
+  #openQuestions(): bigint[] {
     return this.#keys()
       .map((key) => this.#reports.get(key)?.question ?? NO_QUESTION)
       .filter((question) => question !== NO_QUESTION);
