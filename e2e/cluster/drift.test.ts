@@ -52,6 +52,25 @@ describe("a network that somebody edits", () => {
     expect(stdout).toContain("put back StatefulSet demo-val-0: spec.replicas was changed");
   });
 
+  it("loses a field of its status that only a former name of the operator has", async () => {
+    const { kube } = fixture();
+    const former = "timecoin-operator-former";
+    const input = JSON.stringify({
+      apiVersion: "timecoin.dev/v1alpha1",
+      kind: "TimeCoinNetwork",
+      metadata: { name: "demo" },
+      status: { expiresAt: "2030-01-01T00:00:00Z" },
+    });
+    const flags = ["--server-side", "--subresource=status", `--field-manager=${former}`];
+    const written = await kube.run(["apply", ...flags, "-o", "json", "-f", "-"], { input });
+    expect(written.stdout).toContain("expiresAt");
+    const status = await waitFor("the field is gone", WAIT_MS, async () => {
+      const now = (await network().object())?.status ?? {};
+      return "expiresAt" in now ? { waiting: `${former} has it` } : { done: now };
+    });
+    expect(status).toHaveProperty("conditions");
+  });
+
   it("replaces a pod whose image was set by hand", async () => {
     const { kube } = fixture();
     await kube.run(["set", "image", "pod/demo-val-3-0", "timed=registry.invalid/mine:1"]);
