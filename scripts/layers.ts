@@ -25,6 +25,10 @@ const DRIVER = [
   "state-sync",
 ].map((folder) => `node/src/driver/${folder}`);
 
+const OPERATOR = ["api", "desired", "plan", "kube", "reconcile"].map(
+  (folder) => `operator/src/${folder}`,
+);
+
 /** What the tooling is made of: no room of the product. */
 const TOOLING = [
   "e2e/tools/child-processes.ts",
@@ -259,11 +263,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/src/faults/fault-spec.ts",
     "node/src/types",
     "node/src/chaos/plan",
-    "operator/src/api",
-    "operator/src/desired",
-    "operator/src/plan",
-    "operator/src/kube",
-    "operator/src/reconcile",
+    ...OPERATOR,
   ],
   "operator/src": [
     "operator/src/chaos",
@@ -273,11 +273,11 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/src/adapters/log-format.ts",
   ],
   "operator/src/plugin": [
-    "operator/src/api",
-    "operator/src/desired",
-    "operator/src/plan",
-    "operator/src/reconcile",
-    "operator/src/kube",
+    "node/src/chaos/experiment-file.ts",
+    "node/src/cli/exit-codes.ts",
+    "node/src/config/whole-number.ts",
+    "node/src/devnet/stop-on-signals.ts",
+    ...OPERATOR,
     ...INNER,
   ],
   "operator/generate.ts": ["operator/src/api"],

@@ -1,8 +1,11 @@
-// TimeCoinChaos on a real cluster: from `kubectl apply` to each kind of end. One network serves all runs in turn, so
-// each of them also shows that the one before gave its permit back.
+// TimeCoinChaos on a real cluster: from `kubectl apply` or `kubectl timecoin chaos run` to each kind of end. One network
+// serves all runs in turn, so each of them also shows that the one before gave its permit back.
 
-import { gunzipSync } from "node:zlib";
-import { describe, expect, it } from "vitest";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { execa } from "execa";
+import { afterAll, describe, expect, it } from "vitest";
 import { ChaosStatusSchema } from "../../operator/src/api/chaos.ts";
 import { formatFailure } from "../tools/coded-error.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
@@ -37,6 +40,28 @@ describe("experiments on a network of four validators", () => {
       metadata: { name },
       spec: { baseline: "1s", ...spec },
     });
+
+  const folder = mkdtempSync(join(tmpdir(), "timecoin-chaos-"));
+  afterAll(() => rmSync(folder, { recursive: true }));
+  const saved = (file: string) => readFileSync(join(folder, file), "utf8");
+
+  function chaosRun(name: string, spec: object, ...flags: readonly string[]) {
+    const { cluster, namespace } = fixture().kube;
+    const file = join(folder, `${name}.yaml`);
+    writeFileSync(file, JSON.stringify({ baseline: "1s", ...spec }));
+    const target = ["--kubeconfig", cluster.kubeconfigPath, "--context", cluster.context];
+    return execa(
+      fromRoot("operator/bin/kubectl-timecoin"),
+      ["chaos", "run", file, "--out", folder, "-n", namespace, ...target, ...flags],
+      {
+        env: { KUBECTL: cluster.kubectlPath },
+        stdin: "ignore",
+        all: true,
+        reject: false,
+        timeout: 2 * WAIT_MS,
+      },
+    );
+  }
 
   const until = (name: string, what: string) =>
     kubectl("wait", `tcx/${name}`, `--for=${what}`, `--timeout=${WAIT_MS}ms`);
@@ -95,13 +120,18 @@ describe("experiments on a network of four validators", () => {
 
   it("measure the latency of the spec, can be aborted, and changed in no other way", async () => {
     await setLatency({ preset: "aws-13", regions: [{ name: "London" }, { name: "Tokyo" }] }, 1);
-    await apply("long", { steps: [step("slow", "10m", { network: { delay: "20ms" } })] });
+    const running = chaosRun("long", {
+      steps: [step("slow", "10m", { network: { delay: "20ms" } })],
+    });
+    await expect.poll(() => fixture().kube.find("tcx", "long"), { interval: 500 }).toBeDefined();
     await until("long", "jsonpath={.status.step.name}=slow");
     const patch = (spec: object) =>
       kubectl("patch", "tcx/long", "--type=merge", "-p", JSON.stringify({ spec }));
     const steps = [step("slow", "9m", { network: { delay: "20ms" } })];
     expect(await refusalOf(patch({ steps }))).toContain("only abort can be changed");
-    await patch({ abort: true });
+    running.kill("SIGINT");
+    const { exitCode, all } = await running;
+    expect(exitCode, all).toBe(2);
     const { end, injection } = await completed("long");
     expect(end).toMatch(/^Inconclusive, Aborted: the run was stopped/);
     // The table has 104 ms each way, and no machine can make that shorter.
@@ -111,14 +141,16 @@ describe("experiments on a network of four validators", () => {
 
   it("are Passed where the network bears a killed leader and a partition", async () => {
     const before = (await network().pods()).map(({ metadata }) => metadata.uid);
-    await apply("good", {
+    const { exitCode, all } = await chaosRun("twice", {
       load: { ratePerSecond: 5, conflictingPermille: 100, invalidPermille: 100 },
       steps: [
         step("crash", "6s", { target: { leader: "Current" }, process: { action: "Kill" } }),
         step("cut", "4s", { partition: {} }),
       ],
     });
-    const { end, resolved, injection } = await completed("good");
+    expect(exitCode, all).toBe(0);
+    expect(all).toContain("==> step cut, run 1");
+    const { end, resolved, injection } = await completed("twice");
     expect(end).toMatch(/^Passed, Finished/);
     expect(injection).toMatchObject([
       { during: "0 of 1" },
@@ -130,20 +162,21 @@ describe("experiments on a network of four validators", () => {
     expect(replaced.map(({ metadata }) => metadata.labels?.["timecoin.dev/member"])).toEqual(
       resolved?.[0]?.members,
     );
-    const report = await fixture().kube.find("configmap", "good-report");
-    expect(report?.data?.["junit.xml"]).toContain('failures="0" errors="0"');
-    expect(report?.data?.["chart.svg"]).toContain("</svg>");
-    const packed = report?.["binaryData"] as Record<string, string>;
-    const json = gunzipSync(Buffer.from(packed["report.json.gz"] ?? "", "base64"));
-    expect(JSON.parse(String(json))).toMatchObject({ outcome: "Passed" });
+    expect(saved("junit.xml")).toContain('failures="0" errors="0"');
+    expect(saved("chart.svg")).toContain("</svg>");
+    expect(JSON.parse(saved("report.json"))).toMatchObject({ outcome: "Passed" });
   });
 
-  it("are Failed where a service level does not hold", async () => {
+  it("are Failed where a service level does not hold, also under the name of one that Passed", async () => {
     const steps = [step("frozen", "5s", { process: { action: "Pause" } })];
-    await apply("bad", { load: { ratePerSecond: 5 }, steps, slo: { finalityP99: "1ms" } });
-    const { end, injection } = await completed("bad");
+    const spec = { load: { ratePerSecond: 5 }, steps, slo: { finalityP99: "1ms" } };
+    const { exitCode, all, stdout } = await chaosRun("twice", spec, "--replace", "--json");
+    expect(exitCode, all).toBe(1);
+    for (const json of [stdout, saved("report.json")])
+      expect(JSON.parse(json)).toMatchObject({ outcome: "Failed" });
+    const { end, injection } = await completed("twice");
     expect(end).toMatch(/^Failed, Finished: FinalityP99/);
     expect(injection).toMatchObject([{ bit: true, cleared: true }]);
-    expect((await kubectl("events", "--for=tcx/bad")).stdout).toContain("StepStarted");
+    expect((await kubectl("events", "--for=tcx/twice")).stdout).toContain("StepStarted");
   });
 });

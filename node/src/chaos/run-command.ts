@@ -2,13 +2,10 @@
 // time-cli itself stays small.
 
 import { rmSync, writeFileSync } from "node:fs";
-import { basename, join, relative, resolve } from "node:path";
-import { pathToFileURL } from "node:url";
-import { readText } from "../adapters/local-files.ts";
+import { join, relative, resolve } from "node:path";
 import { stopOnSignals } from "../devnet/stop-on-signals.ts";
-import { CodedError, orThrow, reasonOf } from "../types/errors.ts";
 import { removeDevnet, runOnDevnet } from "./devnet/run-on-devnet.ts";
-import { type Experiment, experimentOf, parseExperiment } from "./plan/parse-experiment.ts";
+import { readExperiment, reportDirectory } from "./experiment-file.ts";
 import type { Report, RunName } from "./verdict/report.ts";
 import { REPORT_FILES, reportFilesOf } from "./verdict/report-files.ts";
 
@@ -31,37 +28,12 @@ export interface ChaosRunResult {
   readonly directory: string;
 }
 
-/** `chaos-reports/leader-crash-20261222T100000123Z`: with milliseconds, as several may be started at once. */
-function reportDirectory(name: string, startedAt: string): string {
-  const time = startedAt.replaceAll(/[-:.]/g, "");
-  return join("chaos-reports", `${name}-${time}`);
-}
-
 /** The command that runs it again, as the user calls this program. */
 function replayOf({ file, validators, env }: ChaosRunOptions, seed: number): string {
   const program = env.npm_lifecycle_event === "time-cli" ? "npm run -s time-cli --" : "time-cli";
   const path = relative(".", file);
   const argument = /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
   return `${program} chaos run ${argument} --devnet --validators ${validators} --seed ${seed}`;
-}
-
-/**
- * An experiment in YAML, or in a module that exports `experiment`: the object, or a function that makes it of the seed.
- */
-async function readExperiment(file: string, seed: number | undefined): Promise<Experiment> {
-  const name = basename(file).replace(/\.\w+$/, "");
-  if (!/\.[cm]?[jt]s$/.test(file))
-    return orThrow(parseExperiment(readText(file), name), `${file}: `);
-  let value: unknown;
-  try {
-    const { experiment } = (await import(pathToFileURL(resolve(file)).href)) as {
-      readonly experiment?: unknown;
-    };
-    value = typeof experiment === "function" ? await experiment(seed ?? 1) : experiment;
-  } catch (cause) {
-    throw new CodedError("CHAOS_EXPERIMENT", `${file}: ${reasonOf(cause)}`, { cause });
-  }
-  return orThrow(experimentOf(value, name), `${file}: `);
 }
 
 /** @throws CodedError of the file, the experiment or the devnet; a verdict is never an error. */

@@ -17,6 +17,9 @@ export const EXIT_CODES = {
   },
 } as const satisfies Record<string, { number: number; meaning: string }>;
 
+/** The exit codes of a verdict. */
+export const VERDICT_CODES = { Passed: 0, Failed: 1, Inconclusive: 2 } as const;
+
 type ExitName = keyof typeof EXIT_CODES;
 
 const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {

@@ -18,6 +18,14 @@ export const PLUGIN_ERRORS = {
     "The output file cannot be made. An existing one is never overwritten.",
     "Name a new file in a directory that you may write to.",
   ),
+  PLUGIN_EXISTS: entry(
+    "An experiment of this name is there already. Nothing was started.",
+    "If it is over, --replace deletes it with its report. Otherwise wait for it, abort it, or take another name.",
+  ),
+  PLUGIN_NO_VERDICT: entry(
+    "The experiment was created, and the plugin could not follow it to its end. It may still run.",
+    "`kubectl describe tcx NAME` shows it, and `kubectl delete tcx NAME` ends it. Check that the operator runs.",
+  ),
 } as const;
 
 export class PluginError extends Error {
@@ -27,5 +35,9 @@ export class PluginError extends Error {
   constructor(code: keyof typeof PLUGIN_ERRORS, message: string) {
     super(message);
     this.code = code;
+  }
+
+  get action(): string {
+    return PLUGIN_ERRORS[this.code].action;
   }
 }

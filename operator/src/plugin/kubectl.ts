@@ -1,12 +1,19 @@
 /** The cluster as the plugin reaches it: by running kubectl. Errors: PLUGIN_KUBECTL. */
-import { spawn } from "node:child_process";
+import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
+import type { Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { PluginError } from "./errors.ts";
 
+interface Call {
+  /** For its standard input. */
+  readonly input?: string;
+  readonly timeoutMs?: number;
+}
+
 export interface Kubectl {
   /** What it prints. */
-  run(args: readonly string[]): Promise<string>;
+  run(args: readonly string[], call?: Call): Promise<string>;
   /** Lets it print to the terminal until it ends. */
   show(args: readonly string[]): Promise<void>;
   /** Lends `work` a local URL of a pod's port. No NetworkPolicy stands in the way of a forwarded port. */
@@ -25,11 +32,13 @@ export function kubectlOf({ kubeconfig, context, namespace }: Target): Kubectl {
   const flags = Object.entries({ kubeconfig, context, namespace }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}=${value}`],
   );
-  const start = (args: readonly string[], timeout?: number) => {
+  const start = (args: readonly string[], { input, timeoutMs }: Call = {}) => {
     const child = spawn(process.env["KUBECTL"] ?? "kubectl", [...flags, ...args], {
-      stdio: ["inherit", "pipe", "pipe"],
-      timeout,
-    });
+      stdio: [input === undefined ? "inherit" : "pipe", "pipe", "pipe"],
+      timeout: timeoutMs,
+    }) as ChildProcessByStdio<Writable | null, Readable, Readable>;
+    // A kubectl that ends before it has read says why itself.
+    child.stdin?.on("error", () => undefined).end(input);
     const words = text(child.stderr);
     const failure = new Promise<string | undefined>((resolve) => {
       child.once("error", ({ message }) => resolve(message));
@@ -46,8 +55,8 @@ export function kubectlOf({ kubeconfig, context, namespace }: Target): Kubectl {
     return { child, ended };
   };
   return {
-    async run(args) {
-      const { child, ended } = start(args);
+    async run(args, call) {
+      const { child, ended } = start(args, call);
       return (await Promise.all([text(child.stdout), ended()]))[0];
     },
     async show(args) {
@@ -57,7 +66,7 @@ export function kubectlOf({ kubeconfig, context, namespace }: Target): Kubectl {
     },
     async forward(pod, port, work) {
       const args = ["port-forward", "--address=127.0.0.1", `pod/${pod}`, `:${port}`];
-      const { child, ended } = start(args, FORWARD_MS);
+      const { child, ended } = start(args, { timeoutMs: FORWARD_MS });
       for await (const line of createInterface({ input: child.stdout })) {
         const [address] = /127\.0\.0\.1:\d+/.exec(line) ?? [];
         if (address !== undefined)

@@ -2,10 +2,11 @@
 import { kubectlOf } from "./kubectl.ts";
 import { runPlugin } from "./program.ts";
 
-// A reader such as `head` may end first.
+// A reader such as `head` may end first. That must not change the exit code of a verdict.
 process.stdout.on("error", ({ code }: NodeJS.ErrnoException) =>
-  process.exit(code === "EPIPE" ? 0 : 1),
+  process.exit(code === "EPIPE" ? process.exitCode : 1),
 );
+process.stderr.on("error", () => undefined);
 process.exitCode = await runPlugin(
   {
     connect: kubectlOf,

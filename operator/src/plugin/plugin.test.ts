@@ -131,6 +131,8 @@ it("reads a Secret for an export only, and overwrites no file", async () => {
 it("completes commands, options, networks and members", async () => {
   const lines = {
     res: "resume\nrestart",
+    "chaos ": "run",
+    "chaos run --r": "--replace",
     "fence --l": "--lift",
     "-n x top ": "demo",
     "logs -f demo r": "rpc-0",
@@ -138,4 +140,5 @@ it("completes commands, options, networks and members", async () => {
   for (const [line, offered] of Object.entries(lines)) {
     expect((await plugin("__complete", ...line.split(" "))).text).toBe(`${offered}\n:4\n`);
   }
+  expect((await plugin("__complete", "chaos", "run", "")).text).toBe(":0\n");
 });

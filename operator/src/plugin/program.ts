@@ -1,11 +1,16 @@
 /** The commands of `kubectl timecoin`, one row each. docs/reference/kubectl-timecoin.md is generated from them. */
+import { inspect } from "node:util";
+import { CodedError } from "@timecoin/node/types/errors";
+import { wholeNumber } from "@timecoin/node/whole-number";
 import { Command, CommanderError, Option } from "commander";
 import { MEMBER_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
 import { podName } from "../desired/names.ts";
 import { fence, hold, promote, restart, resume } from "./changes.ts";
+import { exitCodeWithoutVerdict } from "./chaos-report.ts";
+import { runChaos } from "./chaos-run.ts";
 import { completionsOf } from "./completion.ts";
 import { diagnose } from "./diagnose.ts";
-import { PLUGIN_ERRORS, PluginError } from "./errors.ts";
+import { PluginError } from "./errors.ts";
 import { exportKey, showKeys } from "./keys.ts";
 import type { Kubectl, Target } from "./kubectl.ts";
 import type { Output } from "./output.ts";
@@ -135,7 +140,44 @@ async function showLogs(
 const textOf = (lines: readonly string[]) =>
   lines.map((line) => `${line.replaceAll(/\p{Cc}/gu, " ")}\n`).join("");
 
-export function createPlugin(io: PluginIo): Command {
+const outputText = ({ value, lines }: Output, { json }: Given) =>
+  textOf(json ? [JSON.stringify(value)] : lines);
+
+function errorText(error: unknown, given: Given): string {
+  if (!(error instanceof PluginError || error instanceof CodedError))
+    return `unexpected failure: ${inspect(error)}\n`;
+  const { code, message, action } = error;
+  const lines = [`error ${code}: ${message}`, `next: ${action}`];
+  return outputText({ value: { error: { code, message, action } }, lines }, given);
+}
+
+/** No row of the table: it starts from a file, and has exit codes of its own. */
+function addChaosRun(program: Command, io: PluginIo, end: { exitCode: number }): void {
+  const command = program
+    .command("chaos")
+    .description("experiments with faults, and a verdict")
+    .command("run <file>")
+    .description(
+      "run an experiment; Ctrl-C aborts it; the exit code is 0 where it is Passed, 1 where Failed, 2 where Inconclusive",
+    )
+    .option("--seed <number>", "instead of the experiment's own", wholeNumber(0, 2 ** 32))
+    .option("--out <directory>", "for the report; a new one below chaos-reports if absent")
+    .option("--replace", "delete a finished experiment of the same name, with its report");
+  command.action(async (file: string) => {
+    const given = command.optsWithGlobals<Given>();
+    const say = (line: string) => io.err(textOf([`==> ${line}`]));
+    try {
+      const verdict = await runChaos(file, { ...given, kubectl: io.connect(given), say });
+      io.out(outputText(verdict, given));
+      end.exitCode = verdict.exitCode;
+    } catch (error) {
+      io.err(errorText(error, given));
+      end.exitCode = exitCodeWithoutVerdict(error);
+    }
+  });
+}
+
+export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
   const program = new Command("kubectl timecoin")
     .description("look at TimeCoin networks, and ask their operator for changes")
     .option("-n, --namespace <name>", "as for kubectl")
@@ -153,32 +195,27 @@ export function createPlugin(io: PluginIo): Command {
       const given: Given = { ...command.optsWithGlobals(), member };
       const output = await run(await viewOf(io.connect(given), network), given);
       if (output === undefined) return;
-      io.out(textOf(given.json ? [JSON.stringify(output.value)] : output.lines));
+      io.out(outputText(output, given));
     });
   }
+  addChaosRun(program, io, end);
   return program;
 }
 
 /** Runs a command line; its exit code. */
 export async function runPlugin(io: PluginIo, args: readonly string[]): Promise<number> {
-  const program = createPlugin(io);
+  const end = { exitCode: 0 };
+  const program = createPlugin(io, end);
   try {
     if (args[0] === "__complete") {
-      // The last line tells the shell to offer no file names.
-      io.out(textOf([...(await completionsOf(program, args.slice(1), io.connect)), ":4"]));
+      const offered = await completionsOf(program, args.slice(1), io.connect);
+      // The last line tells the shell whether to offer file names.
+      io.out(textOf(offered === undefined ? [":0"] : [...offered, ":4"]));
     } else await program.parseAsync(args, { from: "user" });
-    return 0;
+    return end.exitCode;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
-    if (!(error instanceof PluginError)) throw error;
-    const { code, message } = error;
-    const { action } = PLUGIN_ERRORS[code];
-    const json = JSON.stringify({ error: { code, message, action } });
-    io.err(
-      textOf(
-        program.opts<Given>().json ? [json] : [`error ${code}: ${message}`, `next: ${action}`],
-      ),
-    );
+    io.err(errorText(error, program.opts()));
     return 1;
   }
 }

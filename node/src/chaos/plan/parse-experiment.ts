@@ -11,16 +11,25 @@ const ObjectName = z
   .max(253)
   .regex(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, "must be lowercase letters, digits, dashes and dots");
 
+const Metadata = z.object({
+  name: ObjectName,
+  namespace: z.string().optional(),
+  labels: z.unknown().optional(),
+  annotations: z.unknown().optional(),
+});
+
 const KubernetesObject = z.object({
   apiVersion: z.literal("timecoin.dev/v1alpha1"),
   kind: z.literal("TimeCoinChaos"),
-  metadata: z.object({ name: ObjectName }),
+  metadata: Metadata,
   spec: z.unknown(),
 });
 
 export interface Experiment {
   readonly name: string;
   readonly spec: ExperimentSpec;
+  /** For a cluster: without defaults, and with durations as text. */
+  readonly written: { readonly metadata: z.output<typeof Metadata>; readonly spec: object };
 }
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
@@ -30,9 +39,14 @@ export function experimentOf(value: unknown, name: string): Result<Experiment> {
   const isWhole = isObject(value) && "kind" in value;
   const whole = isWhole ? KubernetesObject.safeParse(value) : undefined;
   if (whole?.success === false) return fail("CHAOS_EXPERIMENT", faultsOf(whole.error));
-  const spec = ExperimentSpec.safeParse(whole === undefined ? value : whole.data.spec);
-  if (!spec.success) return fail("CHAOS_EXPERIMENT", faultsOf(spec.error));
-  return ok({ name: whole?.data.metadata.name ?? name, spec: spec.data });
+  const { metadata, spec } = whole?.data ?? { metadata: { name }, spec: value };
+  const parsed = ExperimentSpec.safeParse(spec);
+  if (!parsed.success) return fail("CHAOS_EXPERIMENT", faultsOf(parsed.error));
+  return ok({
+    name: metadata.name,
+    spec: parsed.data,
+    written: { metadata, spec: spec as object },
+  });
 }
 
 /** The same from YAML. */

@@ -6,14 +6,12 @@ import { wholeNumber } from "../../config/whole-number.ts";
 import { CodedError } from "../../types/errors.ts";
 import type { CliIo } from "../cli-io.ts";
 import { CommandEnd } from "../command-end.ts";
+import { VERDICT_CODES } from "../exit-codes.ts";
 import { formatForPeople } from "../print.ts";
 import { show } from "./command-tools.ts";
 
 const MAX_DEVNET_VALIDATORS = 100;
 const MAX_SEED = 2 ** 32;
-
-/** The exit codes of a verdict. */
-const VERDICT_CODES = { Passed: 0, Failed: 1, Inconclusive: 2 } as const;
 
 interface RunOptions {
   readonly validators: number;

@@ -1,0 +1,35 @@
+// The file of an experiment, and where its report goes: the same for time-cli and for kubectl timecoin.
+
+import { basename, join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { readText } from "../adapters/local-files.ts";
+import { CodedError, orThrow, reasonOf } from "../types/errors.ts";
+import { type Experiment, experimentOf, parseExperiment } from "./plan/parse-experiment.ts";
+
+export { REPORT_FILES } from "./verdict/report-files.ts";
+export type { Experiment };
+
+/** `chaos-reports/leader-crash-20261222T100000123Z`: with milliseconds, as several may be started at once. */
+export function reportDirectory(name: string, startedAt: string): string {
+  const time = startedAt.replaceAll(/[-:.]/g, "");
+  return join("chaos-reports", `${name}-${time}`);
+}
+
+/**
+ * An experiment in YAML, or in a module that exports `experiment`: the object, or a function that makes it of the seed.
+ */
+export async function readExperiment(file: string, seed: number | undefined): Promise<Experiment> {
+  const name = basename(file).replace(/\.\w+$/, "");
+  if (!/\.[cm]?[jt]s$/.test(file))
+    return orThrow(parseExperiment(readText(file), name), `${file}: `);
+  let value: unknown;
+  try {
+    const { experiment } = (await import(pathToFileURL(resolve(file)).href)) as {
+      readonly experiment?: unknown;
+    };
+    value = typeof experiment === "function" ? await experiment(seed ?? 1) : experiment;
+  } catch (cause) {
+    throw new CodedError("CHAOS_EXPERIMENT", `${file}: ${reasonOf(cause)}`, { cause });
+  }
+  return orThrow(experimentOf(value, name), `${file}: `);
+}

@@ -1,0 +1,75 @@
+/** The end of `chaos run`: files, words and exit codes, as `time-cli chaos run` has them. */
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { REPORT_FILES, reportDirectory } from "@timecoin/node/chaos-file";
+import { EXIT_CODES, exitCodeOf, VERDICT_CODES } from "@timecoin/node/cli-exit-codes";
+import { CodedError, reasonOf } from "@timecoin/node/types/errors";
+import type { TimeCoinChaos } from "../api/chaos.ts";
+import type { KubeObject } from "../kube/types.ts";
+import { PluginError } from "./errors.ts";
+import type { Kubectl } from "./kubectl.ts";
+import { columns } from "./output.ts";
+import { conditionIn } from "./view.ts";
+
+function onDisk(work: () => void): void {
+  try {
+    work();
+  } catch (cause) {
+    throw new CodedError("CLI_FILE", reasonOf(cause), { cause });
+  }
+}
+
+/** A file that was too large for the ConfigMap has left a note. */
+const FILES = REPORT_FILES.flatMap((file) => [file, `${file}.omitted`]);
+
+/** The report of an earlier run must not stand for this one, should it have none. */
+export function clearReport(directory: string): void {
+  for (const file of FILES) onDisk(() => rmSync(join(directory, file), { force: true }));
+}
+
+/** The folder of the report; null where the run has none. */
+export async function saveReport(
+  kubectl: Kubectl,
+  { name, namespace, uid, status }: TimeCoinChaos,
+  out = reportDirectory(name, new Date().toISOString()),
+): Promise<string | null> {
+  if (status.reportRef === undefined) return null;
+  const args = ["get", "configmaps", status.reportRef.configMap, `--namespace=${namespace}`];
+  const report = JSON.parse(await kubectl.run([...args, "--output=json"])) as KubeObject;
+  if (report.metadata.ownerReferences?.[0]?.uid !== uid)
+    throw new PluginError("PLUGIN_NO_VERDICT", `the report of ${name} is of another run`);
+  const stored: Record<string, string> = Object.assign({}, report.data, report["binaryData"]);
+  onDisk(() => mkdirSync(out, { recursive: true }));
+  for (const file of FILES) {
+    const packed = stored[`${file}.gz`];
+    const content = packed === undefined ? stored[file] : gunzipSync(Buffer.from(packed, "base64"));
+    if (content !== undefined) onDisk(() => writeFileSync(join(out, file), content));
+  }
+  return resolve(out);
+}
+
+export function showVerdict({ name, spec, status }: TimeCoinChaos, directory: string | null) {
+  const { verdict: outcome = "Inconclusive", checks = [] } = status;
+  const reasons = outcome === "Passed" ? [] : [conditionIn(status, "Passed")?.message];
+  const rows = checks.map((check) => [check.name, check.result, check.observed, check.limit]);
+  const table = columns([["check", "result", "observed", "allowed"], ...rows]);
+  return {
+    exitCode: VERDICT_CODES[outcome],
+    value: { name, seed: spec?.seed, outcome, reasons, checks, directory },
+    lines: [
+      `${name}: ${outcome}`,
+      ...reasons.map((reason) => `  ${reason}`),
+      ...(rows.length === 0 ? [] : ["", ...table, ""]),
+      `report: ${directory ?? "none"}`,
+    ],
+  };
+}
+
+/** Never 1: that says of the network that it has failed. */
+export function exitCodeWithoutVerdict(error: unknown): number {
+  if (error instanceof CodedError) return exitCodeOf(error.code);
+  const code = error instanceof PluginError ? error.code : undefined;
+  if (code === "PLUGIN_KUBECTL") return EXIT_CODES.unreachable.number;
+  return code === "PLUGIN_EXISTS" ? EXIT_CODES.refused.number : VERDICT_CODES.Inconclusive;
+}

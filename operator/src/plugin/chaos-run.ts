@@ -1,0 +1,136 @@
+/**
+ * `chaos run`: from the file of an experiment to its verdict. It always creates a new object, and follows that one by
+ * its UID. So the verdict of another run under the same name is never taken for its own.
+ */
+import { setTimeout } from "node:timers/promises";
+import { type Experiment, readExperiment } from "@timecoin/node/chaos-file";
+import { type StopSignals, stopOnSignals } from "@timecoin/node/devnet/stop-on-signals";
+import { CHAOS_KIND, type ChaosStatus, parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
+import { API_VERSION } from "../api/network.ts";
+import { KINDS } from "../kube/kinds.ts";
+import { permitMsOf } from "../plan/experiments.ts";
+import { clearReport, saveReport, showVerdict } from "./chaos-report.ts";
+import { PluginError } from "./errors.ts";
+import type { Kubectl } from "./kubectl.ts";
+import { conditionIn } from "./view.ts";
+
+const EXPERIMENTS = KINDS[CHAOS_KIND].plural;
+const ASK_EVERY_MS = 1_000;
+const CALL_MS = 30_000;
+const MAX_FAILURES = 30;
+
+export interface ChaosRun {
+  readonly kubectl: Kubectl;
+  readonly say: (line: string) => void;
+  readonly seed?: number;
+  readonly out?: string;
+  readonly replace?: true;
+}
+
+/** A verdict is never an error. */
+export async function runChaos(file: string, run: ChaosRun) {
+  if (run.out !== undefined) clearReport(run.out);
+  const experiment = await readExperiment(file, run.seed);
+  const signals = stopOnSignals();
+  try {
+    const created = await create(run, experiment);
+    run.say(`created experiment ${created.namespace}/${created.name}; Ctrl-C aborts it`);
+    const limitMs = experiment.spec.deadline + permitMsOf(experiment.spec);
+    const chaos = await follow(run, created, { ...signals, endMs: performance.now() + limitMs });
+    return showVerdict(chaos, await saveReport(run.kubectl, chaos, run.out));
+  } finally {
+    signals.release();
+  }
+}
+
+async function create(run: ChaosRun, { name, spec, written }: Experiment): Promise<TimeCoinChaos> {
+  const { metadata } = written;
+  const input = JSON.stringify({
+    apiVersion: API_VERSION,
+    kind: CHAOS_KIND,
+    metadata,
+    spec: { ...written.spec, seed: run.seed ?? spec.seed },
+  });
+  const send = () => run.kubectl.run(["create", "--filename=-", "--output=json"], { input });
+  const answer = await send().catch(async (error: unknown) => {
+    if (!String(error).includes("(AlreadyExists)")) throw error;
+    await deleteEarlier(run, metadata);
+    return await send();
+  });
+  const created = parseChaos(JSON.parse(answer));
+  if (created !== undefined) return created;
+  throw new PluginError("PLUGIN_NO_VERDICT", `experiment ${name} cannot be read`);
+}
+
+interface Named {
+  readonly name: string;
+  readonly namespace?: string | undefined;
+}
+
+function call({ kubectl }: ChaosRun, verb: string, { name, namespace }: Named, flags: string[]) {
+  const where = namespace === undefined ? [] : [`--namespace=${namespace}`];
+  return kubectl.run([verb, EXPERIMENTS, name, ...flags, ...where], { timeoutMs: CALL_MS });
+}
+
+async function find(run: ChaosRun, named: Named): Promise<TimeCoinChaos | undefined> {
+  const text = await call(run, "get", named, ["--ignore-not-found", "--output=json"]);
+  return text.trim() === "" ? undefined : parseChaos(JSON.parse(text));
+}
+
+async function deleteEarlier(run: ChaosRun, named: Named): Promise<void> {
+  const earlier = await find(run, named);
+  if (earlier?.status.verdict === undefined)
+    throw new PluginError("PLUGIN_EXISTS", `experiment ${named.name} exists, and is not over`);
+  const { name, namespace, uid } = earlier;
+  if (!run.replace) throw new PluginError("PLUGIN_EXISTS", `experiment ${name} has run before`);
+  // Only a raw call takes a precondition. Somebody else may have begun a run meanwhile.
+  const path = `/apis/${API_VERSION}/namespaces/${namespace}/${EXPERIMENTS}/${name}`;
+  const input = JSON.stringify({ apiVersion: "v1", kind: "DeleteOptions", preconditions: { uid } });
+  await run.kubectl.run(["delete", `--raw=${path}`, "--filename=-"], { input });
+  run.say(`deleted the earlier experiment ${name} with its report`);
+}
+
+async function follow(
+  run: ChaosRun,
+  { name, namespace, uid }: TimeCoinChaos,
+  { stop, now, endMs }: StopSignals & { readonly endMs: number },
+): Promise<TimeCoinChaos> {
+  const lost = (why: string) => new PluginError("PLUGIN_NO_VERDICT", `experiment ${name} ${why}`);
+  const abort = JSON.stringify({ metadata: { uid }, spec: { abort: true } });
+  let said: readonly string[] = [];
+  let failures = 0;
+  while (performance.now() < endMs) {
+    try {
+      const chaos = await find(run, { name, namespace });
+      if (chaos?.uid !== uid) throw lost("was deleted or replaced, or cannot be read");
+      const lines = progressOf(chaos.status);
+      for (const line of lines) if (!said.includes(line)) run.say(line);
+      said = lines;
+      if (chaos.status.verdict !== undefined) return chaos;
+      if (stop.aborted && chaos.spec?.abort !== true) {
+        await call(run, "patch", chaos, ["--type=merge", `--patch=${abort}`]);
+        run.say("aborting: the faults end, and the report follows; Ctrl-C again stops waiting");
+      }
+      failures = 0;
+    } catch (error) {
+      // The API server may be away for a moment, and Ctrl-C also ends the kubectl that runs just then.
+      if (!(error instanceof PluginError) || error.code !== "PLUGIN_KUBECTL") throw error;
+      if (++failures === MAX_FAILURES) throw lost(`is out of reach: ${error.message}`);
+      if (failures === 1) run.say(`${error.message}; trying again`);
+    }
+    if (now.aborted) throw lost("was left before its verdict");
+    await setTimeout(ASK_EVERY_MS);
+  }
+  throw lost("has no verdict long after its deadline");
+}
+
+function progressOf(status: ChaosStatus): readonly string[] {
+  const complete = conditionIn(status, "Complete");
+  if (complete === undefined) return ["waiting for the operator"];
+  const state = `${complete.reason}: ${complete.message}`;
+  const faults = (status.resolved ?? []).map(
+    ({ step, repetition, kind, members }) =>
+      `step ${step}, run ${repetition}: ${kind} at ${members.join(", ")}`,
+  );
+  return status.verdict === undefined ? [state, ...faults] : [...faults, state];
+}
