@@ -21,7 +21,7 @@ const project = (
 const INTEGRATION = [
   "node/sim/**/*.test.ts",
   "node/src/{adapters,cli,devnet,driver,faults}/**/*.test.ts",
-  "operator/src/{chaos,plugin,reconcile}/**/*.test.ts",
+  "operator/src/{chaos,client,plugin,reconcile}/**/*.test.ts",
 ];
 
 export default defineConfig({

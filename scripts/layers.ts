@@ -280,6 +280,8 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     ...OPERATOR,
     ...INNER,
   ],
+  "operator/src/client": ["operator/src/api", "operator/src/desired", "operator/src/kube"],
+  "operator/pack.ts": [],
   "operator/generate.ts": ["operator/src/api"],
   "operator/build.ts": [],
 
@@ -337,6 +339,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   scripts: [
     "node/src",
     "operator/generate.ts",
+    "operator/src/client",
     "operator/src/plugin",
     "operator/src/kube",
     "e2e/tools/tooling-errors.ts",

@@ -2,6 +2,7 @@
 // restart of any member, and a transaction that becomes final.
 
 import { describe, expect, it } from "vitest";
+import { type ObjectReader, waitForNetwork } from "../../operator/src/client/client.ts";
 import { Faucet } from "../tools/network/faucet.ts";
 import { KubeAccess } from "../tools/network/kube-access.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
@@ -18,6 +19,16 @@ describe("a network of four validators", () => {
   const network = () => new NetworkHandle(fixture().kube, "demo");
   let faucet: Faucet;
 
+  const api: ObjectReader = {
+    getNamespacedCustomObject: async ({ plural, name }) =>
+      JSON.parse((await fixture().kube.run(["get", plural, name, "-o", "json"])).stdout),
+    listNamespacedCustomObject: async ({ plural, labelSelector }) => ({
+      items: await fixture().kube.list(plural, labelSelector),
+    }),
+  };
+  const once = (until: "serving" | "caughtUp" | "ready") =>
+    waitForNetwork(api, { namespace: NAMESPACE, name: "demo" }, { until, timeoutMs: QUORATE_MS });
+
   it("is Quorate after kubectl apply, with all four signing", async () => {
     const { kube, product } = fixture();
     faucet = await Faucet.ensure(kube, "demo");
@@ -31,7 +42,8 @@ describe("a network of four validators", () => {
       }),
     );
     await network().waitForCondition("Quorate", "True", QUORATE_MS);
-    await network().waitForCondition("Ready", "True", QUORATE_MS);
+    await once("ready");
+    expect((await once("serving")).endpoints).toEqual({ rpc: "http://demo-rpc.life.svc:24101" });
     const statuses = await network().nodeStatuses();
     expect(statuses.size).toBe(4);
     expect(new Set([...statuses.values()].map((status) => status.genesisHash)).size).toBe(1);
@@ -74,15 +86,12 @@ describe("a network of four validators", () => {
       "-p",
       JSON.stringify({ spec: { fullNodes: [{ name: "rpc", replicas: 3 }] } }),
     ]);
-    await waitFor("seven ready nodes at one height", QUORATE_MS, async () => {
-      const statuses = [...(await network().nodeStatuses()).values()];
-      const following = statuses.filter(
-        (status) => status.sync.state === "caughtUp" && status.height > 0,
+    await once("caughtUp");
+    const following = async () =>
+      [...(await network().nodeStatuses()).values()].filter(
+        ({ sync, height }) => sync.state === "caughtUp" && height > 0,
       );
-      return following.length === 7
-        ? { done: undefined }
-        : { waiting: `${following.length} of 7 follow` };
-    });
+    await expect.poll(following).toHaveLength(7);
     const after = await network().lives();
     expect(Object.keys(after)).toHaveLength(7);
     expect(after).toEqual(expect.objectContaining(before));

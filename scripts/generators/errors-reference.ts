@@ -3,6 +3,7 @@
 import { TOOLING_ERRORS } from "../../e2e/tools/tooling-errors.ts";
 import type { ErrorEntry } from "../../node/src/types/errors/error-entry.ts";
 import { ERRORS } from "../../node/src/types/errors.ts";
+import { CLIENT_ERRORS } from "../../operator/src/client/client.ts";
 import { KUBE_ERRORS } from "../../operator/src/kube/errors.ts";
 import { PLUGIN_ERRORS } from "../../operator/src/plugin/errors.ts";
 import { code, pageHead, table } from "./markdown.ts";
@@ -22,7 +23,12 @@ const SECTIONS: readonly (readonly [string, string, Readonly<Record<string, Erro
     "Calls to the Kubernetes API: in the operator's log (`err.code`, `err.action`) and in the Event `ReconcileFailed`.",
     KUBE_ERRORS,
   ],
-  ["Plugin", "`kubectl timecoin`.", PLUGIN_ERRORS],
+  [
+    "Plugin",
+    "`kubectl timecoin`. For its files, `chaos run` gives the codes of the node.",
+    PLUGIN_ERRORS,
+  ],
+  ["Client", "`@timecoin/client`.", CLIENT_ERRORS],
   [
     "Tooling",
     "`npm start`, `npm run down` and the cluster behind them. A failure may name the next step more exactly.",
@@ -38,6 +44,6 @@ export function errorsReference(): string {
     return `## ${title}\n\n${where}\n\n${table(["code", "meaning", "next step"], rows)}\n`;
   });
   const source =
-    "node/src/types/errors.ts, operator/src/kube/errors.ts, operator/src/plugin/errors.ts and e2e/tools/tooling-errors.ts";
+    "node/src/types/errors.ts, operator/src/kube/errors.ts, operator/src/plugin/errors.ts, operator/src/client/client.ts and e2e/tools/tooling-errors.ts";
   return [pageHead("Error codes", source, INTRO), ...sections].join("\n");
 }

@@ -1,5 +1,6 @@
 /** A network and its members as the operator has reported them: what every command starts from. */
 import type { Condition } from "../api/condition.ts";
+import { isFresh } from "../api/heartbeat.ts";
 import { NETWORK_KIND, parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
 import { type NodeRole, NodeSpecSchema, type NodeStatus, parseNode } from "../api/node.ts";
 import { NETWORK_LABEL } from "../desired/labels.ts";
@@ -67,14 +68,11 @@ export const conditionIn = (
   type: string,
 ): Condition | undefined => status?.conditions?.find((each) => each.type === type);
 
-/** The operator writes the status once a minute. */
-const STALE_MS = 150_000;
-
 /** Why the status may not be believed. */
 export function warningsOf({ status, generation }: TimeCoinNetwork): readonly string[] {
   const { observedAt, observedGeneration } = status;
   if (observedAt === undefined) return ["warning: no operator has looked at this network yet"];
-  if (Date.now() - Date.parse(observedAt) > STALE_MS) {
+  if (!isFresh(observedAt, Date.now())) {
     return [
       `warning: the status is stale: no operator has judged this network since ${observedAt}`,
     ];

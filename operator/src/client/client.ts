@@ -1,0 +1,160 @@
+/**
+ * What a program asks of a network: is it serving, caught up, ready? It only reads what the operator has reported.
+ * The package has the types of this file alone, so no export may name a type of another file.
+ */
+import { setTimeout } from "node:timers/promises";
+import { isFresh } from "../api/heartbeat.ts";
+import type { NetworkSpecInput } from "../api/network-spec.ts";
+import type { NetworkStatus } from "../api/network-status.ts";
+import type { NodeRole, NodeStatus } from "../api/node.ts";
+import { NETWORK_LABEL } from "../desired/labels.ts";
+import { KINDS } from "../kube/kinds.ts";
+import type { KubeObject } from "../kube/types.ts";
+
+const ASK_EVERY_MS = 1_000;
+
+export const CLIENT_ERRORS = {
+  CLIENT_READ: {
+    meaning: "The network or its members could not be read. The message says why.",
+    action:
+      "Check the name and the namespace. The client needs `get` on timecoinnetworks and `list` on timecoinnodes.",
+  },
+  CLIENT_TIMEOUT: {
+    meaning: "The network did not reach the state in time. The message has the last reason.",
+    action: "`kubectl timecoin status NETWORK` shows what it waits for.",
+  },
+};
+
+export class ClientError extends Error {
+  override readonly name = "ClientError";
+  readonly code: keyof typeof CLIENT_ERRORS;
+  /** The next step. */
+  readonly action: string;
+
+  constructor(code: keyof typeof CLIENT_ERRORS, message: string, cause?: unknown) {
+    super(message, { cause });
+    this.code = code;
+    this.action = CLIENT_ERRORS[code].action;
+  }
+}
+
+type Collection = Record<"group" | "version" | "plural" | "namespace", string>;
+
+/** The CustomObjectsApi of `@kubernetes/client-node` is one. */
+export interface ObjectReader {
+  getNamespacedCustomObject(request: Collection & { name: string }): Promise<unknown>;
+  listNamespacedCustomObject(request: Collection & { labelSelector: string }): Promise<unknown>;
+}
+
+export interface NetworkRef {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export interface NetworkState {
+  /** A member behind the RPC Service answers. The chain may stand still. */
+  readonly serving: boolean;
+  /** As many members as the spec asks for answer, and are level with their peers. */
+  readonly caughtUp: boolean;
+  /** The condition Ready: blocks are decided, and no member has been failing for long. */
+  readonly ready: boolean;
+  /** The status cannot be believed. The three above are false then. */
+  readonly stale: boolean;
+  /** Why, for people. */
+  readonly message: string;
+  /** URLs of JSON-RPC. Undefined before the genesis, and while the status is stale. */
+  readonly endpoints: { readonly rpc: string; readonly ingress?: string | undefined } | undefined;
+}
+
+/** The API server has checked these against the CRDs. */
+interface Network extends Pick<KubeObject, "metadata"> {
+  readonly spec: NetworkSpecInput;
+  readonly status?: NetworkStatus;
+}
+
+interface Member extends Pick<KubeObject, "metadata"> {
+  readonly spec: { readonly member: string; readonly role: NodeRole };
+  readonly status?: NodeStatus;
+}
+
+/** The state now. Errors: CLIENT_READ, also where there is no such network. */
+export async function readNetwork(
+  api: ObjectReader,
+  { namespace, name }: NetworkRef,
+): Promise<NetworkState> {
+  const labelSelector = `${NETWORK_LABEL}=${name}`;
+  const [network, members] = await Promise.all([
+    api.getNamespacedCustomObject({ ...KINDS.TimeCoinNetwork, namespace, name }),
+    // The counts in the network's status may be a minute old. A member's status is written when it turns.
+    api.listNamespacedCustomObject({ ...KINDS.TimeCoinNode, namespace, labelSelector }),
+  ]).catch((cause: unknown) => {
+    throw new ClientError("CLIENT_READ", `network ${namespace}/${name}: ${String(cause)}`, cause);
+  });
+  return stateOf(network as Network, (members as { items: Member[] }).items);
+}
+
+/** Reads once a second, also after a read has failed. Errors: CLIENT_TIMEOUT. */
+export async function waitForNetwork(
+  api: ObjectReader,
+  network: NetworkRef,
+  {
+    until,
+    timeoutMs,
+  }: { readonly until: "serving" | "caughtUp" | "ready"; readonly timeoutMs: number },
+): Promise<NetworkState> {
+  const signal = AbortSignal.timeout(timeoutMs);
+  const timeUp = new Promise<undefined>((resolve) =>
+    signal.addEventListener("abort", () => resolve(undefined)),
+  );
+  let reason = "the API server does not answer";
+  while (!signal.aborted) {
+    try {
+      const state = await Promise.race([readNetwork(api, network), timeUp]);
+      if (state?.[until]) return state;
+      reason = state?.message ?? reason;
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error;
+      reason = error.message;
+    }
+    await Promise.race([setTimeout(ASK_EVERY_MS), timeUp]);
+  }
+  const message = `network ${network.name} is not ${until} after ${timeoutMs} ms: ${reason}`;
+  throw new ClientError("CLIENT_TIMEOUT", message);
+}
+
+function whyStale({ metadata, status }: Network): string | undefined {
+  if (metadata.deletionTimestamp !== undefined) return "it is being deleted";
+  if (status?.observedAt === undefined) return "no operator has judged it yet";
+  if (!isFresh(status.observedAt, Date.now())) return `its status is of ${status.observedAt}`;
+  if (status.observedGeneration !== metadata.generation) return "its status is of an earlier spec";
+  return undefined;
+}
+
+const readyOf = ({ status }: Network | Member) =>
+  status?.conditions?.find(({ type }) => type === "Ready");
+
+function stateOf(network: Network, members: readonly Member[]): NetworkState {
+  const why = whyStale(network);
+  if (why !== undefined) {
+    const nothing = { serving: false, caughtUp: false, ready: false, endpoints: undefined };
+    return { ...nothing, stale: true, message: why };
+  }
+  const { groups = [], endpoints } = network.status ?? {};
+  const level = members
+    .filter(({ metadata }) => metadata.ownerReferences?.[0]?.uid === network.metadata.uid)
+    .filter((member) => readyOf(member)?.status === "True")
+    .map(({ spec }) => spec);
+  const behind = groups.flatMap(({ name, desired }) => {
+    const { length } = level.filter(({ member }) => member.replace(/-\d+$/, "") === name);
+    return length < desired ? [`${length} of ${desired} in group ${name} are caught up`] : [];
+  });
+  const allServe = network.spec.expose?.rpc?.servedBy !== "FullNodes";
+  return {
+    serving: endpoints !== undefined && level.some(({ role }) => allServe || role === "FullNode"),
+    caughtUp: level.length > 0 && behind.length === 0,
+    ready: readyOf(network)?.status === "True",
+    stale: false,
+    message: [readyOf(network)?.message, ...behind].join("; "),
+    endpoints,
+  };
+}

@@ -1,0 +1,28 @@
+// The plugin as krew installs it: checked, unpacked outside the checkout, and started through a link.
+import { execFileSync, spawnSync } from "node:child_process";
+import { hash } from "node:crypto";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, dirname, join, resolve } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { parse } from "yaml";
+
+it("runs from the archive that its manifest names", () => {
+  const cwd = mkdtempSync(join(tmpdir(), "timecoin-krew-"));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const pack = ["operator/pack.ts", "plugin", "--base-url", "https://example.org/v/", "--out", cwd];
+  execFileSync(process.execPath, pack);
+  const { spec } = parse(readFileSync(join(cwd, "timecoin.yaml"), "utf8"));
+  const [{ uri, sha256, bin }] = spec.platforms as [Record<"uri" | "sha256" | "bin", string>];
+  expect(dirname(uri)).toBe("https://example.org/v");
+  expect(hash("sha256", readFileSync(join(cwd, basename(uri))))).toBe(sha256);
+
+  execFileSync("tar", ["-xzf", basename(uri)], { cwd });
+  symlinkSync(bin, join(cwd, "link"));
+  const env = { PATH: `${dirname(process.execPath)}:${process.env["PATH"]}`, KUBECTL: "false" };
+  const run = (program: string, ...args: string[]) =>
+    spawnSync(join(cwd, program), args, { cwd, env, encoding: "utf8" });
+  expect(run("kubectl_complete-timecoin", "sta").stdout).toBe("status\n:4\n");
+  const { status, stderr } = run("link", "chaos", "run", resolve("e2e/scenarios/ring.yaml"));
+  expect([status, stderr]).toEqual([4, expect.stringContaining("PLUGIN_KUBECTL: kubectl create")]);
+});
