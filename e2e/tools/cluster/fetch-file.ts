@@ -1,8 +1,6 @@
 // Fetches one address into a file: `node fetch-file.ts ADDRESS FILE`. It is a program of its own because
 // Node reads proxies and certificate authorities at its start only. Started by download.ts.
-import { createWriteStream } from "node:fs";
-import { Readable } from "node:stream";
-import { pipeline } from "node:stream/promises";
+import { writeFileSync } from "node:fs";
 
 const [address = "", path = ""] = process.argv.slice(2);
 
@@ -14,10 +12,11 @@ function wordsOf(error: unknown): string {
 
 try {
   const response = await fetch(address);
-  if (!response.ok || response.body === null) {
+  if (!response.ok) {
     throw new Error(`the server answers ${response.status} ${response.statusText}`);
   }
-  await pipeline(Readable.fromWeb(response.body), createWriteStream(path));
+  // Not as a stream: Node's fetch crashes if the server closes the connection while the disk holds the stream back.
+  writeFileSync(path, await response.bytes());
 } catch (error) {
   console.error(wordsOf(error));
   process.exitCode = 1;
