@@ -7,7 +7,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import { kubectl } from "../cluster/kubectl.ts";
 import type { Progress } from "../progress.ts";
 import { run } from "../run-command.ts";
-import { fromRoot, nodeImage, operatorImage } from "./product-images.ts";
+import { fromRoot, nodeImage, operatorImage, type ProductImage } from "./product-images.ts";
 
 export const OPERATOR_NAMESPACE = "timecoin-system";
 
@@ -23,15 +23,18 @@ export async function installOperator(
   progress: Progress,
   checkout: string = fromRoot(),
 ): Promise<InstalledProduct> {
-  const node = nodeImage();
-  const operator = operatorImage(checkout);
-  await cluster.buildImage(node.spec);
-  await cluster.buildImage(operator.spec);
-  const nodeName = await cluster.loadImage(node.spec.image);
-  const operatorName = await cluster.loadImage(operator.spec.image);
+  const provide = async ({ spec }: ProductImage): Promise<string> => {
+    await cluster.buildImage(spec);
+    return await cluster.loadImage(spec.image);
+  };
+  const provideBoth = async () =>
+    [await provide(nodeImage()), await provide(operatorImage(checkout))] as const;
   const helm = async (chart: string, args: readonly string[]) =>
     await installChart({ cluster, progress }, join(checkout, "charts", chart), args);
-  await helm("timecoin-crds", []);
+  const [, [nodeName, operatorName]] = await Promise.all([
+    helm("timecoin-crds", []),
+    provideBoth(),
+  ]);
   const image = splitImage(operatorName);
   await helm("timecoin-operator", [
     "--set-string",
