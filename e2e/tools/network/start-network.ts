@@ -41,9 +41,8 @@ export function quickstart(product: InstalledProduct, faucet: Faucet): Quickstar
 
 /** Starts the quickstart network, or finds it running, and shows that it works. */
 export async function startNetwork(cluster: Cluster, progress: Progress): Promise<void> {
-  const product = await installOperator(cluster, progress);
   const kube = new KubeAccess(cluster, QUICKSTART_NAMESPACE);
-  await kube.ensureNamespace();
+  const [product] = await Promise.all([installOperator(cluster, progress), kube.ensureNamespace()]);
   const name = "quickstart";
   const faucet = await Faucet.ensure(kube, name);
   const network = new NetworkHandle(kube, name);
