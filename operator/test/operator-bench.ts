@@ -190,6 +190,11 @@ export class OperatorBench {
     }));
   }
 
+  /** Time passes for the whole operator: the answers of members age, too. */
+  elapse(ms: number): void {
+    this.#passedMs += ms;
+  }
+
   /** Time passes for what the operator remembers. */
   later(ms: number): void {
     this.#aheadMs += ms;

@@ -1,7 +1,6 @@
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { afterEach, beforeEach, expect, it } from "vitest";
 import { OperatorBench } from "../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../api/network-spec.ts";
-import { systemClock } from "../kube/clock.ts";
 
 let bench: OperatorBench;
 
@@ -100,11 +99,7 @@ it("a budget that refuses an eviction for a minute is told, until it gives way",
   });
   await apply({ logLevel: "debug" });
   expect(bench.condition("DisruptionBlocked").status).toBe("False");
-  const { monotonicMs } = systemClock;
-  const later = vi
-    .spyOn(systemClock, "monotonicMs")
-    .mockImplementation(() => monotonicMs() + 60_000);
-  onTestFinished(() => later.mockRestore());
+  bench.elapse(60_000);
   await bench.converge();
   expect(bench.condition("DisruptionBlocked")).toMatchObject({
     status: "True",
