@@ -4,6 +4,7 @@
 
 import { join } from "node:path";
 import { ensurePrograms } from "../tools/cluster/packages/components.ts";
+import { fetchedProgram } from "../tools/cluster/packages/conda-programs.ts";
 import { versions } from "../tools/cluster/versions.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { type ImageStore, NewcomerMachine } from "../tools/newcomer/machine.ts";
@@ -34,11 +35,14 @@ async function onMachine(
 ): Promise<Measurement> {
   const progress = new Progress();
   const images = await makeOfficialImages(progress);
-  const programs = await ensurePrograms(progress, TOOLS);
+  const built = await ensurePrograms(
+    progress,
+    TOOLS.filter((tool) => fetchedProgram(tool) === undefined),
+  );
   const machine = await NewcomerMachine.start(progress, store);
   try {
     const sums = await Promise.all(
-      TOOLS.map((tool) => machine.release(tool, join(programs, tool))),
+      TOOLS.map((tool) => machine.release(tool, fetchedProgram(tool) ?? join(built, tool))),
     );
     await machine.offer(images.node, "library/node:24-trixie-slim");
     const digest = await machine.offer(images.kindNode, "kindest/node:v1.34.11");

@@ -71,8 +71,12 @@ describe("Dockerfiles", () => {
   });
 
   it("take the capability out of a node only where the machine lacks it", () => {
-    expect(nodeDockerfile(false).join("\n")).not.toMatch(/CAP_SYS_RESOURCE|oom_score_adj/);
-    expect(nodeDockerfile(true).join("\n")).toMatch(/CAP_SYS_RESOURCE[^]*oom_score_adj = true/);
+    expect(nodeDockerfile("1.34.4", false).join("\n")).not.toMatch(
+      /CAP_SYS_RESOURCE|oom_score_adj/,
+    );
+    expect(nodeDockerfile("1.34.4", true).join("\n")).toMatch(
+      /CAP_SYS_RESOURCE[^]*oom_score_adj = true/,
+    );
   });
 
   it("name the suite's updates and security sources", () => {

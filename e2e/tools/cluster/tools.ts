@@ -8,6 +8,7 @@ import { run } from "../run-command.ts";
 import { cachedFolder, logPath } from "./cache.ts";
 import { download, mirrored } from "./download.ts";
 import { builtProgram, ensurePrograms } from "./packages/components.ts";
+import { fetchedProgram } from "./packages/conda-programs.ts";
 import { platformOf, type Release, releaseOf, type ToolName } from "./releases.ts";
 
 interface Range {
@@ -43,12 +44,12 @@ export type FoundTool =
   | { readonly path: string }
   | { readonly path: undefined; readonly reasons: readonly string[] };
 
-/** The tool on PATH, one that was built before, or the release binary. */
+/** The tool on PATH, one that came with a cluster from packages, or the release binary. */
 export async function findTool(progress: Progress, tool: ToolName): Promise<FoundTool> {
   const onPath = await versionOnPath(tool);
   if (onPath !== undefined && fits(tool, onPath)) return { path: tool };
-  const built = builtProgram(tool);
-  if (built !== undefined) return { path: built };
+  const cached = builtProgram(tool) ?? fetchedProgram(tool);
+  if (cached !== undefined) return { path: cached };
   try {
     return { path: await fetchTool(progress, tool) };
   } catch (error) {

@@ -35,6 +35,13 @@ export const nodePrograms = Object.keys(packages).filter(
   (name): name is Program => name !== "kind" && name !== "helm",
 );
 
+/** Where these programs are, built or fetched. */
+export interface NodePrograms {
+  /** Such as "1.34.4". kubeadm asks for images with this tag. */
+  readonly kubernetesVersion: string;
+  readonly pathOf: (name: Program) => string;
+}
+
 /** Tells a hang, never a machine that has other work: ten minutes become an hour there. */
 const buildTimeoutMs = 14_400_000;
 const log = "programs";

@@ -1,22 +1,26 @@
-// Everything for a cluster where no registry answers, made at once: Go builds the programs on all cores,
-// and beside it the images are made, which wait for network and disk most of the time.
+// Everything for a cluster where no registry answers, made at once. Programs come from conda-forge where they can,
+// and Go builds the rest. Beside that the images are made, which wait for network and disk most of the time.
 // Called by cluster.ts.
+import { join } from "node:path";
 import type { Progress } from "../../progress.ts";
 import { buildImages, type ImageSpec } from "../build-image.ts";
 import { findTool } from "../tools.ts";
+import { versions } from "../versions.ts";
 import { ensureBaseImages } from "./base-images.ts";
-import { builtProgram, ensurePrograms, nodePrograms, type Program } from "./components.ts";
+import { builtProgram, ensurePrograms, type NodePrograms, nodePrograms } from "./components.ts";
+import { condaPrograms, fetchCondaPrograms, fetchedProgram } from "./conda-programs.ts";
 import { ensureNodeImage } from "./node-image.ts";
 
 /** Steps with their seconds on two idle cores; what is beside them takes no time of its own. */
-const firstStart = {
-  "programs: fetching": 25,
-  "programs: building": 420,
+const firstStart = (buildSeconds: number) => ({
+  "programs: fetching the sources": 25,
+  "programs: building": buildSeconds,
   "images: making the kind node image": 30,
   "cluster: creating": 15,
   "cluster: waiting": 25,
   "network: waiting until it is Quorate": 45,
-};
+});
+const buildSeconds = { withKubernetes: 420, withoutKubernetes: 170 };
 
 export interface PackagesRequest {
   /** Install packages without asking. */
@@ -30,18 +34,26 @@ export async function makeFromPackages(
   progress: Progress,
   request: PackagesRequest,
 ): Promise<string> {
-  if (nodePrograms.some((name) => builtProgram(name) === undefined)) progress.follow(firstStart);
-  const [programs] = await Promise.all([buildPrograms(progress), makeImages(progress, request)]);
+  const [programs] = await Promise.all([getPrograms(progress), makeImages(progress, request)]);
   return await ensureNodeImage(progress, programs);
 }
 
-async function buildPrograms(progress: Progress): Promise<string> {
-  const names: Program[] = [...nodePrograms];
+async function getPrograms(progress: Progress): Promise<NodePrograms> {
+  // A Kubernetes that was built stays in use: another one would mean another cluster.
+  const isFetched = builtProgram("kubeadm") === undefined && (await fetchCondaPrograms(progress));
+  const toBuild = nodePrograms.filter((name) => !(isFetched && condaPrograms.includes(name)));
+  if (toBuild.some((name) => builtProgram(name) === undefined)) {
+    progress.follow(firstStart(buildSeconds[isFetched ? "withoutKubernetes" : "withKubernetes"]));
+  }
   for (const tool of ["kind", "helm"] as const) {
     const found = await findTool(progress, tool);
-    if (found.path === undefined) names.push(tool);
+    if (found.path === undefined) toBuild.push(tool);
   }
-  return await ensurePrograms(progress, names);
+  const built = await ensurePrograms(progress, toBuild);
+  return {
+    kubernetesVersion: isFetched ? versions.conda.kubernetes : versions.kubernetes,
+    pathOf: (name) => (isFetched ? fetchedProgram(name) : undefined) ?? join(built, name),
+  };
 }
 
 async function makeImages(progress: Progress, { yes, images }: PackagesRequest): Promise<void> {

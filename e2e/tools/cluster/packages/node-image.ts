@@ -1,16 +1,16 @@
 // The kind node image from packages: Debian with systemd, containerd and the CNI plugins, kind's
-// own node files, the built Kubernetes programs, and every image of the cluster stored inside, so
+// own node files, the programs of Kubernetes, and every image of the cluster stored inside, so
 // that a node starts without any registry. Named by its content key, so it is made once.
 // It carries no CNI configuration: that differs by node and is written after creation.
 // Called by from-packages.ts.
 import { cpSync, linkSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Progress } from "../../progress.ts";
 import { logPath, scratchFolder } from "../cache.ts";
 import { contentKey } from "../content-key.ts";
 import { docker, imageId, imageKey } from "../docker.ts";
-import { baseImageNames, versions } from "../versions.ts";
+import { baseImageNames } from "../versions.ts";
 import { lacksSysResource } from "./capability.ts";
 import {
   buildImage,
@@ -18,7 +18,7 @@ import {
   policyImageName,
   storageImageNames,
 } from "./component-images.ts";
-import { ensureKindFiles } from "./components.ts";
+import { ensureKindFiles, type NodePrograms, nodePrograms } from "./components.ts";
 import { policyManifest } from "./policy-manifest.ts";
 import { storageManifest } from "./storage-manifest.ts";
 
@@ -33,7 +33,7 @@ const packages = [
 ].join(" ");
 
 /** The Dockerfile of a node. kind's base image does the same clean-up of systemd's units. */
-export function nodeDockerfile(withoutSysResource: boolean): string[] {
+export function nodeDockerfile(kubernetesVersion: string, withoutSysResource: boolean): string[] {
   const dropped = withoutSysResource
     ? ' | .process.capabilities |= map_values(map(select(. != "CAP_SYS_RESOURCE")))'
     : "";
@@ -66,7 +66,7 @@ export function nodeDockerfile(withoutSysResource: boolean): string[] {
           " && sed -i 's/restrict_oom_score_adj = false/restrict_oom_score_adj = true/' /etc/containerd/config.toml \\",
         ]
       : []),
-    ` && echo v${versions.kubernetes} > /kind/version`,
+    ` && echo v${kubernetesVersion} > /kind/version`,
     "ENV container=docker",
     "STOPSIGNAL SIGRTMIN+3",
     'ENTRYPOINT ["/usr/local/bin/entrypoint", "/sbin/init"]',
@@ -74,21 +74,25 @@ export function nodeDockerfile(withoutSysResource: boolean): string[] {
 }
 
 /**
- * The name of the node image, made of the folder of built programs where it is missing.
+ * The name of the node image, made of the programs where it is missing.
  * Errors: CLUSTER_GO_*, RUN_*.
  */
-export async function ensureNodeImage(progress: Progress, programs: string): Promise<string> {
+export async function ensureNodeImage(progress: Progress, programs: NodePrograms): Promise<string> {
   const kindFiles = await ensureKindFiles(progress);
-  const dockerfile = nodeDockerfile(lacksSysResource());
+  const dockerfile = nodeDockerfile(programs.kubernetesVersion, lacksSysResource());
   // Under the names by which kind looks for them when it creates a cluster.
   const manifests = {
     "default-cni.yaml": policyManifest(policyImageName),
     "default-storage.yaml": storageManifest(storageImageNames),
   };
   const key = contentKey({
-    recipe: "1",
+    recipe: "2",
     base: (await imageKey(baseImageNames.debian)) ?? "",
-    components: [kindFiles, programs].map((path) => basename(path)),
+    // Each folder is named by its recipe.
+    components: [
+      kindFiles,
+      ...new Set(nodePrograms.map((name) => dirname(programs.pathOf(name)))),
+    ].map((path) => basename(path)),
     dockerfile,
     manifests: JSON.stringify(manifests),
   });
@@ -118,7 +122,7 @@ async function removeOutdated(current: string): Promise<void> {
 interface NodeBuild {
   readonly scratch: string;
   readonly kindFiles: string;
-  readonly programs: string;
+  readonly programs: NodePrograms;
   readonly dockerfile: readonly string[];
   readonly manifests: Readonly<Record<string, string>>;
   readonly image: string;
@@ -126,7 +130,6 @@ interface NodeBuild {
 
 async function buildNode(build: NodeBuild): Promise<void> {
   const { scratch, programs } = build;
-  const images = await makeComponentImages(programs, scratch);
   const context = join(scratch, "node");
   cpSync(build.kindFiles, join(context, "files"), { recursive: true });
   const manifests = join(context, "files/kind/manifests");
@@ -135,11 +138,14 @@ async function buildNode(build: NodeBuild): Promise<void> {
     writeFileSync(join(manifests, name), text);
   }
   mkdirSync(join(context, "bin"));
-  for (const program of ["kubeadm", "kubelet", "kubectl"]) {
-    linkSync(join(programs, program), join(context, "bin", program));
+  for (const program of ["kubeadm", "kubelet", "kubectl"] as const) {
+    linkSync(programs.pathOf(program), join(context, "bin", program));
   }
   const empty = `${repository}:empty`;
-  await buildImage(empty, context, build.dockerfile);
+  const [images] = await Promise.all([
+    makeComponentImages(programs, scratch),
+    buildImage(empty, context, build.dockerfile),
+  ]);
   const archive = join(scratch, "images.tar");
   await docker(["save", "-o", archive, ...images], options);
   await storeImages(empty, archive, build.image);
