@@ -27,6 +27,8 @@ export const DEFAULT_PEER_LIMITS = {
   reservedHandshakesPerSec: 100,
   /** From the TCP connection to the verified hello, in either direction. */
   handshakeTimeoutMs: 5_000,
+  /** To resolve the name of a validator or a configured peer. Names wait for each other: 8 of 3 s each fit. */
+  nameTimeoutMs: 30_000,
   /** A link on which nothing was written out for so long, while something waits, is dropped. */
   stallTimeoutMs: 5_000,
   /** Frames waiting for one peer, all classes; consensus frames above it drop the link. */
@@ -45,7 +47,7 @@ export const DEFAULT_PEER_LIMITS = {
   /** A failed dial waits between these, doubled each time, with jitter. */
   minBackoffMs: 250,
   maxBackoffMs: 10_000,
-  /** The longest wait of validators and configured peers while a validator reaches no quorum. */
+  /** The longest wait of a few missing validators and configured peers while a validator reaches no quorum. */
   maxApartBackoffMs: 1_000,
   /** The longest wait of strangers' addresses. */
   maxStrangerBackoffMs: 300_000,

@@ -259,12 +259,14 @@ export class WsTransport implements Transport {
     const { identity, clock } = this.#options;
     const { protectedPeers, groupsOf } = this.#gate;
     const version = this.#addresses.book.get(address.id)?.version ?? this.#newest;
+    let isOver = false;
     const context = {
       identity,
       clock,
       timeoutMs: this.#limits.handshakeTimeoutMs,
       knownTimeoutMs: this.#gate.knownHandshakeMs(this.#limits),
-      lookup: this.#lookups(protectedPeers.isConfigured(address.id)),
+      ...(protectedPeers.has(address.id) ? { nameTimeoutMs: this.#limits.nameTimeoutMs } : {}),
+      lookup: this.#lookups(protectedPeers.isConfigured(address.id), () => isOver),
       groupsOf,
       hello: this.#hello(version),
       isExpected: this.#gate.isExpected.bind(this.#gate),
@@ -274,6 +276,7 @@ export class WsTransport implements Transport {
       },
     };
     const dial = dialPeer(address, context, (reached) => {
+      isOver = true;
       this.#dials.delete(dial);
       const outcome = this.#unlessUnwanted(reached);
       if (this.#stopping && !outcome.ok) return;

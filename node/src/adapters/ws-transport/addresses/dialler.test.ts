@@ -212,6 +212,26 @@ describe("dialler", () => {
     expect(strangers.length).toBeLessThan(10);
   });
 
+  it("dials fewer than ten missing validators a second in a large set, and each of them within 10 s", () => {
+    const { clock, book, dials, validators, apart, answer, dialler } = openDialler({}, true);
+    for (let i = 1; i <= 49; i++) {
+      validators.add(idOf(i));
+      book.configure(addressOf(i));
+    }
+    apart.now = true;
+    answer.set("all", false);
+    dialler.start();
+    clock.advance(20_000);
+    const before = dials.length;
+    clock.advance(60_000);
+    expect(dials.length - before).toBeLessThan(600);
+    for (const validator of validators) {
+      const times = dials.filter(({ id }) => id === validator);
+      expect(times.at(-1)?.atMs).toBeGreaterThanOrEqual(70_000);
+      expect(Math.max(...waits(times))).toBeLessThanOrEqual(10_000);
+    }
+  });
+
   it("is not driven by a peer whose link keeps breaking", () => {
     const { clock, book, dials, linked, answer, dialler, lose } = openDialler();
     for (const i of [1, 2]) book.configure(addressOf(i));

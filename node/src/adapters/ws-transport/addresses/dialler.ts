@@ -4,7 +4,8 @@
 // minBackoffMs, with jitter, up to maxBackoffMs, or maxStrangerBackoffMs for strangers. Only a link that lived
 // for stableAfterMs resets it, so an address whose links keep breaking is dialled seldom. Where a validator or a
 // configured peer is back that was lost, the others that were lost are dialled, too. While a validator reaches no
-// quorum, the chain may stand still for want of one link: then these wait a second at most. Strangers are dialled
+// quorum, the chain may stand still for want of one link: then these wait a second at most, and longer only where
+// more than five are missing. Strangers are dialled
 // at a bounded rate, whatever the book holds, and by chance: first by the source that announced them, then among those,
 // so that many addresses from one source are not dialled more often than few. There is one timer, for the earliest
 // address that is due.
@@ -51,6 +52,11 @@ export interface DiallerParts {
 
 /** Lost peers are dialled before their time this often at most. */
 const HURRY_EVERY_MS = 1_000;
+/**
+ * Without a quorum, the longest wait grows by this for each missing peer: 8 s where 40 are missing. So a large
+ * network that starts does not spend its processors on dials to members that are not there yet.
+ */
+const APART_MS_PER_MISSING_PEER = 200;
 
 export class Dialler {
   readonly #parts: DiallerParts;
@@ -244,9 +250,18 @@ export class Dialler {
     return this.#outbound + this.#dialing < Math.min(target, limits.maxOutbound);
   }
 
+  #apartBackoffMs(): number {
+    const { book, limits } = this.#parts;
+    const missing = [...book.entries()].filter(
+      (entry) => entry.linkedSinceMs === undefined && this.#isSure(entry),
+    );
+    const sharedMs = Math.min(limits.maxBackoffMs, missing.length * APART_MS_PER_MISSING_PEER);
+    return Math.max(limits.maxApartBackoffMs, sharedMs);
+  }
+
   #postpone(entry: AddressEntry): void {
     const { clock, limits, random, isApart } = this.#parts;
-    const sureMs = isApart() ? limits.maxApartBackoffMs : limits.maxBackoffMs;
+    const sureMs = isApart() ? this.#apartBackoffMs() : limits.maxBackoffMs;
     const mostMs = this.#isSure(entry) ? sureMs : limits.maxStrangerBackoffMs;
     const ceilingMs = Math.min(mostMs, limits.minBackoffMs * 2 ** Math.min(entry.failures, 16));
     const [byte = 0] = random.bytes(1);

@@ -16,6 +16,19 @@ describe("host lookup", () => {
     expect(answers).toEqual(["ip of a", "ip of b", "ip of c"]);
   });
 
+  it("does not ask for the names of dials that ended while they waited", () => {
+    const asked: { readonly name: string; readonly answer: () => void }[] = [];
+    const lookups = peerLookups((name, _, callback) => {
+      asked.push({ name, answer: () => callback(null, "192.0.2.1", 4) });
+    });
+    const ended = new Set<string>();
+    for (const name of ["a", "b", "c", "d"])
+      lookups(true, () => ended.has(name))(name, {}, () => {});
+    ended.add("b").add("c");
+    asked[0]?.answer();
+    expect(asked.map(({ name }) => name)).toEqual(["a", "d"]);
+  });
+
   it("lets no configured peer wait for names that others told and that nobody resolves", async () => {
     const never: LookupFunction = (name, _, callback) => {
       if (name === "mine") callback(null, "192.0.2.1", 4);

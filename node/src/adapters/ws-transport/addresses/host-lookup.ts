@@ -10,21 +10,22 @@ import type { LookupFunction } from "node:net";
 
 const MAX_WAITING = 64;
 
+/** The lookup of one dial. A dial that `isOver` before its turn is not answered, so nobody waits for its name. */
+type LookupOfDial = (isConfigured: boolean, isOver?: () => boolean) => LookupFunction;
+
 /** The system's lookup by default; a test gives its own. */
-export function peerLookups(
-  resolve: LookupFunction = lookup,
-): (isConfigured: boolean) => LookupFunction {
+export function peerLookups(resolve: LookupFunction = lookup): LookupOfDial {
   const [ofConfigured, ofOthers] = [oneAtATime(resolve), oneAtATime(resolve)];
-  return (isConfigured) => (isConfigured ? ofConfigured : ofOthers);
+  return (isConfigured, isOver = () => false) => (isConfigured ? ofConfigured : ofOthers)(isOver);
 }
 
-function oneAtATime(resolve: LookupFunction): LookupFunction {
+function oneAtATime(resolve: LookupFunction): (isOver: () => boolean) => LookupFunction {
   const waiting: (() => void)[] = [];
   let isBusy = false;
   const next = (): void => {
     if (!isBusy) waiting.shift()?.();
   };
-  return (hostname, options, callback) => {
+  return (isOver) => (hostname, options, callback) => {
     if (waiting.length >= MAX_WAITING) {
       const error = Object.assign(new Error(`too many lookups wait before ${hostname}`), {
         code: "EAI_AGAIN",
@@ -33,8 +34,9 @@ function oneAtATime(resolve: LookupFunction): LookupFunction {
       return;
     }
     waiting.push(() => {
+      if (isOver()) return next();
       isBusy = true;
-      resolve(hostname, options, (...result) => {
+      return resolve(hostname, options, (...result) => {
         isBusy = false;
         callback(...result);
         next();

@@ -1,12 +1,12 @@
 // One attempt to reach one address: TCP, TLS, the pinned node id, WebSocket, hello; one deadline over
-// all of it. The host name is resolved anew by each attempt. No byte of HTTP is sent before the other
+// all of it. The host name is resolved anew by each attempt, and has a deadline of its own before that. No byte of HTTP is sent before the other
 // side has proved to be who was dialled. The dialler decides when to try and what to do afterwards.
 
 import { connect as connectTcp, isIP, type LookupFunction, type Socket } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
 import { WebSocket } from "ws";
 import { nodeIdOf } from "../../../crypto/pure-keys.ts";
-import type { Clock } from "../../../ports.ts";
+import type { Clock, Timer } from "../../../ports.ts";
 import { fail, ok, type Result } from "../../../types/errors.ts";
 import { formatPeerAddress, type PeerAddress } from "../addresses/peer-address.ts";
 import type { LinkEnd } from "../close-code.ts";
@@ -24,6 +24,8 @@ export interface DialParts {
   readonly timeoutMs: number;
   /** A longer time in all, which holds once TCP is connected to an expected address or this node's cluster. */
   readonly knownTimeoutMs?: number;
+  /** The time for resolving a host name, with the wait behind other names; absent: timeoutMs. */
+  readonly nameTimeoutMs?: number;
   readonly lookup: LookupFunction;
   readonly groupsOf: IpGrouping;
   /** Address of this machine to dial from; absent: the system's choice. */
@@ -69,12 +71,19 @@ export function dialPeer(
     giveUp(socket === undefined ? "PEER_UNREACHABLE" : "PEER_HANDSHAKE_FAILED", reason);
   const late = (limitMs: number): void =>
     giveUp("PEER_HANDSHAKE_TIMEOUT", `no handshake within ${limitMs} ms`);
-  let deadline = clock.startTimer(timeoutMs, () => {
-    if (socket === undefined) giveUp("PEER_UNREACHABLE", `no connection within ${timeoutMs} ms`);
-    else if (!isKnown(raw, context)) late(timeoutMs);
-    else deadline = clock.startTimer(knownTimeoutMs - timeoutMs, () => late(knownTimeoutMs));
+  const deadlineOfLink = (): Timer =>
+    clock.startTimer(timeoutMs, () => {
+      if (socket === undefined) giveUp("PEER_UNREACHABLE", `no connection within ${timeoutMs} ms`);
+      else if (!isKnown(raw, context)) late(timeoutMs);
+      else deadline = clock.startTimer(knownTimeoutMs - timeoutMs, () => late(knownTimeoutMs));
+    });
+  const isName = isIP(address.host) === 0;
+  let deadline = isName ? deadlineOfName(context, failed) : deadlineOfLink();
+  if (!isName) context.trying(address.host);
+  raw.once("lookup", () => {
+    deadline.cancel();
+    if (!settled) deadline = deadlineOfLink();
   });
-  if (isIP(address.host) !== 0) context.trying(address.host);
   raw.on("lookup", (_error, ip) => context.trying(ip));
   raw.on("error", (error) => failed(error.message));
   raw.once("connect", () => {
@@ -87,6 +96,11 @@ export function dialPeer(
     socket.on("error", (error) => failed(error.message));
   });
   return { abort: () => giveUp("PEER_CLOSED", "given up") };
+}
+
+function deadlineOfName(context: DialParts, failed: (reason: string) => void): Timer {
+  const { clock, timeoutMs, nameTimeoutMs = timeoutMs } = context;
+  return clock.startTimer(nameTimeoutMs, () => failed(`no address within ${nameTimeoutMs} ms`));
 }
 
 function isKnown(raw: Socket, { groupsOf, isExpected }: DialParts): boolean {

@@ -1,0 +1,34 @@
+// A name server that is slow delays links. It must not prevent them.
+import type { LookupFunction } from "node:net";
+import { afterEach, expect, it } from "vitest";
+import { logged, until, WsNodes } from "../../../test/ws-nodes.ts";
+
+const nodes = new WsNodes();
+afterEach(() => nodes.closeAll());
+
+const HANDSHAKE_MS = 1_000;
+
+it("links to a peer whose name takes longer than a handshake may", async () => {
+  const slow: LookupFunction = (_name, _options, answer) => {
+    setTimeout(() => answer(null, [{ address: "127.0.0.1", family: 4 }]), HANDSHAKE_MS + 200);
+  };
+  const listener = await nodes.listening();
+  const dialler = await nodes.node(2, {
+    peers: [listener.address.replace("127.0.0.1", "slow.example")],
+    lookup: slow,
+    limits: { handshakeTimeoutMs: HANDSHAKE_MS },
+  });
+  dialler.start();
+  await until(() => dialler.transport.peers().length === 1, "the link");
+});
+
+it("gives up a name that is never resolved, and says that the name is the reason", async () => {
+  const dialler = await nodes.node(3, {
+    peers: [`${"a".repeat(40)}@dead.example:24100`],
+    lookup: () => {},
+    limits: { nameTimeoutMs: 50 },
+  });
+  dialler.start();
+  await until(() => logged(dialler, "PEER_UNREACHABLE") !== undefined, "the failed dial");
+  expect(JSON.stringify(logged(dialler, "PEER_UNREACHABLE"))).toContain("no address within 50 ms");
+});
