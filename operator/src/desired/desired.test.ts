@@ -130,6 +130,15 @@ it("empty lists and maps in a spec give the same objects and hashes as absent on
   expect(empty).toEqual(of({ fullNodes: [group], expose: { rpc: { ingress: { host } } } }));
 });
 
+it("probes the members of a chain that began with a large set less often, and waits longer for them", () => {
+  const readinessOf = (replicas: number) =>
+    /"readinessProbe":.*?"failureThreshold"/.exec(
+      JSON.stringify(manifestsOf(networkObject({ spec: { validators: { replicas } } }))),
+    )?.[0];
+  expect(readinessOf(31)).toContain('"periodSeconds":3,"timeoutSeconds":5');
+  expect(readinessOf(32)).toContain('"periodSeconds":10,"timeoutSeconds":30');
+});
+
 describe("first peers", () => {
   it("are at most eight others, and spread over the validators", () => {
     const genesis = genesisOf(50);

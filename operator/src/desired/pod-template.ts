@@ -6,6 +6,7 @@
  */
 
 import { RUNNER_FILES } from "@timecoin/node/chaos-runner";
+import { FAST_VALIDATORS } from "@timecoin/node/genesis";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { JsonMap } from "../api/manifest.ts";
 import { quantityBytes } from "../api/quantity.ts";
@@ -68,7 +69,7 @@ export interface PodTemplate {
  */
 export function podTemplate(context: BuildContext, input: PodInput): PodTemplate {
   const { network } = context;
-  const { member, identity, genesis, isFirstStart, restarts } = input;
+  const { member, identity, genesis, restarts } = input;
   const config = configTextOf(context, member, genesis);
   const template = templateOf(network.spec, member);
   const annotations = {
@@ -82,8 +83,8 @@ export function podTemplate(context: BuildContext, input: PodInput): PodTemplate
     ...memberLabels(network.name, member),
     [KEY_LABEL]: identity.keyHash,
   };
-  const spec = podSpec(context, member, isFirstStart);
-  const later = podSpec(context, member, false);
+  const spec = podSpec(context, input);
+  const later = podSpec(context, { ...input, isFirstStart: false });
   const templateHash = intentHash({ labels, annotations, spec: later });
   const sealed = { ...annotations, [TEMPLATE_ANNOTATION]: templateHash };
   return { template: { metadata: { labels, annotations: sealed }, spec }, templateHash, config };
@@ -120,19 +121,22 @@ export const CONFIG_SOURCE = {
   downwardAPI: { items: [{ path: CONFIG_NAME, fieldRef: CONFIG_FIELD }] },
 };
 
-function podSpec(context: BuildContext, member: Member, isFirstStart: boolean): JsonMap {
+function podSpec(context: BuildContext, input: PodInput): JsonMap {
+  const { member } = input;
   const { network } = context;
   const template = templateOf(network.spec, member);
   return {
     ...podBasics(context),
     ...(isFenced(network.spec, member) ? FENCE : {}),
     ...schedulingOf(network.name, member, template),
-    containers: [container(context, member, isFirstStart)],
+    containers: [container(context, input)],
     volumes: volumes(network.name, member, hasFaultInjection(network)),
   };
 }
 
-function container({ network }: BuildContext, member: Member, isFirstStart: boolean): JsonMap {
+function container({ network }: BuildContext, input: PodInput): JsonMap {
+  const { member, genesis, isFirstStart } = input;
+  const pace = genesis.validators.length > FAST_VALIDATORS ? PATIENT : QUICK;
   const { image, chain } = network.spec;
   const { requests, limits } = templateOf(network.spec, member).resources;
   const ports = portsOf(chain.profile);
@@ -146,9 +150,9 @@ function container({ network }: BuildContext, member: Member, isFirstStart: bool
     ports: Object.entries(ports).map(([name, containerPort]) => ({ name, containerPort })),
     resources: { requests, limits },
     securityContext: CONTAINER_SECURITY,
-    startupProbe: probe("/startupz", { periodSeconds: 1, failureThreshold: 1800 }),
-    livenessProbe: probe("/livez", { periodSeconds: 10, failureThreshold: 6 }),
-    readinessProbe: probe("/readyz", { periodSeconds: 3, failureThreshold: 3 }),
+    startupProbe: probe("/startupz", pace.startup),
+    livenessProbe: probe("/livez", LIVENESS),
+    readinessProbe: probe("/readyz", pace.readiness),
     volumeMounts: [
       { name: "etc", mountPath: CONFIG_FOLDER, readOnly: true },
       { name: "data", mountPath: DATA_FOLDER },
@@ -156,11 +160,27 @@ function container({ network }: BuildContext, member: Member, isFirstStart: bool
   };
 }
 
-const probe = (path: string, pace: { periodSeconds: number; failureThreshold: number }) => ({
-  httpGet: { path, port: "ops" },
-  timeoutSeconds: 5,
-  ...pace,
-});
+/**
+ * A member is ended after a minute without any answer. A late answer counts: a starved member that is started
+ * again takes still more CPU from the others.
+ */
+const LIVENESS = { periodSeconds: 30, timeoutSeconds: 30, failureThreshold: 2 };
+
+const QUICK = {
+  startup: { periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 1800 },
+  readiness: { periodSeconds: 3, timeoutSeconds: 5, failureThreshold: 3 },
+};
+
+/**
+ * For a chain that began with a large set. Each probe that fails is a write to the API server, and so is each
+ * change of readiness. With 50 members on one machine that took the CPU which they needed to start.
+ */
+const PATIENT = {
+  startup: { periodSeconds: 5, timeoutSeconds: 30, failureThreshold: 360 },
+  readiness: { periodSeconds: 10, timeoutSeconds: 30, failureThreshold: 3 },
+};
+
+const probe = (path: string, pace: JsonMap) => ({ httpGet: { path, port: "ops" }, ...pace });
 
 function volumes(network: string, member: Member, hasToken: boolean): readonly JsonMap[] {
   const keyFiles =

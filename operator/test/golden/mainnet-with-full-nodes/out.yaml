@@ -312,7 +312,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 80a7a1a70b72792f51a029704c120fc393ac80bb313c921540f46d00799a00c9
+    timecoin.dev/intent: cdaea424c2c64cdbcf25ddb6ccdcefb71eb89ce1252558d8743fb97124d97a22
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -362,7 +362,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 933134de26dd414485b5ba3bcc1a9b1cae83ee3f677f8779c768eff85e0b9c56
+        timecoin.dev/template: 17f44104d1ff4e1078119b9c84fd1dfff885870796ca1c6df75fff79a4ba2192
     spec:
       serviceAccountName: main-node
       automountServiceAccountToken: false
@@ -421,22 +421,22 @@ spec:
             httpGet:
               path: /startupz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
               port: ops
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
+            periodSeconds: 30
+            timeoutSeconds: 30
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /readyz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 3
           volumeMounts:
             - name: etc
@@ -566,7 +566,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: eb4ac8f7eec5339f17239f0e23accdb4f27f23ddbc575f8f28b467f32e963a92
+    timecoin.dev/intent: d3233d0be36517d608b05d5acb0c915d623306be94b140b93d7f0edc2f601156
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -616,7 +616,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: a15d91e77cf3598b5751d052c2042ea423f5f3fb3be46650e57bed6cab47ef7c
+        timecoin.dev/template: e275c84ecabc6ad5d3d298cf325c61851aa17aa26d512c08bc32b64f145b38e4
     spec:
       serviceAccountName: main-node
       automountServiceAccountToken: false
@@ -675,22 +675,22 @@ spec:
             httpGet:
               path: /startupz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
               port: ops
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
+            periodSeconds: 30
+            timeoutSeconds: 30
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /readyz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 3
           volumeMounts:
             - name: etc
@@ -820,7 +820,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: da14cc78ca5f304c21a98294f22bb74edfe75db49d4d0cbd21461279a16fe9ed
+    timecoin.dev/intent: 1eeefd909f173e2813abcc9c14d4ccd97277499b52daa9a48921567a2f4a46b6
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -870,7 +870,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: db2b664c2aac8dc542915ecd10a8dd2ace731a6abb99b6724a4029dcaaf6903f
+        timecoin.dev/template: 43849832ad0c4a0575f5f86cb0fe5db11cffcbb83f1667c10dba94d4eb8c3106
     spec:
       serviceAccountName: main-node
       automountServiceAccountToken: false
@@ -929,22 +929,22 @@ spec:
             httpGet:
               path: /startupz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
               port: ops
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
+            periodSeconds: 30
+            timeoutSeconds: 30
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /readyz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 3
           volumeMounts:
             - name: etc
@@ -1074,7 +1074,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: ab9c5c17b2076ec654a9cd38b287fd3862c389be06cb3602782d12016f722c47
+    timecoin.dev/intent: 50b515019445aaa8e1e97f1a758c8ca7de087c4516a203dfd19daddb57852909
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -1124,7 +1124,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: db52a64a55a41d353039dbab0e30b3e89640b707909aae26829fa3bdbc7e554e
+        timecoin.dev/template: b13ecbf4b797c141d1577d7f799a5685943f8d257d5efdaf3ce53b740ecddb9c
     spec:
       serviceAccountName: main-node
       automountServiceAccountToken: false
@@ -1183,22 +1183,22 @@ spec:
             httpGet:
               path: /startupz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
               port: ops
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
+            periodSeconds: 30
+            timeoutSeconds: 30
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /readyz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 3
           volumeMounts:
             - name: etc
@@ -1327,7 +1327,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: dba54d663efc146232b6c59341ef99a9b3729540fa58845660513200e9bb8e0b
+    timecoin.dev/intent: ff9f062a10c208ffa2b9bb6ce949b23cdf5f3fa85052d93dbbd5c4aaadb59c7b
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -1377,7 +1377,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 4710a6aed63405fb997d85741aa90d366d19eb59c78075b15b1eeaa2992c4f43
+        timecoin.dev/template: fcbe4554175fb818044a324911041334b0203e753078acd056298d3930208100
     spec:
       serviceAccountName: main-node
       automountServiceAccountToken: false
@@ -1435,22 +1435,22 @@ spec:
             httpGet:
               path: /startupz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
               port: ops
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
+            periodSeconds: 30
+            timeoutSeconds: 30
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /readyz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 3
           volumeMounts:
             - name: etc
@@ -1577,7 +1577,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: b46684400332e3081b5d202b0a96298addf9ca7bafb8f785eae60cf6d129206d
+    timecoin.dev/intent: 21e5a4efde96e2c84823d336d20219b9bf1519432b2b86ac7c56d1f48ea9339f
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -1627,7 +1627,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: c5179f5481da05a43d622c505cdb35571465245b9d3d184d887627130cda46c5
+        timecoin.dev/template: 811485315dc38ff1d501524239e00f5920882053cd4f4fd939f944c5aabef979
     spec:
       serviceAccountName: main-node
       automountServiceAccountToken: false
@@ -1685,22 +1685,22 @@ spec:
             httpGet:
               path: /startupz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
               port: ops
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
+            periodSeconds: 30
+            timeoutSeconds: 30
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /readyz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 3
           volumeMounts:
             - name: etc
@@ -1827,7 +1827,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 7c63997d1a28a43de26b39ca278abdc75ce1896593799667c363c6813f90ff36
+    timecoin.dev/intent: 53d63d232b034e68554aca587d508d9b962feeab2786ba2aadc4f817ee2c3adf
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -1877,7 +1877,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 41549ad273d556053b2197b9b521a1dd3ebfb20f8bd10df4eaf7f9f9a2ffe92c
+        timecoin.dev/template: e226fdc97de6858a75d5f5d95254e4616b2c938dd4cc46d4fc1f35dd39c84b3d
     spec:
       serviceAccountName: main-node
       automountServiceAccountToken: false
@@ -1935,22 +1935,22 @@ spec:
             httpGet:
               path: /startupz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
               port: ops
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
+            periodSeconds: 30
+            timeoutSeconds: 30
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /readyz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 3
           volumeMounts:
             - name: etc

@@ -354,7 +354,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 3c47f735e3b947ad076c5c20aa9abe91d955e150ca8ac8f8df7532c922e290f4
+    timecoin.dev/intent: e8a64492df07025867c9a5fc04168effb399e545b1733cb7aec1d9140b0cf3c7
 spec:
   replicas: 1
   serviceName: shaped-p2p
@@ -406,7 +406,7 @@ spec:
           log:
             level: debug
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 77cea9ba77eac055f2316882e1ae7f725a3f079d53e9576808e8f809ae8e95e1
+        timecoin.dev/template: f7884c510bc4951a6733a59d925abc47159546ce0c97b0667ad9787ed60eadb0
     spec:
       serviceAccountName: shaped-node
       automountServiceAccountToken: false
@@ -485,22 +485,22 @@ spec:
             httpGet:
               path: /startupz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
               port: ops
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
+            periodSeconds: 30
+            timeoutSeconds: 30
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /readyz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 3
           volumeMounts:
             - name: etc
@@ -629,7 +629,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 4f74360ba8dd19f33ee1ddecebb5e74e66a00e278559a6adf4e3fea06984d129
+    timecoin.dev/intent: 841e21a8c1a1f9932aad8f0aef042f9ada0770266f724162b809937141b9d7d6
 spec:
   replicas: 1
   serviceName: shaped-p2p
@@ -680,7 +680,7 @@ spec:
           log:
             level: debug
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: b69de289c4d3854581c5e1b9076b2f117530be6c0e8eb52e75e6bcfbaa36c623
+        timecoin.dev/template: bcb1131587c297f9bf00fc27c0df02916d9b5634fc13ba4cb7cf9e74ae2e42cc
     spec:
       serviceAccountName: shaped-node
       automountServiceAccountToken: false
@@ -759,22 +759,22 @@ spec:
             httpGet:
               path: /startupz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
               port: ops
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
+            periodSeconds: 30
+            timeoutSeconds: 30
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /readyz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 3
           volumeMounts:
             - name: etc

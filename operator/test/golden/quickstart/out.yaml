@@ -304,7 +304,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 65037870755cfb623d743db4d5114f6e68963bc7500a3774f90b7e051e782f2a
+    timecoin.dev/intent: f676853db98e7015f701c98d6c6bd2547dfe5b959a7ec4f8b4d5eeb415212b31
 spec:
   replicas: 1
   serviceName: quickstart-p2p
@@ -354,7 +354,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 14ee4d50cc10465194f3ee8f41882770582d816e866f759301c1639ba2d04895
+        timecoin.dev/template: 3d56b8b2fb625b3737385221bdc3e4d2854be3f0e545395c2deeda757601b10c
     spec:
       serviceAccountName: quickstart-node
       automountServiceAccountToken: false
@@ -412,22 +412,22 @@ spec:
             httpGet:
               path: /startupz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
               port: ops
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
+            periodSeconds: 30
+            timeoutSeconds: 30
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /readyz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 3
           volumeMounts:
             - name: etc
@@ -570,7 +570,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 849b41baf65bcd87f0aa07ab1451084b2919a32ac8496e31e993f99c41ec9bd6
+    timecoin.dev/intent: 7b95363e9ba9028633a811d0887786185a3b17db845389e5248a484a38df8af8
 spec:
   replicas: 1
   serviceName: quickstart-p2p
@@ -620,7 +620,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: b7ee0e5100e6aa7614fafeb6c4657f4f2536dec8525dc85b296a2ca4747a07ea
+        timecoin.dev/template: d7aaf472298ac9e359c4e52785d46b8e0086c4b754532be0fd5a0a0ffd6d24fd
     spec:
       serviceAccountName: quickstart-node
       automountServiceAccountToken: false
@@ -678,22 +678,22 @@ spec:
             httpGet:
               path: /startupz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
               port: ops
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
+            periodSeconds: 30
+            timeoutSeconds: 30
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /readyz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 3
           volumeMounts:
             - name: etc
@@ -836,7 +836,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: ffeeff650f5c39c1bf2774ef0883770dd46d0b3528b6d34ff654f41a566aea83
+    timecoin.dev/intent: 85454e7f9b0bf6408d1c82c35a3a6f3197eaedb9003e078a9aa5cd3d2424d761
 spec:
   replicas: 1
   serviceName: quickstart-p2p
@@ -886,7 +886,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 3520d74ba60b71e807db395fbecdb7030718df2d7e1d59d6c0a3d95ed158ee42
+        timecoin.dev/template: e26864212bf6766fa4e909103155e10b5bce2d02b6b395db436f00693d647ce9
     spec:
       serviceAccountName: quickstart-node
       automountServiceAccountToken: false
@@ -944,22 +944,22 @@ spec:
             httpGet:
               path: /startupz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
               port: ops
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
+            periodSeconds: 30
+            timeoutSeconds: 30
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /readyz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 3
           volumeMounts:
             - name: etc
@@ -1102,7 +1102,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 893d90bdcd43cf25768d525637a8509b4d6bb1870b2c9750fa0f7720bfff5123
+    timecoin.dev/intent: 3c17bd9091e58c8e6d52f6c542cee2265d1750fbced8dbe67031af42581a726f
 spec:
   replicas: 1
   serviceName: quickstart-p2p
@@ -1152,7 +1152,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 3d0cf8b1b8c0c52239ce37dd1846c110655c8ce906f5fc7c734774cca1623c75
+        timecoin.dev/template: ae16ad79481a4225c71c0bfd66d2c507b3c4e7ab596e33e66115e05e9ea03e1e
     spec:
       serviceAccountName: quickstart-node
       automountServiceAccountToken: false
@@ -1210,22 +1210,22 @@ spec:
             httpGet:
               path: /startupz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
               port: ops
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
+            periodSeconds: 30
+            timeoutSeconds: 30
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /readyz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 3
           volumeMounts:
             - name: etc

@@ -283,7 +283,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: cfae1691909cf18ca89dc3d47ac384512001facb9c3a966a8501a6fd565745d4
+    timecoin.dev/intent: 2eb488a512b5a716367c6c7ff88b5f05731ed6947c1684a258ca85ffae48e531
 spec:
   replicas: 1
   serviceName: solo-p2p
@@ -330,7 +330,7 @@ spec:
           ops:
             host: 0.0.0.0
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 9b8ed1dd0ac269bcd9a5c03e2ef13206dcd85b75ce1c78886379d3f2f31b888f
+        timecoin.dev/template: f574c1b20cc99dc8744b4dfc41311aeeb12dffaed9da4ed13ba1c13094875dc9
     spec:
       serviceAccountName: solo-node
       automountServiceAccountToken: false
@@ -387,22 +387,22 @@ spec:
             httpGet:
               path: /startupz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 1
+            timeoutSeconds: 5
             failureThreshold: 1800
           livenessProbe:
             httpGet:
               path: /livez
               port: ops
-            timeoutSeconds: 5
-            periodSeconds: 10
-            failureThreshold: 6
+            periodSeconds: 30
+            timeoutSeconds: 30
+            failureThreshold: 2
           readinessProbe:
             httpGet:
               path: /readyz
               port: ops
-            timeoutSeconds: 5
             periodSeconds: 3
+            timeoutSeconds: 5
             failureThreshold: 3
           volumeMounts:
             - name: etc
