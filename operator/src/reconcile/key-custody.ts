@@ -1,6 +1,6 @@
 /**
  * The key Secrets: made once by POST, read by name, never listed, never written again. Only public
- * halves are remembered, for five seconds and for one network's UID, so that a key that is gone or another
+ * halves are remembered, for some seconds and for one network's UID, so that a key that is gone or another
  * is seen at the next look. Seeds live for the length of one call. A create that meets an existing Secret
  * reads that one: the first one made is the member's identity.
  */
@@ -23,6 +23,7 @@ import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type { IdentityFacts } from "../plan/facts.ts";
+import { YOUNG_KEY_MS } from "./gather/key-age.ts";
 import { isLeftover } from "./gather/read.ts";
 import { readIfThere } from "./read-if-there.ts";
 
@@ -48,7 +49,6 @@ type Loaded =
     }
   | { readonly ok: false; readonly reason: string };
 
-const REMEMBER_MS = 5_000;
 const MAX_REMEMBERED = 10_000;
 
 export class KeyCustody {
@@ -62,12 +62,16 @@ export class KeyCustody {
     this.#options = options;
   }
 
-  /** The member's identity by its Secret; at most five seconds old. */
-  async identityOf(network: Place, member: Member): Promise<IdentityFacts> {
+  /** The member's identity by its Secret; at most `maxAgeMs` old. */
+  async identityOf(
+    network: Place,
+    member: Member,
+    maxAgeMs = YOUNG_KEY_MS,
+  ): Promise<IdentityFacts> {
     const key = `${network.uid}/${member.name}`;
     const known = this.#remembered.get(key);
     const nowMs = this.#options.clock.monotonicMs();
-    if (known !== undefined && nowMs - known.readMs < REMEMBER_MS) {
+    if (known !== undefined && nowMs - known.readMs < maxAgeMs) {
       return known.facts;
     }
     const secret = await this.#read(network, member);

@@ -45,6 +45,7 @@ import { chainFactsOf, standingsOf } from "./chain-facts.ts";
 import type { CollectorTarget, NodeCollector } from "./collector.ts";
 import { foundRoster, membersNow } from "./found-members.ts";
 import type { GenesisReader } from "./genesis-reader.ts";
+import { maxKeyAgeMs } from "./key-age.ts";
 import {
   checkFactsOf,
   claimFactsOf,
@@ -179,8 +180,9 @@ async function identitiesOf(
   members: readonly Member[],
 ): Promise<ReadonlyMap<string, IdentityFacts>> {
   const identities = new Map<string, IdentityFacts>();
+  const maxAgeMs = maxKeyAgeMs(network, members.length);
   await eachLimited(members, PARALLEL_READS, async (member) => {
-    identities.set(member.name, await custody.identityOf(network, member));
+    identities.set(member.name, await custody.identityOf(network, member, maxAgeMs));
   });
   return identities;
 }
