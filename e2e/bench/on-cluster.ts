@@ -4,6 +4,7 @@
 import { type ClusterRequest, ensureCluster } from "../tools/cluster/cluster.ts";
 import { KubeAccess } from "../tools/network/kube-access.ts";
 import { type InstalledProduct, installOperator } from "../tools/network/operator-release.ts";
+import { nodeImage, operatorImage } from "../tools/network/product-images.ts";
 import { Progress } from "../tools/progress.ts";
 
 export async function onCluster<T>(
@@ -12,7 +13,8 @@ export async function onCluster<T>(
   request: Pick<ClusterRequest, "name" | "workers"> = {},
 ): Promise<T> {
   const progress = new Progress();
-  const cluster = await ensureCluster({ ...request, yes: true, progress });
+  const images = [nodeImage().spec, operatorImage().spec];
+  const cluster = await ensureCluster({ ...request, yes: true, progress, images });
   const product = await installOperator(cluster, progress);
   const kube = new KubeAccess(cluster, namespace);
   await kube.ensureNamespace();

@@ -10,15 +10,18 @@ import { type InstalledProduct, OPERATOR_NAMESPACE } from "../../tools/network/o
 import { PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import { onCluster } from "../on-cluster.ts";
 import { NAME, Payer, stressNetwork } from "../stress/stress-network.ts";
-import { OWN_CLUSTER, onOwnCluster, SETTLED_MS } from "./workers.ts";
+import { onOwnCluster, SETTLED_MS } from "./workers.ts";
 
 const WATCHED_MS = 600_000;
 const MEMBERS = 50;
 const STARTED_MS = 1_800_000;
 const SAMPLE_MS = 2_000;
-/** Of 100 ms, for each worker with all its pods. */
-const STARVED_MS = 40;
+/** One worker only: on a small machine each further kubelet takes CPU that the members need to start. */
+const STARVED_CLUSTER = { name: "timecoin-starved", workers: 1 };
+/** Of 100 ms, for the worker with all its pods, the operator among them. */
+const STARVED_MS = 100;
 
 /** One a minute, and whichever minute the watch begins in. */
 const REST_WRITES = 11;
@@ -105,15 +108,11 @@ async function atRest(place: Place, product: InstalledProduct, watchedMs: number
   return sent;
 }
 
-/** Gives each worker so much CPU; undefined for all. */
-async function limitWorkers(ofHundredMs: number | undefined): Promise<void> {
+/** Gives the worker so much CPU; undefined for all. */
+async function limitWorker(ofHundredMs: number | undefined): Promise<void> {
   const quota = ofHundredMs === undefined ? -1 : ofHundredMs * 1_000;
-  for (let i = 1; i <= OWN_CLUSTER.workers; i++) {
-    const worker = `${OWN_CLUSTER.name}-worker${i === 1 ? "" : i}`;
-    await docker(["update", "--cpu-period=100000", `--cpu-quota=${quota}`, worker], {
-      timeoutMs: 60_000,
-    });
-  }
+  const limits = ["--cpu-period=100000", `--cpu-quota=${quota}`];
+  await docker(["update", ...limits, `${STARVED_CLUSTER.name}-worker`], { timeoutMs: 60_000 });
 }
 
 const conditionsOf = async (network: NetworkHandle): Promise<ReadonlyMap<string, string>> => {
@@ -134,7 +133,7 @@ async function starved(
   await kube.apply(stressNetwork(size, new Payer(), { product, isPrepared: true }));
   await network.waitForCondition("Ready", "True", STARTED_MS);
   say((await kube.run(["get", "tcn"])).stdout);
-  await limitWorkers(STARVED_MS);
+  await limitWorker(STARVED_MS);
   try {
     const endMs = performance.now() + watchedMs;
     let changes = 0;
@@ -150,7 +149,7 @@ async function starved(
     say((await kube.run(["get", "tcn"])).stdout);
     return changes;
   } finally {
-    await limitWorkers(undefined);
+    await limitWorker(undefined);
   }
 }
 
@@ -179,7 +178,7 @@ async function measureRest(say: Say, scale: number): Promise<Measurement> {
 }
 
 async function measureStarved(say: Say, scale: number): Promise<Measurement> {
-  return await onOwnCluster("starved-figures", async (kube, product) => {
+  const measure = async (kube: KubeAccess, product: InstalledProduct): Promise<Measurement> => {
     const watchedMs = WATCHED_MS * scale;
     const members = Math.max(4, Math.round(MEMBERS * scale));
     const volumes = await PreparedVolumes.make(kube, members);
@@ -188,12 +187,13 @@ async function measureStarved(say: Say, scale: number): Promise<Measurement> {
       return {
         figure: `${changes} changes`,
         pass: scale === 1 && changes < CHANGES,
-        detail: `conditions of ${members} members on workers with ${STARVED_MS} % of a CPU each, in ${seconds(watchedMs)}`,
+        detail: `conditions of ${members} members on a worker with ${STARVED_MS} % of one CPU, in ${seconds(watchedMs)}`,
       };
     } finally {
       await volumes.remove();
     }
-  });
+  };
+  return await onCluster("starved-figures", measure, STARVED_CLUSTER);
 }
 
 export const OPERATOR_CALM_BENCHMARKS: readonly Benchmark[] = [
@@ -212,7 +212,7 @@ export const OPERATOR_CALM_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.starved",
     bar: "< 10 condition changes in 10 minutes",
-    what: "50 members on workers that have too little CPU for them",
+    what: "50 members on a worker that has too little CPU for them",
     measure: measureStarved,
   },
 ];
