@@ -24,7 +24,7 @@ import { type NetworkFields, networkObject } from "./facts-fixture.ts";
 import type { Verb } from "./fake-apiserver/faults.ts";
 import type { Row } from "./fake-apiserver/object-table.ts";
 import { FakeApiServer } from "./fake-apiserver/server.ts";
-import { clientOf, NAMESPACE, silent } from "./kube-harness.ts";
+import { clientOf, hurried, NAMESPACE, silent } from "./kube-harness.ts";
 import { VirtualClock } from "./kube-virtual-clock.ts";
 import { PretendedCluster } from "./pretended-cluster.ts";
 
@@ -281,7 +281,8 @@ export class OperatorBench {
   }
 
   #operator(): [Reflectors, ReconcileServices] {
-    const http = this.#counted(clientOf(this.fake, { ratePerSecond: 10_000, burst: 10_000 }));
+    const options = { clock: hurried, ratePerSecond: 10_000, burst: 10_000 };
+    const http = this.#counted(clientOf(this.fake, options));
     const base = { clock: systemClock, random: Math.random, logger: silent };
     const reflectors = makeReflectors({ http, namespace: undefined, ...base });
     for (const reflector of Object.values(reflectors)) void reflector.run(this.#stop.signal);

@@ -17,7 +17,7 @@ const SPEC_FAULTS = {
   InvalidSpec:
     "The chain cannot be begun with these parameters or coins, or the latency map is wrong. Correct the spec in place.",
   Refused:
-    "The API server, a quota or a missing object stands against it. The message has the server's words.",
+    "The API server, a quota or a missing object stands against it, or a call has failed for half a minute. The message has the server's words.",
 } as const;
 
 /** The image of the spec does not reach the members. */

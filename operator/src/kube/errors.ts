@@ -66,6 +66,10 @@ export const KUBE_ERRORS = {
     "The API server did not answer in time.",
     "Look at the network and at the API server's load.",
   ),
+  KeepsFailing: final(
+    "The same call has failed for half a minute.",
+    "Look at the API server's health, and at the admission webhooks for this kind.",
+  ),
   Network: passing(
     "There is no connection to the API server.",
     "Look at the network and at the API server's address.",
@@ -204,6 +208,7 @@ const hasCode = (error: unknown, code: KubeErrorCode): boolean =>
 export const isConflict = (error: unknown): boolean => hasCode(error, "Conflict");
 export const isAlreadyExists = (error: unknown): boolean => hasCode(error, "AlreadyExists");
 export const isNotFound = (error: unknown): boolean => hasCode(error, "NotFound");
+export const keepsFailing = (error: unknown): boolean => hasCode(error, "KeepsFailing");
 /** The resource version or the continue token is too old (410). */
 export const isGone = (error: unknown): boolean => hasCode(error, "Gone");
 

@@ -55,7 +55,7 @@ const RETRY_BACKOFF = { baseMs: 100, maxMs: 5_000 };
  * rate bounds what goes on for long. The API server guards itself besides.
  */
 const RATE = { ratePerSecond: 50, burst: 1_000 };
-/** Longer waits go back to the caller: a worker is not a place to sleep in. */
+/** No retry begins later after the first attempt did: a worker is not a place to sleep in. */
 const MAX_RETRY_WAIT_MS = 10_000;
 /** Bounds the debt of the rate limit: at 50/s about 500 calls wait at most. */
 const MAX_LIMITER_WAIT_MS = 10_000;
@@ -93,13 +93,15 @@ export class HttpCaller {
     send: (request: TransportRequest) => Promise<TransportResponse>,
   ): Promise<TransportResponse> {
     const attempts = call.idempotent ? (options.attempts ?? this.#options.attempts ?? 5) : 1;
+    const startedMs = this.#options.clock.monotonicMs();
     for (let attempt = 0; ; attempt++) {
       try {
         return await this.#attempt(call, options, send);
       } catch (error) {
         if (!(error instanceof KubeError) || !KUBE_ERRORS[error.code].retryable) throw error;
         const waitMs = error.retryAfterMs ?? this.#retryWaitMs(attempt);
-        if (attempt + 1 >= attempts || waitMs > MAX_RETRY_WAIT_MS) throw error;
+        const heldMs = this.#options.clock.monotonicMs() - startedMs;
+        if (attempt + 1 >= attempts || heldMs + waitMs > MAX_RETRY_WAIT_MS) throw error;
         await sleep(this.#options.clock, waitMs, options.signal);
       }
     }

@@ -136,6 +136,14 @@ describe("retries", () => {
     await expect(call).rejects.toMatchObject({ code: "TooManyRequests", retryAfterMs: 120_000 });
   });
 
+  it("does not repeat a call that has held its caller for long", async () => {
+    // Each answer takes ten seconds, as behind a webhook that is away.
+    const clock = { ...hurried, monotonicMs: () => 10_000 * fake.seenBy("get").length };
+    fake.faults.inject({ verb: "get", times: 10 }, unavailable);
+    await expect(clientOf(fake, { clock }).get(ref("a"))).rejects.toMatchObject({ status: 503 });
+    expect(fake.seenBy("get")).toHaveLength(1);
+  });
+
   it("gives up after its attempts with the last error", async () => {
     fake.faults.inject({ verb: "get", times: 10 }, unavailable);
     const call = hurriedClient().get(ref("a"), { attempts: 3 });

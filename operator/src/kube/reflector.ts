@@ -56,6 +56,7 @@ export class Reflector {
   readonly #listeners: ((change: Change) => void)[] = [];
   readonly #synced = Promise.withResolvers<void>();
   #isSynced = false;
+  #listFails = false;
   #lastEventAtMs: number | undefined;
   #resourceVersion: string | undefined;
   #listedAtMs = 0;
@@ -71,6 +72,11 @@ export class Reflector {
   /** True from the first complete list on. */
   get synced(): boolean {
     return this.#isSynced;
+  }
+
+  /** True from a list that failed until one succeeds: the store shows the past. */
+  get listFails(): boolean {
+    return this.#listFails;
   }
 
   /** Monotonic time of the last list, event or bookmark; undefined before the first. */
@@ -112,7 +118,11 @@ export class Reflector {
   }
 
   async #list(signal: AbortSignal): Promise<void> {
-    const list = await this.#options.http.list(this.scope, { signal });
+    const list = await this.#options.http.list(this.scope, { signal }).catch((error: unknown) => {
+      this.#listFails = true;
+      throw error;
+    });
+    this.#listFails = false;
     if (signal.aborted) return;
     const changes = this.store.replace(list.items);
     this.#resourceVersion = list.resourceVersion;

@@ -21,10 +21,6 @@ describe("Attempts", () => {
   it.each([
     ["the API server refuses", refusal],
     ["waits for a person", new TerminalError("no")],
-    [
-      "a webhook that is away refuses",
-      new KubeError({ code: "ServerError", status: 500, message: "failed calling webhook" }),
-    ],
   ])("tries what %s nine times in ten minutes of passes, one log line each", async (_, error) => {
     const { clock, lines, attempts } = bench();
     let tries = 0;
@@ -38,6 +34,19 @@ describe("Attempts", () => {
     }
     expect(tries).toBe(9);
     expect(lines).toHaveLength(9);
+  });
+
+  it("takes a timeout for a refusal once it has lasted half a minute", async () => {
+    const { clock, lines, attempts } = bench();
+    const codes: string[] = [];
+    for (let second = 0; second < TEN_MINUTES; second += 10) {
+      const timeout = new KubeError({ code: "Timeout", message: "no answer" });
+      const attempt = attempts.run(ACT, () => Promise.reject(timeout));
+      codes.push(await attempt.catch((error: KubeError) => error.code));
+      await clock.advance(10_000);
+    }
+    expect(codes.join()).toMatch(/^(Timeout,){3}(KeepsFailing,?)+$/);
+    expect(lines).toHaveLength(5);
   });
 
   it("tries another intent at once, and starts its pause anew after a success", async () => {
@@ -60,6 +69,7 @@ describe("Attempts", () => {
       ["Conflict", 409, "the object has been modified"],
       ["Network", 0, "ECONNREFUSED"],
       ["ServerError", 500, "etcdserver: request timed out"],
+      ["ServerError", 500, "failed calling webhook"],
       ["Forbidden", 403, 'User "o" cannot patch: RBAC: clusterrole "timecoin-operator" not found'],
     ] as const) {
       const error = new KubeError({ code, status, message });

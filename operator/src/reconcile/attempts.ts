@@ -2,15 +2,16 @@
  * The pace of acts that fail. An act that was refused is not tried again before its pause is over, which
  * doubles from two seconds to four minutes; until then the same words are the answer and nothing is sent.
  * An act with another intent is another act: what was corrected is tried at once. One log line for each
- * real attempt. What is no refusal (no connection, another writer was first) passes through,
- * and the work queue sets its pace. Bound: 10,000 acts.
+ * real attempt. What is no refusal (a 5xx, a timeout, another writer was first) passes through, and the work queue
+ * sets its pace. A call that keeps failing so (streaks.ts) counts as refused from then on. Bound: 10,000 acts.
  */
 import { LRUCache } from "lru-cache";
 import type { Logger } from "pino";
 import { backoffMs } from "../kube/backoff.ts";
 import type { Clock } from "../kube/clock.ts";
 import { TerminalError } from "../kube/controller.ts";
-import { KubeError } from "../kube/errors.ts";
+import { isConflict, KubeError, keepsFailing } from "../kube/errors.ts";
+import { Streaks } from "./streaks.ts";
 
 export interface Act {
   /** What is done to what, for the log. */
@@ -28,16 +29,20 @@ interface Refusal {
 }
 
 const PAUSE = { baseMs: 2_000, maxMs: 240_000 };
+/** The work queue has taken the short pauses of an act that keeps failing. It goes on with 32 s. */
+const STEPS_TAKEN = 4;
 const MAX_REMEMBERED = 10_000;
 
 export class Attempts {
   readonly #clock: Clock;
   readonly #logger: Pick<Logger, "warn">;
   readonly #refusals = new LRUCache<string, Refusal>({ max: MAX_REMEMBERED });
+  readonly #streaks: Streaks;
 
   constructor(options: { readonly clock: Clock; readonly logger: Pick<Logger, "warn"> }) {
     this.#clock = options.clock;
     this.#logger = options.logger;
+    this.#streaks = new Streaks(options.clock);
   }
 
   /** What `work` gives, or its last refusal while that is young. */
@@ -48,10 +53,20 @@ export class Attempts {
     try {
       const result = await work();
       this.#refusals.delete(key);
+      this.#streaks.end(key);
       return result;
     } catch (error) {
-      if (isRefusal(error)) this.#note(act, error, before?.times ?? 0);
-      throw error;
+      if (isRefusal(error)) {
+        this.#note(act, error, before?.times ?? 0);
+        throw error;
+      }
+      if (!(error instanceof KubeError) || isConflict(error)) throw error;
+      this.#streaks.failed(key);
+      if (!this.#streaks.lasts(key)) throw error;
+      const { message, status } = error;
+      const lasting = new KubeError({ code: "KeepsFailing", message, status, cause: error });
+      this.#note(act, lasting, Math.max(before?.times ?? 0, STEPS_TAKEN));
+      throw lasting;
     }
   }
 
@@ -66,12 +81,12 @@ export class Attempts {
 
 /** A judgement on what was asked: it needs a person, or a change somewhere else. */
 export function isRefusal(error: unknown): error is KubeError | TerminalError {
-  if (error instanceof TerminalError) return true;
+  if (error instanceof TerminalError || keepsFailing(error)) return true;
   if (!(error instanceof KubeError) || error.status < 400) return false;
-  // An API server that is in trouble has judged nothing. A webhook that is has to be told, too.
+  // An API server that is in trouble has judged nothing, nor has a webhook that is away.
   // The eviction of a pod under two budgets is refused with a 500.
   if (error.code === "ServerError")
-    return /webhook|more than one PodDisruptionBudget/.test(error.message);
+    return error.message.includes("more than one PodDisruptionBudget");
   // An API server that has just started does not know the roles yet, and forbids everything to everybody.
   if (error.code === "Forbidden" && /RBAC: .*not found/.test(error.message)) return false;
   return !PASSING.has(error.code);

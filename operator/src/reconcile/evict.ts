@@ -13,6 +13,9 @@ import { readIfThere } from "./read-if-there.ts";
 import type { Refusals } from "./refusals.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
+/** How long the acts of a pass may take before its eviction. Another validator may have failed meanwhile. */
+const RULING_MS = 10_000;
+
 export async function evictAsDecided(
   services: ReconcileServices,
   gathered: Gathered,
@@ -26,25 +29,37 @@ export async function evictAsDecided(
   if (evict === undefined) return;
   const { name: network, namespace } = gathered.facts.network;
   const name = podName(network, evict.member);
+  const refused = `eviction of ${evict.podUID}`;
+  const budgetWords = `a disruption budget does not let ${evict.member} go now; tried again later`;
+  // A budget lags behind every rollout for some seconds. One that keeps refusing is asked every half minute.
+  if (services.streaks.lasts(refused) && !services.pace.isDue(refused)) {
+    work.refusals.noteBudget(budgetWords);
+    return;
+  }
   const pod = await readIfThere(services.http, { kind: KINDS.Pod, namespace, name });
   const believed = gathered.facts.members.find(({ member }) => member.name === evict.member)?.pod;
   if (pod?.metadata.uid !== evict.podUID) return;
   // A pod that was to be replaced because it does not run, and meanwhile does, needs a ruling first.
   if (believed?.running === false && podFactsOf(pod).running) return;
   if (!(await wouldComeBack(services, gathered, evict.member))) return;
+  if (believed?.running === true && services.clock.monotonicMs() - gathered.readAtMs > RULING_MS)
+    throw new Error(`the API server is so slow that the ruling on ${name} is too old to stop it`);
   const event = { regarding: work.object, related: pod, action: "EvictPod" } as const;
   try {
     await services.http.evict({ namespace, name }, { uid: evict.podUID });
   } catch (error) {
     if (isNotFound(error) || isConflict(error)) return; // that pod is gone already
     if (!isBudgetRefusal(error)) throw error;
-    const note = `a disruption budget does not let ${evict.member} go now; tried again later`;
-    work.refusals.noteBudget(note);
-    // Each pass tries again; an Event tells that every half minute.
-    const refused = `eviction of ${evict.podUID}`;
+    work.refusals.noteBudget(budgetWords);
+    services.streaks.failed(refused);
     if (!services.pace.isDue(refused)) return;
     services.pace.note(refused);
-    services.events.record({ ...event, type: "Warning", reason: "EvictionRefused", note });
+    services.events.record({
+      ...event,
+      type: "Warning",
+      reason: "EvictionRefused",
+      note: budgetWords,
+    });
     return;
   }
   const note = `stopped pod ${name} so that a current one takes its place`;

@@ -10,18 +10,19 @@ import { withLastingSuspension } from "../plan/lifecycle.ts";
 import { type Decision, plan } from "../plan/plan.ts";
 import { isToldRefused, isUnbegun } from "../plan/spec-checks.ts";
 import { applyMembers, applyShared, type Work } from "./apply.ts";
-import { isRefusal, wordsOf } from "./attempts.ts";
+import { checkCaches } from "./caches.ts";
 import { keepCheckPods } from "./check-pods.ts";
 import { createKeys, settleGenesis } from "./create-once.ts";
 import { evictAsDecided } from "./evict.ts";
 import { keepChaosSecret, letGo, takeDown } from "./experiments.ts";
 import { expire, losesNothing } from "./expire.ts";
+import { wordsOfFailedPass } from "./failed-pass.ts";
 import type { Attention } from "./gather/collector.ts";
 import { type Gathered, gather, targetsOf } from "./gather/gather.ts";
 import { keepOwners } from "./owners.ts";
 import { prune } from "./prune.ts";
 import { Refusals } from "./refusals.ts";
-import { writeNetworkStatus, writeNodeStatuses, writeRefusedRead } from "./report.ts";
+import { writeNetworkStatus, writeNodeStatuses, writeUnjudged } from "./report.ts";
 import { takeScaleStep } from "./scaling/scale.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
@@ -45,28 +46,44 @@ async function reconcileNetwork(
   network: TimeCoinNetwork,
   object: NetworkObject,
 ): Promise<ReconcileResult> {
-  const judged = await judge(services, network).catch(async (error: unknown) => {
-    if (isRefusal(error)) await writeRefusedRead(services, { network, object }, wordsOf(error));
+  const unjudged = async (error: unknown): Promise<never> => {
+    const message = await wordsOfFailedPass(services, network, error);
+    if (message !== undefined)
+      await writeUnjudged(services, { network, object }, { reason: "Refused", message });
     throw error;
-  });
+  };
+  const judged = await judge(services, network).catch(unjudged);
   if (judged === undefined) return { requeueAfterMs: FIRST_ROUND_MS };
   const { gathered, decision } = judged;
   const refusals = new Refusals();
-  const hasOwners = await refusals.isDone(keepOwners(services, gathered));
-  const isOver = decision.isExpired && hasOwners && (await losesNothing(services, gathered));
-  if (isOver && (await refusals.isDone(expire(services, gathered, object)))) return {};
+  const work = { decision, object, refusals };
+  if (await hasExpired(services, gathered, work).catch(unjudged)) return {};
   services.collector.attend(gathered.key, attentionFor(decision), decision.upgrade.witness);
   services.observer.planned(gathered.key, decision);
   // A failure does not keep the status from being written.
-  const [acts] = await Promise.allSettled([
-    refusals.isDone(act(services, gathered, { decision, object, refusals })),
-  ]);
-  await refusals.isDone(writeNodeStatuses(services, gathered, decision));
+  const failures: unknown[] = [];
+  const note = (error: unknown) => failures.push(error);
+  await refusals.isDone(act(services, gathered, work)).catch(note);
+  await refusals.isDone(writeNodeStatuses(services, gathered, decision)).catch(note);
+  await refusals.isDone(checkCaches(services, gathered)).catch(note);
+  if (failures.length === 0) services.streaks.end(network.uid);
+  else refusals.noteFailure(await wordsOfFailedPass(services, network, failures[0]));
   const outcome = services.latencyFailures.told(gathered.key, refusals.outcomeOf(decision));
   const told = services.patience.told(gathered.key, outcome, services.clock.monotonicMs());
   await writeNetworkStatus(services, gathered, { decision: told, object });
-  if (acts.status === "rejected") throw acts.reason;
+  if (failures.length > 0) throw failures[0];
   return { requeueAfterMs: decision.requeueAfterMs };
+}
+
+/** The owners first: they say what goes with the network. */
+async function hasExpired(
+  services: ReconcileServices,
+  gathered: Gathered,
+  { decision, object, refusals }: Work,
+): Promise<boolean> {
+  const hasOwners = await refusals.isDone(keepOwners(services, gathered));
+  const isOver = decision.isExpired && hasOwners && (await losesNothing(services, gathered));
+  return isOver && (await refusals.isDone(expire(services, gathered, object)));
 }
 
 const FIRST_ROUND_MS = 500;

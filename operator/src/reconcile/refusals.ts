@@ -21,6 +21,11 @@ export class Refusals {
     }
   }
 
+  /** A failure has ended the pass. */
+  noteFailure(words: string | undefined): void {
+    this.#words ??= words;
+  }
+
   /** A disruption budget has refused an eviction. */
   noteBudget(words: string): void {
     this.#ofBudget = words;

@@ -2,7 +2,7 @@
  * Writes statuses where they are due, and Events where a condition turned. The network's status is
  * guarded by the resourceVersion that the decision was made on: a permit is granted on no other state.
  */
-import type { Condition } from "../api/condition.ts";
+import type { Condition, Verdict } from "../api/condition.ts";
 import { type ConditionType, UPGRADE_FAULTS } from "../api/conditions.ts";
 import { API_VERSION, NETWORK_KIND, type TimeCoinNetwork } from "../api/network.ts";
 import type { Disruption, NetworkStatus } from "../api/network-status.ts";
@@ -39,13 +39,13 @@ interface Subject {
   readonly object: NetworkObject;
 }
 
-/** Says that the network could not be judged, because a read was refused. */
-export async function writeRefusedRead(
+/** Says that the network could not be judged, and why. */
+export async function writeUnjudged(
   services: ReconcileServices,
   subject: Subject,
-  words: string,
+  why: Omit<Verdict, "status">,
 ): Promise<void> {
-  const next = unjudgedStatus(subject.network, words, services.clock.epochMs());
+  const next = unjudgedStatus(subject.network, why, services.clock.epochMs());
   if (!sameJson(subject.network.status, next)) await putStatus(services, subject, next);
 }
 

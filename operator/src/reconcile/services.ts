@@ -13,6 +13,7 @@ import { LatencyFailures } from "./latency-failures.ts";
 import { Patience } from "./patience.ts";
 import { RepairPace } from "./repair-pace.ts";
 import { SpecTrial } from "./spec-trial.ts";
+import { Streaks } from "./streaks.ts";
 
 export interface NetworkObserver {
   /** A network was planned: for metrics. */
@@ -32,6 +33,7 @@ export interface ServiceParts extends Omit<GatherServices, "custody" | "genesisR
 export interface ReconcileServices extends ServiceParts, GatherServices {
   readonly journal: Journal;
   readonly attempts: Attempts;
+  readonly streaks: Streaks;
   readonly specTrial: SpecTrial;
   readonly patience: Patience;
   readonly latencyFailures: LatencyFailures;
@@ -57,6 +59,7 @@ export function makeServices(
     events: journal.alsoLogging(parts.events),
     journal,
     attempts,
+    streaks: new Streaks(pauses),
     custody: new KeyCustody({ http, randomBytes, clock: memory }),
     genesisReader: new GenesisReader(),
     specTrial: new SpecTrial({ http, attempts }),

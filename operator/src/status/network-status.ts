@@ -2,7 +2,7 @@
  * The status of a network from facts and decision: only what was observed. Called on every pass; the
  * rule of when it is worth a write is in worth-writing.ts.
  */
-import { conditionOf } from "../api/condition.ts";
+import { conditionOf, type Verdict } from "../api/condition.ts";
 import type { ConditionType } from "../api/conditions.ts";
 import { VALIDATOR_GROUP } from "../api/network-spec.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
@@ -57,14 +57,14 @@ export function networkStatus(facts: Facts, decision: Decision): NetworkStatus {
 /** Where the facts could not be read. `observedAt` stands still, because the rest of the status is as old as that. */
 export function unjudgedStatus(
   { status, generation }: Facts["network"],
-  message: string,
+  { reason, message }: Omit<Verdict, "status">,
   nowMs: number,
 ): NetworkStatus {
   const previous = status.conditions ?? [];
   const context = { previous, generation, now: rfc3339(nowMs) };
   const conditions = CONDITION_ORDER.map((type) => {
     if (type === "Ready" || type === "Accepted")
-      return conditionOf(type, { status: "False", reason: "Refused", message }, context);
+      return conditionOf(type, { status: "False", reason, message }, context);
     const unknown = { status: "Unknown", reason: "NotApplicable", message } as const;
     return previous.find((each) => each.type === type) ?? conditionOf(type, unknown, context);
   });

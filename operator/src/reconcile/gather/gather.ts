@@ -79,6 +79,8 @@ export interface LiveObjects {
 
 export interface Gathered {
   readonly key: string;
+  /** Monotonic: when the answers of the members were looked at. */
+  readonly readAtMs: number;
   readonly genesisObject: KubeObject | undefined;
   readonly facts: Facts;
   readonly live: LiveObjects;
@@ -162,7 +164,7 @@ export function factsFrom(services: FactSources, found: Found): Omit<Gathered, "
     leftovers,
     experiments,
   };
-  return { key, facts, live, workloads };
+  return { key, readAtMs: services.clock.monotonicMs(), facts, live, workloads };
 }
 
 function leftoversOf(reflectors: Reflectors, network: TimeCoinNetwork): readonly string[] {

@@ -1,0 +1,35 @@
+/**
+ * What a condition says of a pass that a failure has ended. attempts.ts tells the failures of single acts. This tells
+ * all others: reads, and defects of the operator. Called by network.ts.
+ */
+import { reasonOf } from "@timecoin/node/types/errors";
+import type { TimeCoinNetwork } from "../api/network.ts";
+import { isConflict, KubeError } from "../kube/errors.ts";
+import { KINDS } from "../kube/kinds.ts";
+import { isRefusal, wordsOf } from "./attempts.ts";
+import type { ReconcileServices } from "./services.ts";
+
+/** Undefined while the failure may still pass. */
+export async function wordsOfFailedPass(
+  { http, streaks }: ReconcileServices,
+  network: TimeCoinNetwork,
+  error: unknown,
+): Promise<string | undefined> {
+  if (isRefusal(error)) return wordsOf(error);
+  if (isConflict(error)) return toldBefore(network);
+  const { name, namespace, uid } = network;
+  // An API server that is away as a whole cannot be told so. When it is back, that would be old news.
+  const ref = { kind: KINDS.TimeCoinNetwork, namespace, name };
+  const [answer] = await Promise.allSettled([http.get(ref, { attempts: 1 })]);
+  if (answer.status === "fulfilled") streaks.failed(uid);
+  else streaks.end(uid);
+  if (!streaks.lasts(uid)) return toldBefore(network);
+  return error instanceof KubeError ? wordsOf(error) : reasonOf(error);
+}
+
+/** A pass that ended early has not shown that a refusal is over. */
+function toldBefore({ status, generation }: TimeCoinNetwork): string | undefined {
+  const told = status.conditions?.find(({ type }) => type === "Accepted");
+  const isTold = told?.reason === "Refused" && told.observedGeneration === generation;
+  return isTold ? told.message : undefined;
+}

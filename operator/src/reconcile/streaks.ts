@@ -1,0 +1,47 @@
+/**
+ * Tells a failure that lasts from one that passes. It lasts once it has come three times and for half a minute, with no
+ * success in between. In memory only. Bound: 10,000 subjects.
+ */
+import { LRUCache } from "lru-cache";
+import type { Clock } from "../kube/clock.ts";
+
+interface Streak {
+  readonly times: number;
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
+const LASTING = { times: 3, forMs: 30_000 };
+/** Above the longest pause between two tries. What was not tried for so long begins anew. */
+const FORGET_MS = 300_000;
+const MAX_REMEMBERED = 10_000;
+
+export class Streaks {
+  readonly #clock: Pick<Clock, "monotonicMs">;
+  readonly #streaks = new LRUCache<string, Streak>({ max: MAX_REMEMBERED });
+
+  constructor(clock: Pick<Clock, "monotonicMs">) {
+    this.#clock = clock;
+  }
+
+  failed(subject: string): void {
+    const lastMs = this.#clock.monotonicMs();
+    const { times = 0, firstMs = lastMs } = this.#of(subject) ?? {};
+    this.#streaks.set(subject, { times: times + 1, firstMs, lastMs });
+  }
+
+  end(subject: string): void {
+    this.#streaks.delete(subject);
+  }
+
+  lasts(subject: string): boolean {
+    const { times = 0, firstMs = 0, lastMs = 0 } = this.#of(subject) ?? {};
+    return times >= LASTING.times && lastMs - firstMs >= LASTING.forMs;
+  }
+
+  #of(subject: string): Streak | undefined {
+    const streak = this.#streaks.get(subject);
+    const isOld = streak !== undefined && this.#clock.monotonicMs() - streak.lastMs > FORGET_MS;
+    return isOld ? undefined : streak;
+  }
+}
