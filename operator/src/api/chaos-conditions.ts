@@ -6,7 +6,8 @@ export const CHAOS_CONDITIONS = {
     good: "True",
     reasons: {
       Valid: "Nothing is known against it.",
-      NetworkMissing: "Its network is not there, or it names none and there are several.",
+      NetworkMissing:
+        "Its network is not there or cannot be read, or it names none and there are several.",
       InvalidExperiment:
         "A field is wrong, or a fault hits nobody or too many. The message says which.",
       NoFaultInjection: "The genesis of the network allows no faults.",

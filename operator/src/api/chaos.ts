@@ -6,7 +6,9 @@ import { ExperimentSpec } from "@timecoin/node/chaos-experiment";
 import { HeldDown, RunProgress, RunVerdict } from "@timecoin/node/chaos-runner";
 import { faultsOf } from "@timecoin/node/types/errors";
 import { z } from "zod";
+import { CHAOS_CONDITIONS } from "./chaos-conditions.ts";
 import { ConditionsSchema } from "./condition.ts";
+import { readStatus } from "./read-status.ts";
 import { dateTime, rules } from "./schema-parts.ts";
 
 export const CHAOS_KIND = "TimeCoinChaos";
@@ -58,7 +60,7 @@ const ObjectSchema = z.object({
     deletionTimestamp: z.string().optional(),
   }),
   spec: z.unknown(),
-  status: ChaosStatusSchema.default({}),
+  status: z.looseObject({}).default({}),
 });
 
 export interface TimeCoinChaos {
@@ -69,23 +71,28 @@ export interface TimeCoinChaos {
   readonly createdAtMs: number;
   /** As it is stored: the runner reads it for itself. */
   readonly writtenSpec: unknown;
-  /** Undefined where it breaks a rule that the API server does not know; `specFaults` says which. */
+  /** Undefined where it breaks a rule that the API server does not know, or the status does; `specFaults` says which. */
   readonly spec: ExperimentSpec | undefined;
   readonly specFaults: string;
   readonly status: ChaosStatus;
 }
 
-/** Undefined where there is none, or it is being deleted. A status that cannot be read never starts a second run. */
+/**
+ * Undefined where there is none, it is being deleted, or it has a verdict in a status that cannot be read. Without a
+ * verdict such a status ends the experiment: it must never start a second run.
+ */
 export function parseChaos(object: unknown): TimeCoinChaos | undefined {
   const { data } = ObjectSchema.safeParse(object);
   if (data === undefined || data.metadata.deletionTimestamp !== undefined) return undefined;
+  const { status, faults } = readStatus(ChaosStatusSchema, CHAOS_CONDITIONS, data.status);
+  if (faults !== "" && "verdict" in data.status) return undefined;
   const spec = ExperimentSpec.safeParse(data.spec);
   return {
     ...data.metadata,
     createdAtMs: Date.parse(data.metadata.creationTimestamp),
     writtenSpec: data.spec,
-    spec: spec.data,
-    specFaults: spec.success ? "" : faultsOf(spec.error),
-    status: data.status,
+    spec: faults === "" ? spec.data : undefined,
+    specFaults: spec.success ? faults : faultsOf(spec.error),
+    status,
   };
 }

@@ -15,7 +15,7 @@ interface ConditionLaw {
 
 const SPEC_FAULTS = {
   InvalidSpec:
-    "The chain cannot be begun with these parameters or coins, or the latency map is wrong. Correct the spec in place.",
+    "The chain cannot be begun with these parameters or coins, the latency map is wrong, or this operator cannot read a field. Correct the spec in place.",
   Refused:
     "The API server, a quota or a missing object stands against it, or a call has failed for half a minute. The message has the server's words.",
 } as const;

@@ -4,9 +4,11 @@
  * stored under another version of the CRD) is an operating error, not a crash. Called by reconcile/.
  */
 import { z } from "zod";
+import { NETWORK_CONDITIONS } from "./conditions.ts";
 import type { OwnerReference } from "./manifest.ts";
 import { MAX_NETWORK_NAME, type NetworkSpec, NetworkSpecSchema } from "./network-spec.ts";
 import { type NetworkStatus, NetworkStatusSchema } from "./network-status.ts";
+import { readStatus } from "./read-status.ts";
 
 export const API_VERSION = "timecoin.dev/v1alpha1";
 export const NETWORK_KIND = "TimeCoinNetwork";
@@ -23,48 +25,62 @@ export interface TimeCoinNetwork {
   readonly status: NetworkStatus;
 }
 
-const ObjectSchema = z.object({
-  metadata: z.object({
+/** What can be read of every network that the API server stores. */
+export interface NetworkHead extends Omit<TimeCoinNetwork, "spec"> {
+  readonly spec: Pick<NetworkSpec, "operatorClass" | "suspend">;
+}
+
+const MetadataSchema = z.object({
+  name: z.string(),
+  namespace: z.string(),
+  uid: z.string(),
+  resourceVersion: z.string(),
+  generation: z.int(),
+  creationTimestamp: z.string(),
+  deletionTimestamp: z.string().optional(),
+});
+
+const HeadSchema = z.object({
+  metadata: MetadataSchema,
+  spec: z
+    .object({ operatorClass: z.string().catch("default"), suspend: z.boolean().catch(false) })
+    .prefault({ operatorClass: "default", suspend: false }),
+  status: z.unknown().optional(),
+});
+
+const ObjectSchema = HeadSchema.extend({
+  metadata: MetadataSchema.extend({
     name: z
       .string()
       .max(MAX_NETWORK_NAME)
       .regex(/^[a-z]([a-z0-9-]*[a-z0-9])?$/),
-    namespace: z.string(),
-    uid: z.string(),
-    resourceVersion: z.string(),
-    generation: z.int(),
-    creationTimestamp: z.string(),
-    deletionTimestamp: z.string().optional(),
   }),
   spec: NetworkSpecSchema,
-  status: NetworkStatusSchema.catch({}).default({}),
 });
 
 export type ParsedNetwork =
   | { readonly ok: true; readonly network: TimeCoinNetwork }
-  | { readonly ok: false; readonly reason: string };
+  /** `network` is undefined for what no API server sends. */
+  | { readonly ok: false; readonly reason: string; readonly network: NetworkHead | undefined };
 
 /** The network of an object as the API server sent it, or where and why it does not parse. */
 export function parseNetwork(object: unknown): ParsedNetwork {
   const parsed = ObjectSchema.safeParse(object);
-  if (!parsed.success) {
-    const faults = parsed.error.issues.map((issue) => `${issue.path.join(".")}: ${issue.message}`);
-    return { ok: false, reason: faults.slice(0, 5).join("; ") };
-  }
-  const { metadata, spec, status } = parsed.data;
+  if (parsed.success)
+    return { ok: true, network: { ...headOf(parsed.data), spec: parsed.data.spec } };
+  const faults = parsed.error.issues.map((issue) => `${issue.path.join(".")}: ${issue.message}`);
+  const head = HeadSchema.safeParse(object).data;
+  return { ok: false, reason: faults.slice(0, 5).join("; "), network: head && headOf(head) };
+}
+
+function headOf({ metadata, spec, status }: z.output<typeof HeadSchema>): NetworkHead {
+  const { creationTimestamp, deletionTimestamp, ...identity } = metadata;
   return {
-    ok: true,
-    network: {
-      name: metadata.name,
-      namespace: metadata.namespace,
-      uid: metadata.uid,
-      resourceVersion: metadata.resourceVersion,
-      generation: metadata.generation,
-      createdAtMs: Date.parse(metadata.creationTimestamp),
-      deleting: metadata.deletionTimestamp !== undefined,
-      spec,
-      status,
-    },
+    ...identity,
+    createdAtMs: Date.parse(creationTimestamp),
+    deleting: deletionTimestamp !== undefined,
+    spec,
+    status: readStatus(NetworkStatusSchema, NETWORK_CONDITIONS, status).status,
   };
 }
 

@@ -4,6 +4,8 @@
  */
 import { z } from "zod";
 import { ConditionsSchema } from "./condition.ts";
+import { NODE_CONDITIONS } from "./conditions.ts";
+import { readStatus } from "./read-status.ts";
 
 export const NODE_KIND = "TimeCoinNode";
 
@@ -44,15 +46,16 @@ export type NodeStatus = z.output<typeof NodeStatusSchema>;
 
 const NodeObjectSchema = z.object({
   metadata: z.object({ name: z.string(), generation: z.int().default(1) }),
-  status: NodeStatusSchema.catch({}).default({}),
+  status: z.unknown().optional(),
 });
 
-/** Status and generation of a stored TimeCoinNode; an unreadable one counts as empty. */
+/** Status and generation of a stored TimeCoinNode; what is unreadable counts as absent. */
 export function parseNode(object: unknown): {
   readonly generation: number;
   readonly status: NodeStatus;
 } {
   const parsed = NodeObjectSchema.safeParse(object);
   if (!parsed.success) return { generation: 1, status: {} };
-  return { generation: parsed.data.metadata.generation, status: parsed.data.status };
+  const { status } = readStatus(NodeStatusSchema, NODE_CONDITIONS, parsed.data.status);
+  return { generation: parsed.data.metadata.generation, status };
 }

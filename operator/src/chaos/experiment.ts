@@ -5,10 +5,11 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ExperimentSpec } from "@timecoin/node/chaos-experiment";
 import { CHAOS_KIND, type ChaosStatus, parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
-import { API_VERSION, parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
+import { API_VERSION, type ParsedNetwork, parseNetwork } from "../api/network.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { EXPERIMENT_LABEL } from "../desired/labels.ts";
 import type { Reconcile, Source } from "../kube/controller.ts";
+import { keepsFailing } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import { keyOf } from "../kube/store.ts";
 import type { KubeObject } from "../kube/types.ts";
@@ -46,7 +47,8 @@ export function experimentReconcile(services: ChaosServices): Reconcile {
     const chaos = parseChaos(object);
     if (object === undefined || chaos === undefined) return {};
     const networks = networksFor(services.reflectors, chaos);
-    const isForeign = ({ spec }: TimeCoinNetwork) => spec.operatorClass !== services.operatorClass;
+    const isForeign = ({ network }: ParsedNetwork) =>
+      network?.spec.operatorClass !== services.operatorClass;
     if (networks.length > 0 && networks.every(isForeign)) return {};
     if (chaos.status.verdict !== undefined) {
       await endRunner(services, chaos);
@@ -70,34 +72,38 @@ export function experimentReconcile(services: ChaosServices): Reconcile {
 }
 
 /** The network that it names; where it names none, all of its namespace. */
-function networksFor(reflectors: Reflectors, chaos: TimeCoinChaos): readonly TimeCoinNetwork[] {
+function networksFor(reflectors: Reflectors, chaos: TimeCoinChaos): readonly ParsedNetwork[] {
   const name = chaos.status.network ?? chaos.spec?.networkRef?.name;
   return reflectors.TimeCoinNetwork.store
     .all()
     .filter(({ metadata }) => metadata.namespace === chaos.namespace)
     .filter(({ metadata }) => name === undefined || metadata.name === name)
     .map(parseNetwork)
-    .flatMap((parsed) => (parsed.ok && !parsed.network.deleting ? [parsed.network] : []));
+    .filter(({ network }) => network?.deleting === false);
 }
 
 async function nextState(
   services: ChaosServices,
   chaos: TimeCoinChaos,
-  networks: readonly TimeCoinNetwork[],
+  networks: readonly ParsedNetwork[],
 ): Promise<RunState> {
   const { spec, namespace } = chaos;
   if (spec === undefined)
     return refused({ reason: "InvalidExperiment", message: chaos.specFaults });
-  const [network, other] = networks;
+  const [parsed, other] = networks;
   if (other !== undefined) {
     const message = `namespace ${namespace} has ${networks.length} networks: name one in spec.networkRef`;
     return refused({ reason: "NetworkMissing", message });
   }
-  if (network === undefined) {
-    const message = `namespace ${namespace} has no TimeCoinNetwork ${spec.networkRef?.name ?? "to run on"}`;
+  if (parsed?.ok !== true) {
+    const message =
+      parsed === undefined
+        ? `namespace ${namespace} has no TimeCoinNetwork ${spec.networkRef?.name ?? "to run on"}`
+        : `network ${parsed.network?.name} cannot be read: ${parsed.reason}`;
     const Accepted = { status: "Unknown", reason: "NetworkMissing", message } as const;
     return withVerdicts(withoutPermit(services, chaos, spec, message), { Accepted });
   }
+  const { network } = parsed;
   const state = await stateOn(services, { chaos, spec, network });
   return { ...state, fields: { ...state.fields, network: network.name } };
 }
@@ -108,7 +114,7 @@ async function stateOn(services: ChaosServices, run: Run): Promise<RunState> {
   const refusal = experimentRefusal(network, spec);
   if (refusal !== undefined)
     return hasStarted ? inconclusive("PermitLost", refusal.message) : refused(refusal);
-  if (network.status.experiment?.uid !== chaos.uid) {
+  if (network.status.experiment?.uid !== chaos.uid || (spec.abort && !hasStarted)) {
     const lost = `network ${network.name} took its permit back: its time was over, it was paused, suspended, fenced or changed, or a member's data is at risk`;
     return withoutPermit(services, chaos, spec, hasStarted ? lost : whyNoPermit(network));
   }
@@ -117,6 +123,9 @@ async function stateOn(services: ChaosServices, run: Run): Promise<RunState> {
   } catch (error) {
     // A quota or an admission policy may refuse the Job or the report.
     if (!isRefusal(error)) throw error;
+    // The runner keeps its verdict until the report can be stored.
+    if (hasStarted && !spec.abort && keepsFailing(error))
+      return unfinished("Running", `the report cannot be stored: ${wordsOf(error)}`);
     return inconclusive("RunnerFailed", wordsOf(error));
   }
 }

@@ -33,7 +33,7 @@ const START_MS = 180_000;
 export interface ChaosServices
   extends Pick<
     ReconcileServices,
-    "http" | "reflectors" | "events" | "clock" | "operator" | "operatorClass"
+    "http" | "attempts" | "reflectors" | "events" | "clock" | "operator" | "operatorClass"
   > {
   readonly askRunner: typeof askRunner;
 }
@@ -67,6 +67,11 @@ export async function askRunner(
   }
 }
 
+const actOf = (what: string, { namespace, name, uid }: TimeCoinChaos) => ({
+  what: `${what} of experiment ${namespace}/${name}`,
+  intent: uid,
+});
+
 export async function startRunner(
   services: ChaosServices,
   { chaos, spec, network }: Run,
@@ -74,14 +79,20 @@ export async function startRunner(
   const { http, reflectors, operator, clock } = services;
   const names = network.status.experiment?.members ?? [];
   const members = validatorsOf(reflectors, network).filter(({ name }) => names.includes(name));
-  if (members.length < names.length) throw new Error("a TimeCoinNode does not show its keys yet");
+  if (members.length < names.length)
+    return unfinished(
+      "Waiting",
+      `a TimeCoinNode of network ${network.name} does not show its keys yet`,
+    );
   const context = { network, operator };
   const unlessThere = (error: unknown): void => {
     if (!isAlreadyExists(error)) throw error;
   };
   const job = runnerJob(context, chaos, { members, limitMs: permitMsOf(spec) });
-  await http.create(KINDS.NetworkPolicy, runnerPolicy(context, chaos)).catch(unlessThere);
-  await http.create(KINDS.Job, job).catch(unlessThere);
+  await services.attempts.run(actOf("start the runner", chaos), async () => {
+    await http.create(KINDS.NetworkPolicy, runnerPolicy(context, chaos)).catch(unlessThere);
+    await http.create(KINDS.Job, job).catch(unlessThere);
+  });
   const { name } = job.metadata;
   return unfinished("Starting", `Job ${name} was made`, {
     job: name,
@@ -108,7 +119,10 @@ export async function followRunner(services: ChaosServices, run: Run): Promise<R
   if (error !== undefined) return inconclusive("RunnerFailed", error.message);
   if (result === undefined)
     return unfinished("Running", "the runner answers", { ...progress, down });
-  const reportRef = { configMap: await storeReport(services.http, chaos, result) };
+  const configMap = await services.attempts.run(actOf("store the report", chaos), () =>
+    storeReport(services.http, chaos, result),
+  );
+  const reportRef = { configMap };
   return finished(spec.abort ? "Aborted" : "Finished", result, { ...progress, reportRef });
 }
 

@@ -132,6 +132,14 @@ export class KubeHttp {
     return this.#object({ ...call, path: objectPath(ref), ...sent, idempotent: false }, options);
   }
 
+  /** The same for the status subresource. */
+  async mergePatchStatus(ref: ObjectRef, patch: JsonObject): Promise<KubeObject> {
+    const call = { verb: "patch", resource: `${ref.kind.plural}/status`, method: "PATCH" } as const;
+    const sent = { body: patch, contentType: "application/merge-patch+json" };
+    const path = objectPath(ref, "status");
+    return this.#object({ ...call, path, ...sent, idempotent: false }, undefined);
+  }
+
   /** Deletes the object of this UID; NotFound where it is gone, Conflict where another has its name. */
   async delete(ref: ObjectRef, options: DeleteOptions): Promise<void> {
     const call = { verb: "delete", resource: ref.kind.plural, method: "DELETE" } as const;

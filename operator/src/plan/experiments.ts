@@ -137,7 +137,7 @@ export function experimentInTheWay({ network }: Facts): string | undefined {
 }
 
 /** The members that must have no pod now, by the permit as it is written. */
-export const heldDown = ({ status }: TimeCoinNetwork): readonly string[] =>
+export const heldDown = ({ status }: Pick<TimeCoinNetwork, "status">): readonly string[] =>
   status.experiment?.down.map(({ member }) => member) ?? [];
 
 /** An experiment has the whole disruption budget. The members that it holds down may be evicted, and no others. */

@@ -1,13 +1,15 @@
 /**
  * Every status is written here. A field stays while any manager has it. So each former name of the operator gives up
- * its fields after the write, by an apply of nothing (docs/adr/0028).
+ * its fields after the write, by an apply of nothing (docs/adr/0028). What anybody else has added is removed: it would
+ * pass for the operator's word. Only their conditions stay.
  */
+import { isJsonObject } from "../kube/errors.ts";
 import type { KubeHttp } from "../kube/http.ts";
-import type { KubeObject, ResourceKind } from "../kube/types.ts";
+import type { JsonObject, KubeObject, ResourceKind } from "../kube/types.ts";
 import { formerManagersOf, STATUS_MANAGER } from "./drift.ts";
 
 export async function applyStatus(
-  http: Pick<KubeHttp, "applyStatus">,
+  http: Pick<KubeHttp, "applyStatus" | "mergePatchStatus">,
   kind: ResourceKind,
   intent: KubeObject,
 ): Promise<void> {
@@ -18,4 +20,20 @@ export async function applyStatus(
     const nothing = { apiVersion: intent.apiVersion, kind: intent.kind, metadata };
     live = await http.applyStatus(kind, nothing, { fieldManager });
   }
+  const status = surplusOf(live.status ?? {}, intent.status ?? {});
+  if (Object.keys(status).length === 0) return;
+  const { name = "", namespace = "", resourceVersion } = live.metadata;
+  await http.mergePatchStatus({ kind, name, namespace }, { metadata: { resourceVersion }, status });
+}
+
+/** The merge patch that removes the fields which `live` has and `wanted` has not. It does not look into lists. */
+function surplusOf(live: JsonObject, wanted: JsonObject): JsonObject {
+  return Object.fromEntries(
+    Object.entries(live).flatMap(([name, value]): [string, JsonObject | null][] => {
+      const own = wanted[name];
+      if (own === undefined) return [[name, null]];
+      const inner = isJsonObject(value) && isJsonObject(own) ? surplusOf(value, own) : {};
+      return Object.keys(inner).length === 0 ? [] : [[name, inner]];
+    }),
+  );
 }

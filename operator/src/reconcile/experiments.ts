@@ -8,6 +8,7 @@ import { toHex } from "@timecoin/node/codec/hex";
 import { addressNetworkOf } from "@timecoin/node/genesis";
 import { formatSeed } from "@timecoin/node/key-file";
 import { publicKeyOf } from "@timecoin/node/keys";
+import type { NetworkHead } from "../api/network.ts";
 import { chaosSecret, hasFaultInjection } from "../desired/chaos-secret.ts";
 import { chaosSecretName, workloadName } from "../desired/names.ts";
 import { TerminalError } from "../kube/controller.ts";
@@ -22,6 +23,7 @@ import { isLeftover } from "./gather/read.ts";
 import { fileIn } from "./key-custody.ts";
 import { readIfThere } from "./read-if-there.ts";
 import type { ReconcileServices } from "./services.ts";
+import { childrenOf } from "./stores.ts";
 
 /** Never 0: the API server would forget a pod whose process may still run. */
 const KILL = { gracePeriodSeconds: 1 };
@@ -91,7 +93,13 @@ export async function takeDown(
       throw new Error(`the claim, key or genesis of ${member} is being deleted, so its pod stays`);
     const ref = { namespace: network.namespace, name: pod.name };
     try {
-      await services.http.evict(ref, { uid: pod.uid, ...(action === "Kill" ? KILL : {}) });
+      const act = {
+        what: `evict pod ${ref.namespace}/${ref.name}`,
+        intent: `${pod.uid}/${experiment?.uid}`,
+      };
+      await services.attempts.run(act, () =>
+        services.http.evict(ref, { uid: pod.uid, ...(action === "Kill" ? KILL : {}) }),
+      );
     } catch (error) {
       if (!isNotFound(error) && !isConflict(error)) throw error;
     }
@@ -100,14 +108,15 @@ export async function takeDown(
   }
 }
 
-/** No workload is applied while the spec is refused or paused. Members that were held down get their replica back all the same. */
+/** No workload is applied while the spec is refused, unreadable or paused. Members that were held down get their replica back all the same. */
 export async function letGo(
-  { http }: ReconcileServices,
-  { facts: { network }, live }: Gathered,
+  { http, reflectors }: ReconcileServices,
+  network: NetworkHead,
 ): Promise<void> {
   if (network.spec.suspend) return;
+  const statefulSets = childrenOf(reflectors, "StatefulSet", network);
   const names = heldDown(network).map((member) => workloadName(network.name, member));
-  for (const name of names.filter((each) => live.statefulSets.has(each))) {
+  for (const name of names.filter((each) => statefulSets.has(each))) {
     const ref = { kind: KINDS.StatefulSet, namespace: network.namespace, name };
     await http.mergePatch(ref, { spec: { replicas: 1 } });
   }

@@ -3,8 +3,8 @@
  * read, so it may be ended at any line and the next one goes on from what is there. Another pass over
  * an unchanged world writes nothing. Called by the controller's workers.
  */
-import { parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
-import type { Reconcile, ReconcileContext, ReconcileResult } from "../kube/controller.ts";
+import { type NetworkHead, parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
+import type { Reconcile, ReconcileResult } from "../kube/controller.ts";
 import { heldDown } from "../plan/experiments.ts";
 import { withLastingSuspension } from "../plan/lifecycle.ts";
 import { type Decision, plan } from "../plan/plan.ts";
@@ -28,16 +28,20 @@ import type { NetworkObject, ReconcileServices } from "./services.ts";
 
 /** The reconcile function of the controller. */
 export function networkReconcile(services: ReconcileServices): Reconcile {
-  return async (key, context) => {
+  return async (key) => {
     const object = services.reflectors.TimeCoinNetwork.store.get(key);
-    const network = object === undefined ? undefined : ownNetwork(services, object, context);
-    if (object === undefined || network === undefined) {
-      services.collector.forget(key);
-      services.patience.forget(key);
-      services.observer.forgotten(key);
-      return {};
-    }
-    return reconcileNetwork(services, withLastingSuspension(network), object);
+    const parsed = parseNetwork(object);
+    const { network } = parsed;
+    const isOurs =
+      network?.deleting === false && network.spec.operatorClass === services.operatorClass;
+    if (isOurs && object !== undefined && parsed.ok)
+      return reconcileNetwork(services, withLastingSuspension(parsed.network), object);
+    services.collector.forget(key);
+    services.patience.forget(key);
+    services.observer.forgotten(key);
+    if (isOurs && object !== undefined && !parsed.ok)
+      await tellUnreadable(services, { network, object }, parsed.reason);
+    return {};
   };
 }
 
@@ -123,7 +127,7 @@ async function act(services: ReconcileServices, gathered: Gathered, work: Work):
   const attempt = (what: string, step: () => Promise<void>) =>
     refusals.isDone(services.attempts.run({ what: `${what} of network ${key}`, intent }, step));
   if (spec.paused || decision.verdicts.Accepted.status !== "True")
-    await refusals.isDone(letGo(services, gathered));
+    await refusals.isDone(letGo(services, facts.network));
   if (decision.isHeld || spec.paused || facts.leftovers.length > 0) return;
   const hasKeys = await attempt("make keys", () => createKeys(services, gathered, decision));
   if (!hasKeys && isUnbegun(facts)) return;
@@ -134,8 +138,11 @@ async function act(services: ReconcileServices, gathered: Gathered, work: Work):
   const mayStop = (await applyShared(services, gathered, work)) && hasToken;
   // A member that an experiment could not evict keeps its replica.
   const isDown = mayStop && (await refusals.isDone(takeDown(services, gathered, decision)));
+  // So does one that only the status holds down: anybody may have written that.
+  const goesDown = (name: string) =>
+    isDown && decision.experiment?.down.some(({ member }) => member === name) === true;
   const applyWorkloads = decision.applyWorkloads.filter(
-    (name) => isDown || !heldDown(facts.network).includes(name),
+    (name) => goesDown(name) || !heldDown(facts.network).includes(name),
   );
   const unwritten = await applyMembers(services, gathered, {
     ...work,
@@ -169,19 +176,13 @@ function attentionFor(decision: Decision): Attention {
   return atRest ? "Relaxed" : "Attentive";
 }
 
-/** The network, unless it is none of ours: another class, unreadable, or on its way out. */
-function ownNetwork(
+/** Nothing is repaired or changed for a spec that cannot be read. No member stays down for an experiment. */
+async function tellUnreadable(
   services: ReconcileServices,
-  object: NetworkObject,
-  { logger }: ReconcileContext,
-): TimeCoinNetwork | undefined {
-  const parsed = parseNetwork(object);
-  if (!parsed.ok) {
-    logger.error({ reason: parsed.reason }, "the network cannot be read");
-    return undefined;
-  }
-  const { network } = parsed;
-  return network.deleting || network.spec.operatorClass !== services.operatorClass
-    ? undefined
-    : network;
+  subject: { readonly network: NetworkHead; readonly object: NetworkObject },
+  faults: string,
+): Promise<void> {
+  const message = `this operator cannot read ${faults}. Correct it, or install the operator and the CRDs of one version. The members keep running, and nothing looks after them`;
+  await writeUnjudged(services, subject, { reason: "InvalidSpec", message });
+  await letGo(services, subject.network);
 }

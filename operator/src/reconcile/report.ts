@@ -4,7 +4,7 @@
  */
 import type { Condition, Verdict } from "../api/condition.ts";
 import { type ConditionType, UPGRADE_FAULTS } from "../api/conditions.ts";
-import { API_VERSION, NETWORK_KIND, type TimeCoinNetwork } from "../api/network.ts";
+import { API_VERSION, NETWORK_KIND, type NetworkHead } from "../api/network.ts";
 import type { Disruption, NetworkStatus } from "../api/network-status.ts";
 import { NODE_KIND, type NodeStatus } from "../api/node.ts";
 import { workloadName } from "../desired/names.ts";
@@ -35,7 +35,7 @@ export async function writeNetworkStatus(
 }
 
 interface Subject {
-  readonly network: TimeCoinNetwork;
+  readonly network: NetworkHead;
   readonly object: NetworkObject;
 }
 

@@ -4,6 +4,7 @@
  */
 import { conditionOf, type Verdict } from "../api/condition.ts";
 import type { ConditionType } from "../api/conditions.ts";
+import type { NetworkHead } from "../api/network.ts";
 import { VALIDATOR_GROUP } from "../api/network-spec.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
@@ -56,7 +57,7 @@ export function networkStatus(facts: Facts, decision: Decision): NetworkStatus {
 
 /** Where the facts could not be read. `observedAt` stands still, because the rest of the status is as old as that. */
 export function unjudgedStatus(
-  { status, generation }: Facts["network"],
+  { status, generation }: NetworkHead,
   { reason, message }: Omit<Verdict, "status">,
   nowMs: number,
 ): NetworkStatus {
