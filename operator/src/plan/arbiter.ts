@@ -29,7 +29,8 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   if (!isVoter(subject)) return { allowed: true };
   const validators = facts.members.filter(isVoter);
   const { others: elsewhere = 0, othersSigning: elsewhereSigning = 0 } = facts.chain ?? {};
-  const others = validators.filter((other) => other.member.name !== member.name);
+  // A pod that is stopping or has crashed may have given an answer just before.
+  const others = validators.filter((other) => other.member.name !== member.name && !isGoing(other));
   const fresh = others.filter((other) => validAnswer(facts, other, FRESH_MS) !== undefined);
   const total = validators.length + elsewhere;
   const reserve = isKnownSilent(facts, subject) ? 0 : facts.network.spec.disruption.reserve;
@@ -51,6 +52,8 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   const hasSay = subject.pod?.ready === true && reserveOf(total, reserve) >= reserveOf(total);
   return hasSay ? nodeAgrees(subject) : { allowed: true };
 }
+
+const isGoing = ({ pod }: MemberFacts) => pod !== undefined && (pod.deleting || !pod.running);
 
 /** Its stop takes no vote away. With a reserve beside each, two such members would block each other's repair. */
 function isKnownSilent(facts: Facts, subject: MemberFacts): boolean {
