@@ -6,6 +6,7 @@ import {
   NOW_MS,
   podOf,
   withMembers,
+  withStatus,
 } from "../../test/facts-fixture.ts";
 import type { Disruption } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
@@ -90,6 +91,14 @@ describe("a network with a member that fails", () => {
     const { Ready, Quorate } = plan(withVal2(change)).verdicts;
     expect(Quorate.status).toBe("True");
     expect(Ready).toEqual({ status: "False", reason: "MemberFailing", message: words });
+  });
+
+  it("is not Ready again because the member has a new pod that fails, too", () => {
+    const facts = withVal2({ ...podless(MINUTE_MS), ...unready(1_000, "CrashLoopBackOff") });
+    const told = { type: "Ready", status: "False", reason: "MemberFailing", message: "" } as const;
+    const { conditions = [] } = facts.network.status;
+    const status = { conditions: [...conditions, { ...told, lastTransitionTime: at(10_000) }] };
+    expect(plan(withStatus(facts, status)).verdicts.Ready.reason).toBe("MemberFailing");
   });
 
   it("stays Ready while a member restarts, or does not answer the operator", () => {

@@ -25,8 +25,22 @@ const COMING_OR_GOING: ReadonlySet<Standing> = new Set(["New", "Registered", "Le
 /** One sentence for each member that fails. */
 export function failures(facts: Facts, health: Health): readonly string[] {
   return facts.members
-    .filter((member) => isFailing(facts, health, member) || cannotJoin(facts, health, member))
+    .filter(
+      (member) =>
+        isFailing(facts, health, member) ||
+        failsStill(facts, health, member) ||
+        cannotJoin(facts, health, member),
+    )
     .map(whatFails);
+}
+
+/** Once a failure is told, a new pod or container gets no new half minute: it must do its work first. */
+function failsStill(facts: Facts, health: Health, subject: MemberFacts): boolean {
+  const isTold = facts.network.status.conditions?.some(({ reason }) => reason === "MemberFailing");
+  if (isTold !== true || isStopped(facts, subject) || COMING_OR_GOING.has(subject.standing))
+    return false;
+  const wasDown = subject.node?.status.conditions?.some(({ status }) => status === "False");
+  return wasDown === true && Number.isFinite(failingSinceMs(facts, health, subject));
 }
 
 /** A container that crashes again and again runs in between. */
