@@ -177,6 +177,24 @@ describe("a network that is deleted and applied again at once", () => {
     else expect(after).toHaveLength(5);
   });
 
+  it.each([
+    ["profile Testnet", { profile: "Devnet" }],
+    ["faultInjection false", { genesis: { create: { faultInjection: true } } }],
+    ["emptyBlockInterval 1000ms", { genesis: { create: { emptyBlockInterval: "5s" } } }],
+  ] as const)("says that its genesis has %s, and may be corrected", async (words, change) => {
+    bench.applyNetwork();
+    await bench.converge();
+    const { uid = "" } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};
+    bench.reapplyNetwork({ spec: { chain: { id: "demo-1", profile: "Testnet", ...change } } });
+    await bench.collect(uid);
+    await bench.converge();
+    expect(bench.condition("Accepted").message).toContain(words);
+    expect(bench.object("TimeCoinNetwork", "demo")?.status).not.toHaveProperty("chain");
+    bench.applyNetwork();
+    await bench.converge();
+    expect(bench.condition("Ready").status).toBe("True");
+  });
+
   it("remembers no key of the old one", async () => {
     bench.applyNetwork();
     await bench.converge();

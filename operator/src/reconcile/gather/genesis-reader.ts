@@ -10,6 +10,7 @@ import { nodeIdOf } from "@timecoin/node/keys";
 import { LRUCache } from "lru-cache";
 import { z } from "zod";
 import type { TimeCoinNetwork } from "../../api/network.ts";
+import { durationMs } from "../../api/quantity.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import { FIRST_CLAIMS_KEY, GENESIS_KEY } from "../../desired/genesis-config-map.ts";
 import { ROSTER_ANNOTATION } from "../../desired/labels.ts";
@@ -27,11 +28,33 @@ export interface SeenGenesis extends Pick<GenesisFacts, "hash" | "firstClaims"> 
   readonly rosterText: string | undefined;
 }
 
+/** What the operator itself goes by, as spec.chain names it: ports, addresses, faults and the pace of blocks. */
+type Terms = Readonly<Record<"profile" | "faultInjection" | "emptyBlockInterval", string>>;
+
+type Parsed =
+  | Extract<GenesisState, { readonly state: "Invalid" }>
+  | { readonly state: "Present"; readonly genesis: GenesisFacts; readonly terms: Terms };
+
+const termsOf = (profile: string, hasFaults: boolean, emptyBlockIntervalMs: number): Terms => ({
+  profile,
+  faultInjection: String(hasFaults),
+  emptyBlockInterval: `${emptyBlockIntervalMs}ms`,
+});
+
+/** A network that is applied again may say something else than the genesis that was retained. */
+function mismatchOf({ spec: { chain } }: Network, terms: Terms): string | undefined {
+  const { faultInjection = false, emptyBlockInterval } = chain.genesis.create;
+  const wanted = termsOf(chain.profile, faultInjection, durationMs(emptyBlockInterval));
+  const field = (Object.keys(terms) as (keyof Terms)[]).find((key) => terms[key] !== wanted[key]);
+  if (field === undefined) return undefined;
+  return `it has ${field} ${terms[field]}, and spec.chain says ${wanted[field]}. Correct the spec, or delete the genesis and the claims to begin a new chain`;
+}
+
 const placeOf = ({ namespace, name }: Pick<Network, "namespace" | "name">) =>
   `${namespace}/${name}`;
 
 export class GenesisReader {
-  readonly #kept = new LRUCache<string, GenesisState>({ max: MAX_KEPT });
+  readonly #kept = new LRUCache<string, Parsed>({ max: MAX_KEPT });
 
   readonly #last = new LRUCache<string, SeenGenesis>({ max: MAX_KEPT });
 
@@ -49,6 +72,8 @@ export class GenesisReader {
     if (state.genesis.chainId !== network.spec.chain.id) {
       return { state: "Invalid", uid, reason: `it is of chain ${state.genesis.chainId}` };
     }
+    const reason = mismatchOf(network, state.terms);
+    if (reason !== undefined) return { state: "Invalid", uid, reason };
     const { hash, firstClaims } = state.genesis;
     const text = configMap.data?.[GENESIS_KEY] ?? "";
     const rosterText = this.#rosterText(network, hash, configMap) ?? foundRoster;
@@ -83,10 +108,10 @@ function firstClaimsOf(text: string | undefined): GenesisFacts["firstClaims"] {
   }
 }
 
-function parsedState(uid: string, data: NonNullable<KubeObject["data"]>): GenesisState {
+function parsedState(uid: string, data: NonNullable<KubeObject["data"]>): Parsed {
   const parsed = parseGenesis(data[GENESIS_KEY] ?? "");
   if (!parsed.ok) return { state: "Invalid", uid, reason: parsed.reason };
-  const { chainId } = parsed.value;
+  const { chainId, profile, parameters } = parsed.value;
   const validators = parsed.value.validators.map(({ name, publicKey, nodeKey }) => ({
     name,
     publicKey: toHex(publicKey),
@@ -94,6 +119,7 @@ function parsedState(uid: string, data: NonNullable<KubeObject["data"]>): Genesi
   }));
   return {
     state: "Present",
+    terms: termsOf(profile, parameters.faultInjection, parameters.emptyBlockIntervalMs),
     genesis: {
       uid,
       hash: toHex(genesisHashOf(parsed.value)),
