@@ -20,7 +20,14 @@ import type { KubeObject, ResourceKind } from "../kube/types.ts";
 import type { Decision } from "../plan/plan.ts";
 import { membersToWrite } from "../plan/spec-checks.ts";
 import { isRefusal } from "./attempts.ts";
-import { type Drift, driftOf, FIELD_MANAGER, formerManagersOf, isApplied } from "./drift.ts";
+import {
+  type Drift,
+  driftOf,
+  FIELD_MANAGER,
+  formerManagersOf,
+  hasLostIntent,
+  isApplied,
+} from "./drift.ts";
 import { eachLimited } from "./each-limited.ts";
 import { wouldComeBack } from "./evict.ts";
 import { contextOf, type Gathered } from "./gather/gather.ts";
@@ -133,8 +140,11 @@ async function applyOne(
   if (live?.metadata.deletionTimestamp !== undefined) return;
   if (live !== undefined) refuseForeign(live, uid);
   const isClaim = kind === "PersistentVolumeClaim";
-  const isChanged = live === undefined || !isCurrent(live, manifest);
-  const drift = isChanged ? [] : driftOf(isClaim ? { ...manifest, spec: {} } : manifest, live);
+  const lost =
+    live === undefined ? [] : driftOf(isClaim ? { ...manifest, spec: {} } : manifest, live);
+  const isChanged =
+    live === undefined || !(isCurrent(live, manifest) || (isApplied(live) && hasLostIntent(lost)));
+  const drift = isChanged ? [] : lost;
   // The labels of a claim guard its data: without them the API server lets anybody delete it.
   const isDue = isClaim || pace.isDue(live?.metadata.uid ?? "");
   if (!isChanged && (drift.length === 0 || !isDue)) return;
@@ -235,7 +245,7 @@ const ClaimSpecSchema = z.object({
   resources: z.object({ requests: z.object({ storage: z.string() }) }),
 });
 
-function tellRepair(
+export function tellRepair(
   { events }: ReconcileServices,
   network: NetworkObject,
   { live, drift }: { readonly live: KubeObject; readonly drift: readonly Drift[] },

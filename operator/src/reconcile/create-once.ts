@@ -65,7 +65,7 @@ export async function settleGenesis(
   gathered: Gathered,
   work: { readonly decision: Decision; readonly object: NetworkObject },
 ): Promise<void> {
-  await keepGenesisMetadata(services, gathered);
+  await keepGenesisMetadata(services, gathered, work.object);
   if (work.decision.genesis.kind === "Create") await createGenesis(services, gathered, work.object);
   if (work.decision.genesis.kind === "Restore")
     await restoreGenesis(services, gathered, work.object);

@@ -5,6 +5,7 @@
  * are no drift. One apply takes the fields back, so what is found once is not found again (docs/adr/0028).
  */
 import type { JsonMap, Manifest } from "../api/manifest.ts";
+import { INTENT_ANNOTATION } from "../desired/labels.ts";
 import { isJsonObject } from "../kube/errors.ts";
 import type { JsonObject, KubeObject } from "../kube/types.ts";
 import { listIn, nodeContainerIn, objectIn, textIn } from "./gather/read.ts";
@@ -33,6 +34,21 @@ export function driftOf(intent: Manifest, live: KubeObject): readonly Drift[] {
     manager: managerOf(path, others),
   }));
 }
+
+/** The drift of a field that is known to differ, in an object that is never applied. */
+export function driftAt(live: KubeObject, fields: readonly string[]): Drift {
+  const path = fields.map((field) => `f:${field}`);
+  const entries = (live.metadata.managedFields ?? []).filter(isJsonObject);
+  return { field: fieldOf(path), manager: managerOf(path, entries) };
+}
+
+/** Whether the hash of the intent is among what was lost. Then another hash is no sign of a new intent. */
+export const hasLostIntent = (drift: readonly Drift[]): boolean =>
+  drift.some(({ field }) =>
+    ["metadata", "metadata.annotations", `metadata.annotations.${INTENT_ANNOTATION}`].includes(
+      field,
+    ),
+  );
 
 /** Whether the operator ever applied the object: then it is ours, whatever labels it has lost. */
 export const isApplied = (live: KubeObject): boolean =>

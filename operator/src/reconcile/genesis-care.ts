@@ -9,6 +9,8 @@ import { genesisName } from "../desired/names.ts";
 import { isAlreadyExists } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../kube/types.ts";
+import { tellRepair } from "./apply.ts";
+import { type Drift, driftAt } from "./drift.ts";
 import { contextOf, type Gathered } from "./gather/gather.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
@@ -39,12 +41,15 @@ export async function restoreGenesis(
 export async function keepGenesisMetadata(
   services: ReconcileServices,
   gathered: Gathered,
+  object: NetworkObject,
 ): Promise<void> {
   const { genesis, network } = gathered.facts;
   if (genesis.state !== "Present" || genesis.deleting === true) return;
   const live = gathered.genesisObject;
   const roster = services.genesisReader.lastOf(network)?.rosterText;
-  if (live === undefined || !isMetadataStale(gathered, live, roster)) return;
+  if (live === undefined || !services.pace.isDue(genesis.genesis.uid)) return;
+  const drift = driftOfGenesis(gathered, live, roster);
+  if (drift.length === 0) return;
   const { namespace, name } = network;
   const metadata: JsonObject = {
     resourceVersion: live.metadata.resourceVersion,
@@ -56,17 +61,24 @@ export async function keepGenesisMetadata(
   };
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(name) };
   await services.http.mergePatch(ref, { metadata, immutable: true });
+  services.pace.note(genesis.genesis.uid);
+  tellRepair(services, object, { live, drift });
 }
 
-function isMetadataStale(
+function driftOfGenesis(
   { facts: { network } }: Gathered,
-  { metadata, ...rest }: KubeObject,
+  live: KubeObject,
   roster: string | undefined,
-): boolean {
-  const { labels = {}, annotations = {} } = metadata;
-  const hasLabels = Object.entries(networkLabels(network.name)).every(
-    ([name, value]) => labels[name] === value,
-  );
-  const hasRoster = annotations[ROSTER_ANNOTATION] === roster;
-  return !hasLabels || !hasRoster || rest["immutable"] !== true;
+): readonly Drift[] {
+  const { labels = {}, annotations = {} } = live.metadata;
+  const paths = [
+    ...Object.entries(networkLabels(network.name))
+      .filter(([name, value]) => labels[name] !== value)
+      .map(([name]) => ["metadata", "labels", name]),
+    ...(annotations[ROSTER_ANNOTATION] === roster
+      ? []
+      : [["metadata", "annotations", ROSTER_ANNOTATION]]),
+    ...(live["immutable"] === true ? [] : [["immutable"]]),
+  ];
+  return paths.map((path) => driftAt(live, path));
 }

@@ -119,6 +119,28 @@ describe("an edit of a child", () => {
     expect(await bench.pass()).toBe(1);
   });
 
+  it("of the operator's own annotation is told, and put back at the same pace", async () => {
+    let repaired = 0;
+    for (let i = 0; i < 5; i++) {
+      await edit("Service", "demo-rpc", { metadata: { annotations: null } });
+      repaired += await bench.pass();
+    }
+    expect(repaired).toBe(1);
+    expect(bench.events.at(-1)?.note).toContain("put back Service demo-rpc: metadata.annotations");
+  });
+
+  it("of the genesis is told, and put back at the same pace", async () => {
+    let repaired = 0;
+    for (let i = 0; i < 5; i++) {
+      await edit("ConfigMap", "demo-genesis", labels("other"));
+      repaired += await bench.pass();
+    }
+    expect(repaired).toBe(1);
+    expect(bench.events.at(-1)?.note).toContain(
+      "put back ConfigMap demo-genesis: metadata.labels.timecoin.dev/network was changed by",
+    );
+  });
+
   it("whose repair is refused is told until it is taken, without a turn between the tries", async () => {
     await edit("Service", "demo-rpc", { metadata: { labels: { "timecoin.dev/network": "x" } } });
     bench.fake.admission = ({ kind }) => (kind === "Service" ? "not on a Sunday" : undefined);
