@@ -62,6 +62,8 @@ export const NETWORK_CONDITIONS = {
       ...SPEC_FAULTS,
       EarlierNetwork:
         "Objects of a deleted network of this name are still there. It begins once they are gone.",
+      BeingDeleted:
+        "A claim or key of a member that has never started is being deleted. The member begins once it is gone.",
       GenesisMismatch: "The genesis is gone, unreadable, or of another chain. Restore it.",
       DuplicateKey: "Two members hold one key.",
       KeyMissing: "The key of a validator is gone or damaged. Restore its Secret.",
@@ -122,6 +124,8 @@ export const NETWORK_CONDITIONS = {
       FinalityDegraded: "No blocks are decided.",
       EvictionRefused:
         "A disruption budget does not let the member go. `kubectl get pdb` shows which.",
+      ControllerBehind:
+        "Kubernetes has not taken up the change of a StatefulSet. Look at its controller manager.",
       MemberCatchingUp: "The member that was replaced is not back yet.",
       MemberNotStarting: "The member that was replaced cannot start. Correct the spec.",
       ...SPEC_FAULTS,

@@ -4,7 +4,7 @@
  * in custody.ts, so that one bad member does not stop the care for the others.
  */
 import type { Verdict } from "../api/condition.ts";
-import { genesisName, keysName } from "../desired/names.ts";
+import { claimName, genesisName, keysName } from "../desired/names.ts";
 import {
   claimsWithoutGenesis,
   isGenesisRestorable,
@@ -12,7 +12,7 @@ import {
   orphanedWorkloads,
 } from "./custody.ts";
 import { type Facts, isValidator } from "./facts.ts";
-import { specFault } from "./spec-checks.ts";
+import { isUnbegun, specFault } from "./spec-checks.ts";
 
 type Check = (facts: Facts) => Verdict | undefined;
 
@@ -112,6 +112,23 @@ function earlierNetworkGone({ leftovers, network }: Facts): Verdict | undefined 
   return { status: "Unknown", reason: "EarlierNetwork", message };
 }
 
+/** Before a member's first start. Later such an object is data at risk (at-risk.ts). */
+function nothingLingers(facts: Facts): Verdict | undefined {
+  const { name } = facts.network;
+  const isNew = isUnbegun(facts);
+  const [first] = facts.members
+    .filter((each) => each.workload === undefined && (isNew || !isValidator(each)))
+    .flatMap(({ member, claim, identity }) => {
+      if (claim?.deleting === true)
+        return [`PersistentVolumeClaim ${claimName(name, member.name)}`];
+      const isKeyGoing = isNew && identity.state === "Present" && identity.deleting === true;
+      return isKeyGoing ? [`Secret ${keysName(name, member.name)}`] : [];
+    });
+  if (first === undefined) return undefined;
+  const message = `${first} is being deleted, and its member begins once it is gone. Where it stays, look at its finalizers`;
+  return { status: "Unknown", reason: "BeingDeleted", message };
+}
+
 const CHECKS: readonly Check[] = [
   earlierNetworkGone,
   genesisReadable,
@@ -121,6 +138,7 @@ const CHECKS: readonly Check[] = [
   keysOfGenesis,
   stateThere,
   specFault,
+  nothingLingers,
 ];
 
 /** The condition Accepted. */

@@ -150,7 +150,10 @@ function whyNotBack(facts: Facts, permit: Disruption, pod: MemberFacts["pod"]): 
 
 function evictNow(facts: Facts, step: Step & { readonly subject: MemberFacts }): RolloutDecision {
   const { base, subject, quorate } = step;
-  if (subject.workload?.observed !== true) return base;
+  if (subject.workload?.observed !== true) {
+    const message = `Kubernetes has not taken up the change of ${subject.member.name}'s StatefulSet`;
+    return { ...base, blocked: waits("ControllerBehind", message) };
+  }
   if (subject.pod?.running !== true) return { ...base, evict: evictionOf(subject) };
   // The arbiter or the budget may wait for the very member that needs the change to come back.
   if (base.evict !== undefined) return base;

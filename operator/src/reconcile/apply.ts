@@ -2,7 +2,8 @@
  * Server-side apply of whole intents under one field manager, and only where there is need: the intent
  * changed (its hash stands on the object), or somebody else changed what was applied (drift.ts). An object
  * that is not this network's is never taken over: a name that is taken is an error for the user. An object that is
- * being deleted is not written to: it is made again once it is gone, where the plan says so.
+ * being deleted is not written to: it is made again once it is gone, where the plan says so. A finalizer
+ * that holds it for a minute is told.
  */
 
 import { z } from "zod";
@@ -137,7 +138,7 @@ async function applyOne(
   const { name = "", namespace = "", uid = "" } = network.metadata;
   const known = childrenOf(reflectors, kind, { name, namespace }).get(manifest.metadata.name);
   const live = known ?? (await refuseStranger(http, manifest));
-  if (live?.metadata.deletionTimestamp !== undefined) return;
+  if (live?.metadata.deletionTimestamp !== undefined) return refuseHeld(services, live);
   if (live !== undefined) refuseForeign(live, uid);
   const isClaim = kind === "PersistentVolumeClaim";
   const lost =
@@ -262,6 +263,16 @@ export function tellRepair(
 }
 
 const MAX_NAMED = 5;
+
+const DELETION_MS = 60_000;
+
+function refuseHeld({ clock }: ReconcileServices, { kind, metadata }: KubeObject): void {
+  const { name = "", deletionTimestamp = "", finalizers = [] } = metadata;
+  if (clock.epochMs() - Date.parse(deletionTimestamp) < DELETION_MS) return;
+  throw new TerminalError(
+    `${kind} ${name} is being deleted, and ${finalizers.join(", ")} holds it. It is made again once that finalizer is gone`,
+  );
+}
 
 function refuseForeign(live: KubeObject, networkUid: string): void {
   const controller = live.metadata.ownerReferences?.find((owner) => owner.controller === true);

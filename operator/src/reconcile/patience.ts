@@ -16,6 +16,7 @@ const PASSING: ReadonlySet<Reason> = new Set([
   "QuorumReserve",
   "RolloutOpen",
   "EvictionRefused",
+  "ControllerBehind",
 ]);
 
 const SOON: Verdict = { status: "False", reason: "None", message: "nothing waits for long" };

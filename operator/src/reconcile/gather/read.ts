@@ -151,6 +151,8 @@ export function restartsOf(statefulSet: KubeObject | undefined): Restarts {
 }
 
 export function workloadFactsOf(statefulSet: KubeObject): WorkloadFacts {
+  // It makes no pod any more, so it is never as wanted.
+  if (statefulSet.metadata.deletionTimestamp !== undefined) return { intent: "", observed: false };
   const observed = statefulSet.status?.["observedGeneration"];
   return {
     intent: intentOf(statefulSet) ?? "",
