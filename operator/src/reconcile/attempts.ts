@@ -3,7 +3,7 @@
  * doubles from two seconds to four minutes; until then the same words are the answer and nothing is sent.
  * An act with another intent is another act: what was corrected is tried at once. One log line for each
  * real attempt. What is no refusal (a 5xx, a timeout, another writer was first) passes through, and the work queue
- * sets its pace. A call that keeps failing so (streaks.ts) counts as refused from then on. Bound: 10,000 acts.
+ * sets its pace. A call that keeps failing so (failures/) counts as refused from then on. Bound: 10,000 acts.
  */
 import { LRUCache } from "lru-cache";
 import type { Logger } from "pino";
@@ -11,7 +11,7 @@ import { backoffMs } from "../kube/backoff.ts";
 import type { Clock } from "../kube/clock.ts";
 import { TerminalError } from "../kube/controller.ts";
 import { isConflict, KubeError, keepsFailing } from "../kube/errors.ts";
-import { Streaks } from "./streaks.ts";
+import { Streaks } from "./failures/streaks.ts";
 
 export interface Act {
   /** What is done to what, for the log. */

@@ -5,6 +5,7 @@ import type { EventInput } from "../kube/events.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type { Decision } from "../plan/plan.ts";
 import { Attempts } from "./attempts.ts";
+import { Streaks } from "./failures/streaks.ts";
 import type { GatherServices } from "./gather/gather.ts";
 import { GenesisReader } from "./gather/genesis-reader.ts";
 import { Journal } from "./journal.ts";
@@ -13,7 +14,6 @@ import { LatencyFailures } from "./latency-failures.ts";
 import { Patience } from "./patience.ts";
 import { RepairPace } from "./repair-pace.ts";
 import { SpecTrial } from "./spec-trial.ts";
-import { Streaks } from "./streaks.ts";
 
 export interface NetworkObserver {
   /** A network was planned: for metrics. */

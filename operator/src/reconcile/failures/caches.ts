@@ -2,11 +2,11 @@
  * A cache whose list fails shows the past, and nothing else in a pass would notice. So the pass asks for that list
  * itself, and its failure is told like that of any act. Called by network.ts.
  */
-import { NETWORK_LABEL } from "../desired/labels.ts";
-import { KINDS } from "../kube/kinds.ts";
-import type { Gathered } from "./gather/gather.ts";
-import type { ReconcileServices } from "./services.ts";
-import { CHILD_KINDS } from "./stores.ts";
+import { NETWORK_LABEL } from "../../desired/labels.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import type { Gathered } from "../gather/gather.ts";
+import type { ReconcileServices } from "../services.ts";
+import { CHILD_KINDS } from "../stores.ts";
 
 export async function checkCaches(
   { http, reflectors, attempts }: ReconcileServices,

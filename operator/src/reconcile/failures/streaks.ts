@@ -3,7 +3,7 @@
  * success in between. In memory only. Bound: 10,000 subjects.
  */
 import { LRUCache } from "lru-cache";
-import type { Clock } from "../kube/clock.ts";
+import type { Clock } from "../../kube/clock.ts";
 
 interface Streak {
   readonly times: number;

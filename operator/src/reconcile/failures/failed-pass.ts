@@ -3,11 +3,11 @@
  * all others: reads, and defects of the operator. Called by network.ts.
  */
 import { reasonOf } from "@timecoin/node/types/errors";
-import type { TimeCoinNetwork } from "../api/network.ts";
-import { isConflict, KubeError } from "../kube/errors.ts";
-import { KINDS } from "../kube/kinds.ts";
-import { isRefusal, wordsOf } from "./attempts.ts";
-import type { ReconcileServices } from "./services.ts";
+import type { TimeCoinNetwork } from "../../api/network.ts";
+import { isConflict, KubeError } from "../../kube/errors.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import { isRefusal, wordsOf } from "../attempts.ts";
+import type { ReconcileServices } from "../services.ts";
 
 /** Undefined while the failure may still pass. */
 export async function wordsOfFailedPass(
