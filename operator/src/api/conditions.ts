@@ -15,9 +15,9 @@ interface ConditionLaw {
 
 const SPEC_FAULTS = {
   InvalidSpec:
-    "The chain cannot be begun with these parameters or coins, or the latency map is wrong. Correct the spec in place.",
+    "The chain cannot be begun with these parameters or coins, the latency map is wrong, or this operator cannot read a field. Correct the spec in place.",
   Refused:
-    "The API server, a quota or a missing object stands against it. The message has the server's words.",
+    "The API server, a quota or a missing object stands against it, or a call has failed for half a minute. The message has the server's words.",
 } as const;
 
 /** The image of the spec does not reach the members. */
@@ -62,6 +62,8 @@ export const NETWORK_CONDITIONS = {
       ...SPEC_FAULTS,
       EarlierNetwork:
         "Objects of a deleted network of this name are still there. It begins once they are gone.",
+      BeingDeleted:
+        "A claim or key of a member that has never started is being deleted. The member begins once it is gone.",
       GenesisMismatch: "The genesis is gone, unreadable, or of another chain. Restore it.",
       DuplicateKey: "Two members hold one key.",
       KeyMissing: "The key of a validator is gone or damaged. Restore its Secret.",
@@ -122,6 +124,8 @@ export const NETWORK_CONDITIONS = {
       FinalityDegraded: "No blocks are decided.",
       EvictionRefused:
         "A disruption budget does not let the member go. `kubectl get pdb` shows which.",
+      ControllerBehind:
+        "Kubernetes has not taken up the change of a StatefulSet. Look at its controller manager.",
       MemberCatchingUp: "The member that was replaced is not back yet.",
       MemberNotStarting: "The member that was replaced cannot start. Correct the spec.",
       ...SPEC_FAULTS,

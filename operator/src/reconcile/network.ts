@@ -3,40 +3,45 @@
  * read, so it may be ended at any line and the next one goes on from what is there. Another pass over
  * an unchanged world writes nothing. Called by the controller's workers.
  */
-import { parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
-import type { Reconcile, ReconcileContext, ReconcileResult } from "../kube/controller.ts";
+import { type NetworkHead, parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
+import type { Reconcile, ReconcileResult } from "../kube/controller.ts";
 import { heldDown } from "../plan/experiments.ts";
 import { withLastingSuspension } from "../plan/lifecycle.ts";
 import { type Decision, plan } from "../plan/plan.ts";
 import { isToldRefused, isUnbegun } from "../plan/spec-checks.ts";
 import { applyMembers, applyShared, type Work } from "./apply.ts";
-import { isRefusal, wordsOf } from "./attempts.ts";
 import { keepCheckPods } from "./check-pods.ts";
 import { createKeys, settleGenesis } from "./create-once.ts";
 import { evictAsDecided } from "./evict.ts";
 import { keepChaosSecret, letGo, takeDown } from "./experiments.ts";
 import { expire, losesNothing } from "./expire.ts";
+import { checkCaches } from "./failures/caches.ts";
+import { wordsOfFailedPass } from "./failures/failed-pass.ts";
 import type { Attention } from "./gather/collector.ts";
 import { type Gathered, gather, targetsOf } from "./gather/gather.ts";
 import { keepOwners } from "./owners.ts";
 import { prune } from "./prune.ts";
 import { Refusals } from "./refusals.ts";
-import { writeNetworkStatus, writeNodeStatuses, writeRefusedRead } from "./report.ts";
+import { writeNetworkStatus, writeNodeStatuses, writeUnjudged } from "./report.ts";
 import { takeScaleStep } from "./scaling/scale.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
 /** The reconcile function of the controller. */
 export function networkReconcile(services: ReconcileServices): Reconcile {
-  return async (key, context) => {
+  return async (key) => {
     const object = services.reflectors.TimeCoinNetwork.store.get(key);
-    const network = object === undefined ? undefined : ownNetwork(services, object, context);
-    if (object === undefined || network === undefined) {
-      services.collector.forget(key);
-      services.patience.forget(key);
-      services.observer.forgotten(key);
-      return {};
-    }
-    return reconcileNetwork(services, withLastingSuspension(network), object);
+    const parsed = parseNetwork(object);
+    const { network } = parsed;
+    const isOurs =
+      network?.deleting === false && network.spec.operatorClass === services.operatorClass;
+    if (isOurs && object !== undefined && parsed.ok)
+      return reconcileNetwork(services, withLastingSuspension(parsed.network), object);
+    services.collector.forget(key);
+    services.patience.forget(key);
+    services.observer.forgotten(key);
+    if (isOurs && object !== undefined && !parsed.ok)
+      await tellUnreadable(services, { network, object }, parsed.reason);
+    return {};
   };
 }
 
@@ -45,28 +50,44 @@ async function reconcileNetwork(
   network: TimeCoinNetwork,
   object: NetworkObject,
 ): Promise<ReconcileResult> {
-  const judged = await judge(services, network).catch(async (error: unknown) => {
-    if (isRefusal(error)) await writeRefusedRead(services, { network, object }, wordsOf(error));
+  const unjudged = async (error: unknown): Promise<never> => {
+    const message = await wordsOfFailedPass(services, network, error);
+    if (message !== undefined)
+      await writeUnjudged(services, { network, object }, { reason: "Refused", message });
     throw error;
-  });
+  };
+  const judged = await judge(services, network).catch(unjudged);
   if (judged === undefined) return { requeueAfterMs: FIRST_ROUND_MS };
   const { gathered, decision } = judged;
   const refusals = new Refusals();
-  const hasOwners = await refusals.isDone(keepOwners(services, gathered));
-  const isOver = decision.isExpired && hasOwners && (await losesNothing(services, gathered));
-  if (isOver && (await refusals.isDone(expire(services, gathered, object)))) return {};
+  const work = { decision, object, refusals };
+  if (await hasExpired(services, gathered, work).catch(unjudged)) return {};
   services.collector.attend(gathered.key, attentionFor(decision), decision.upgrade.witness);
   services.observer.planned(gathered.key, decision);
   // A failure does not keep the status from being written.
-  const [acts] = await Promise.allSettled([
-    refusals.isDone(act(services, gathered, { decision, object, refusals })),
-  ]);
-  await refusals.isDone(writeNodeStatuses(services, gathered, decision));
+  const failures: unknown[] = [];
+  const note = (error: unknown) => failures.push(error);
+  await refusals.isDone(act(services, gathered, work)).catch(note);
+  await refusals.isDone(writeNodeStatuses(services, gathered, decision)).catch(note);
+  await refusals.isDone(checkCaches(services, gathered)).catch(note);
+  if (failures.length === 0) services.streaks.end(network.uid);
+  else refusals.noteFailure(await wordsOfFailedPass(services, network, failures[0]));
   const outcome = services.latencyFailures.told(gathered.key, refusals.outcomeOf(decision));
   const told = services.patience.told(gathered.key, outcome, services.clock.monotonicMs());
   await writeNetworkStatus(services, gathered, { decision: told, object });
-  if (acts.status === "rejected") throw acts.reason;
+  if (failures.length > 0) throw failures[0];
   return { requeueAfterMs: decision.requeueAfterMs };
+}
+
+/** The owners first: they say what goes with the network. */
+async function hasExpired(
+  services: ReconcileServices,
+  gathered: Gathered,
+  { decision, object, refusals }: Work,
+): Promise<boolean> {
+  const hasOwners = await refusals.isDone(keepOwners(services, gathered));
+  const isOver = decision.isExpired && hasOwners && (await losesNothing(services, gathered));
+  return isOver && (await refusals.isDone(expire(services, gathered, object)));
 }
 
 const FIRST_ROUND_MS = 500;
@@ -106,7 +127,7 @@ async function act(services: ReconcileServices, gathered: Gathered, work: Work):
   const attempt = (what: string, step: () => Promise<void>) =>
     refusals.isDone(services.attempts.run({ what: `${what} of network ${key}`, intent }, step));
   if (spec.paused || decision.verdicts.Accepted.status !== "True")
-    await refusals.isDone(letGo(services, gathered));
+    await refusals.isDone(letGo(services, facts.network));
   if (decision.isHeld || spec.paused || facts.leftovers.length > 0) return;
   const hasKeys = await attempt("make keys", () => createKeys(services, gathered, decision));
   if (!hasKeys && isUnbegun(facts)) return;
@@ -117,8 +138,11 @@ async function act(services: ReconcileServices, gathered: Gathered, work: Work):
   const mayStop = (await applyShared(services, gathered, work)) && hasToken;
   // A member that an experiment could not evict keeps its replica.
   const isDown = mayStop && (await refusals.isDone(takeDown(services, gathered, decision)));
+  // So does one that only the status holds down: anybody may have written that.
+  const goesDown = (name: string) =>
+    isDown && decision.experiment?.down.some(({ member }) => member === name) === true;
   const applyWorkloads = decision.applyWorkloads.filter(
-    (name) => isDown || !heldDown(facts.network).includes(name),
+    (name) => goesDown(name) || !heldDown(facts.network).includes(name),
   );
   const unwritten = await applyMembers(services, gathered, {
     ...work,
@@ -152,19 +176,13 @@ function attentionFor(decision: Decision): Attention {
   return atRest ? "Relaxed" : "Attentive";
 }
 
-/** The network, unless it is none of ours: another class, unreadable, or on its way out. */
-function ownNetwork(
+/** Nothing is repaired or changed for a spec that cannot be read. No member stays down for an experiment. */
+async function tellUnreadable(
   services: ReconcileServices,
-  object: NetworkObject,
-  { logger }: ReconcileContext,
-): TimeCoinNetwork | undefined {
-  const parsed = parseNetwork(object);
-  if (!parsed.ok) {
-    logger.error({ reason: parsed.reason }, "the network cannot be read");
-    return undefined;
-  }
-  const { network } = parsed;
-  return network.deleting || network.spec.operatorClass !== services.operatorClass
-    ? undefined
-    : network;
+  subject: { readonly network: NetworkHead; readonly object: NetworkObject },
+  faults: string,
+): Promise<void> {
+  const message = `this operator cannot read ${faults}. Correct it, or install the operator and the CRDs of one version. The members keep running, and nothing looks after them`;
+  await writeUnjudged(services, subject, { reason: "InvalidSpec", message });
+  await letGo(services, subject.network);
 }

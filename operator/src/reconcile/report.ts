@@ -2,9 +2,9 @@
  * Writes statuses where they are due, and Events where a condition turned. The network's status is
  * guarded by the resourceVersion that the decision was made on: a permit is granted on no other state.
  */
-import type { Condition } from "../api/condition.ts";
+import type { Condition, Verdict } from "../api/condition.ts";
 import { type ConditionType, UPGRADE_FAULTS } from "../api/conditions.ts";
-import { API_VERSION, NETWORK_KIND, type TimeCoinNetwork } from "../api/network.ts";
+import { API_VERSION, NETWORK_KIND, type NetworkHead } from "../api/network.ts";
 import type { Disruption, NetworkStatus } from "../api/network-status.ts";
 import { NODE_KIND, type NodeStatus } from "../api/node.ts";
 import { workloadName } from "../desired/names.ts";
@@ -35,17 +35,17 @@ export async function writeNetworkStatus(
 }
 
 interface Subject {
-  readonly network: TimeCoinNetwork;
+  readonly network: NetworkHead;
   readonly object: NetworkObject;
 }
 
-/** Says that the network could not be judged, because a read was refused. */
-export async function writeRefusedRead(
+/** Says that the network could not be judged, and why. */
+export async function writeUnjudged(
   services: ReconcileServices,
   subject: Subject,
-  words: string,
+  why: Omit<Verdict, "status">,
 ): Promise<void> {
-  const next = unjudgedStatus(subject.network, words, services.clock.epochMs());
+  const next = unjudgedStatus(subject.network, why, services.clock.epochMs());
   if (!sameJson(subject.network.status, next)) await putStatus(services, subject, next);
 }
 

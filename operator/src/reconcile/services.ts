@@ -5,6 +5,7 @@ import type { EventInput } from "../kube/events.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type { Decision } from "../plan/plan.ts";
 import { Attempts } from "./attempts.ts";
+import { Streaks } from "./failures/streaks.ts";
 import type { GatherServices } from "./gather/gather.ts";
 import { GenesisReader } from "./gather/genesis-reader.ts";
 import { Journal } from "./journal.ts";
@@ -32,6 +33,7 @@ export interface ServiceParts extends Omit<GatherServices, "custody" | "genesisR
 export interface ReconcileServices extends ServiceParts, GatherServices {
   readonly journal: Journal;
   readonly attempts: Attempts;
+  readonly streaks: Streaks;
   readonly specTrial: SpecTrial;
   readonly patience: Patience;
   readonly latencyFailures: LatencyFailures;
@@ -57,6 +59,7 @@ export function makeServices(
     events: journal.alsoLogging(parts.events),
     journal,
     attempts,
+    streaks: new Streaks(pauses),
     custody: new KeyCustody({ http, randomBytes, clock: memory }),
     genesisReader: new GenesisReader(),
     specTrial: new SpecTrial({ http, attempts }),
