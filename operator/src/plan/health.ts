@@ -104,10 +104,20 @@ const PATIENCE_MS = 30_000;
 
 /**
  * The condition Quorate as it is told: with patience, where it was True. The arbiter takes `quorateVerdict`, which has none.
+ * A standstill stays told while so many answer that the rest is no quorum. Example: of 50 validators, 34 must answer
+ * before it is told, and it becomes Unknown where fewer than 17 do. So members that answer now and then turn nothing.
  */
 export function toldQuorate(facts: Facts, health: Health): Verdict {
   const before = facts.network.status.conditions?.find(({ type }) => type === "Quorate");
-  return quorateVerdict(facts, health, before?.status === "True" ? PATIENCE_MS : 0);
+  const verdict = quorateVerdict(facts, health, before?.status === "True" ? PATIENCE_MS : 0);
+  const { answered, needed, total } = health;
+  const standsAsBefore =
+    before?.reason === "NoRecentCommit" &&
+    verdict.reason === "ProbesUnanswered" &&
+    total - answered < needed;
+  if (!standsAsBefore) return verdict;
+  const message = `no block is decided, and only ${answered} of ${total} validators answer${whyPodsWait(facts)}${whoWaits(facts)}`;
+  return { status: "False", reason: "NoRecentCommit", message };
 }
 
 /** Whether blocks are decided. `patienceMs`: how much longer than usual one may take. */
@@ -204,6 +214,13 @@ export function faultTolerantVerdict(facts: Facts, health: Health, quorate: Verd
   if (spare < Math.max(1, reserve)) {
     const message = `${signing} of ${total} sign, ${needed} are needed: no fault to spare`;
     return { status: "False", reason: "NoReserve", message };
+  }
+  if (quorate.reason === "NoRecentCommit") {
+    return {
+      status: "False",
+      reason: "NoReserve",
+      message: "no block is decided: no fault to spare",
+    };
   }
   const crowded = crowdedNode(facts, toleratedFaults(total));
   if (crowded !== undefined) {

@@ -35,6 +35,8 @@ class StarvedNetwork {
   #committedAtMs = this.clock.epochMs();
   #nextBlockMs = 0;
   isStanding = false;
+  /** So many members answer nothing. */
+  silent = 0;
   status: NetworkStatus = {};
   readonly turns: string[] = [];
   writes = 0;
@@ -43,7 +45,7 @@ class StarvedNetwork {
     this.#collector = new NodeCollector({
       clock: this.clock,
       probe: {
-        status: (_, budgetMs) => this.#answer(budgetMs),
+        status: ({ address }, budgetMs) => this.#answer(address, budgetMs),
         safety: async () => undefined,
         finality: () => Promise.resolve(undefined),
         rpc: () => {
@@ -68,8 +70,8 @@ class StarvedNetwork {
   }
 
   /** Three seconds in the mean, and a third of the questions find nobody at all. */
-  async #answer(budgetMs: number): Promise<NodeAnswer | undefined> {
-    const isStalled = this.#random() < 1 / 3;
+  async #answer(member: string, budgetMs: number): Promise<NodeAnswer | undefined> {
+    const isStalled = this.#random() < 1 / 3 || Number(member.replace("val-", "")) < this.silent;
     const tookMs = isStalled ? budgetMs : -3_000 * Math.log(1 - this.#random());
     await sleep(this.clock, Math.min(tookMs, budgetMs));
     if (tookMs >= budgetMs) return undefined;
@@ -152,6 +154,23 @@ describe("a network of 50 starved members", () => {
       "Quorate False NoRecentCommit",
       "Quorate True CommitsFresh",
     ]);
+    await network.end();
+  });
+
+  it("says once that the chain stands, while the members that answer are now a quorum and now none", async () => {
+    const network = new StarvedNetwork();
+    await network.seconds(30);
+    network.isStanding = true;
+    await network.seconds(90);
+    network.turns.length = 0;
+    for (const silent of [20, 10, 25, 10]) {
+      network.silent = silent;
+      await network.seconds(70);
+    }
+    expect(network.turns.filter((turn) => !turn.startsWith("Progressing"))).toEqual([]);
+    network.silent = 40;
+    await network.seconds(90);
+    expect(network.turns).toContain("Quorate Unknown ProbesUnanswered");
     await network.end();
   });
 });
