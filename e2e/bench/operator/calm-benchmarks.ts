@@ -184,10 +184,14 @@ async function measureStarved(say: Say, scale: number): Promise<Measurement> {
     const volumes = await PreparedVolumes.make(kube, members);
     try {
       const changes = await starved({ kube, say }, product, { watchedMs, members });
+      say(`${changes} changes; the worker has all CPU again`);
+      const fedAtMs = performance.now();
+      await new NetworkHandle(kube, NAME).waitForCondition("Ready", "True", STARTED_MS);
+      const back = `Ready ${seconds(performance.now() - fedAtMs)} after that`;
       return {
         figure: `${changes} changes`,
         pass: scale === 1 && changes < CHANGES,
-        detail: `conditions of ${members} members on a worker with ${STARVED_MS} % of one CPU, in ${seconds(watchedMs)}`,
+        detail: `conditions of ${members} members on a worker with ${STARVED_MS} % of one CPU, in ${seconds(watchedMs)}; ${back}`,
       };
     } finally {
       await volumes.remove();

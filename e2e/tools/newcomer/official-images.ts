@@ -2,11 +2,12 @@
 // image of kind with a pod network inside, as the official one has. Called by the benchmark start.paths.
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { stringify } from "yaml";
 import { scratchFolder } from "../cluster/cache.ts";
 import { withCacheLock } from "../cluster/cache-lock.ts";
 import { keyLabel } from "../cluster/docker.ts";
 import { ensureEngine } from "../cluster/engine.ts";
-import { buildImage } from "../cluster/packages/component-images.ts";
+import { buildImage, storageImageNames } from "../cluster/packages/component-images.ts";
 import { makeFromPackages } from "../cluster/packages/from-packages.ts";
 import { cniConflist } from "../cluster/packages/pod-network.ts";
 import { baseImageNames } from "../cluster/versions.ts";
@@ -21,11 +22,37 @@ const plainNode = [
   "ENV NODE_EXTRA_CA_CERTS= NPM_CONFIG_REGISTRY=",
   unlabelled,
 ];
-/** kind applies this file where its own pod network would be; ours is in the image already. */
-const emptyManifest =
-  "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: pod-network, namespace: kube-system}\n";
 /** What the first node of a cluster gets of the pod network. */
 const firstSubnet = "10.244.0.0/23";
+
+/**
+ * As in the official image, a pod on the node writes the configuration of the pod network. Where it is there from the
+ * start, DNS and storage start before kube-proxy, and lose 30 s with their first call.
+ */
+function podNetworkManifest(): string {
+  const name = "pod-network";
+  const labels = { app: name };
+  const script = 'printf %s "$CONFIG" > /net.d/new && mv /net.d/new /net.d/10-pods.conflist';
+  const container = {
+    name,
+    image: storageImageNames.helper,
+    command: ["sh", "-c", `${script} && exec sleep infinity`],
+    env: [{ name: "CONFIG", value: cniConflist(firstSubnet) }],
+    volumeMounts: [{ name, mountPath: "/net.d" }],
+  };
+  const spec = {
+    hostNetwork: true,
+    tolerations: [{ operator: "Exists" }],
+    containers: [container],
+    volumes: [{ name, hostPath: { path: "/etc/cni/net.d" } }],
+  };
+  return stringify({
+    apiVersion: "apps/v1",
+    kind: "DaemonSet",
+    metadata: { name, namespace: "kube-system" },
+    spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+  });
+}
 
 export interface OfficialImages {
   readonly node: string;
@@ -44,9 +71,7 @@ export async function makeOfficialImages(progress: Progress): Promise<OfficialIm
     await buildImage(images.node, scratch, plainNode);
     const files = join(scratch, "files");
     mkdirSync(join(files, "kind/manifests"), { recursive: true });
-    mkdirSync(join(files, "etc/cni/net.d"), { recursive: true });
-    writeFileSync(join(files, "kind/manifests/default-cni.yaml"), emptyManifest);
-    writeFileSync(join(files, "etc/cni/net.d/10-pods.conflist"), cniConflist(firstSubnet));
+    writeFileSync(join(files, "kind/manifests/default-cni.yaml"), podNetworkManifest());
     await buildImage(images.kindNode, scratch, [`FROM ${kindNode}`, "COPY files/ /", unlabelled]);
   } finally {
     rmSync(scratch, { recursive: true, force: true });

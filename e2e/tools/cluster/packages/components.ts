@@ -1,6 +1,6 @@
 // The programs of the cluster as Go builds from the module proxy. What is missing is built together and kept
 // below the cache, in a folder named by the recipe. The server programs are only needed where no image
-// registry answers; kind, kubectl and helm where they are not to be had otherwise.
+// registry answers. What conda-programs.ts, PATH or a release brings is not built.
 // Called by tools.ts and from-packages.ts.
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";

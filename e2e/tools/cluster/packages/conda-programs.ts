@@ -46,7 +46,7 @@ export async function fetchCondaPrograms(progress: Progress): Promise<boolean> {
     if (!(error instanceof ToolingError) || error.code === "DISK_FULL") throw error;
     const reason =
       error.code === "RUN_NOT_FOUND"
-        ? "micromamba is not on PATH; with it, a first start takes half the time"
+        ? "micromamba is not on PATH; with it, a first start is minutes shorter"
         : `micromamba did not get it (log: ${logPath("conda")})`;
     progress.say("programs", `Kubernetes is built from source: ${reason}`);
     return false;
