@@ -86,7 +86,7 @@ export const NETWORK_CONDITIONS = {
     good: "True",
     reasons: {
       ReserveHeld: "It does.",
-      NoReserve: "Too few validators sign.",
+      NoReserve: "Too few validators sign, or no block is decided.",
       TooFewValidators: "Fewer than four validators tolerate no fault.",
       DomainTooLarge: "One machine runs more validators than may fail.",
       ProbesUnanswered: "Fewer validators answer than are needed to judge.",
