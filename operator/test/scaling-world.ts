@@ -1,6 +1,7 @@
 /**
  * A network that scales, as a model: members, the chain's list and its rules, and nothing else. Random events happen to
  * it while the plan takes its steps. It throws where a step of the plan would leave fewer signers than the set needs.
+ * Its answers are as old as those of a large network, unless the plan has asked for fresh ones.
  */
 import type { Facts, MemberFacts, Standing } from "../src/plan/facts.ts";
 import { type Decision, plan } from "../src/plan/plan.ts";
@@ -11,16 +12,20 @@ import { CHAIN, healthyFacts } from "./facts-fixture.ts";
 export type WorldEvent =
   | { readonly kind: "Pass" | "Block" | "Forget" }
   | { readonly kind: "Spec"; readonly replicas: number }
+  /** It signs and answers no more. Its pod stays ready, and its last answer stays known. */
+  | { readonly kind: "Freeze"; readonly member: number }
   | { readonly kind: "Turn"; readonly member: number; readonly isUp: boolean };
 
 interface Validator {
   readonly number: number;
   standing: Standing;
   isUp: boolean;
+  isFrozen?: boolean;
 }
 
 const EPOCH = 60;
 const MAX_CHANGES = 2;
+const OLD_ANSWER = { ageMs: 4_000, signedAgeMs: 4_000 };
 
 export class ScalingWorld {
   replicas: number;
@@ -28,6 +33,7 @@ export class ScalingWorld {
   #next: number;
   #height = 100;
   #changes = 0;
+  #asksOften = false;
   /** Requests that wait for the next block: it may take them, or they are lost. */
   #waiting: (() => void)[] = [];
 
@@ -63,9 +69,12 @@ export class ScalingWorld {
       case "Spec":
         this.replicas = event.replicas;
         break;
+      case "Freeze":
       case "Turn": {
         const subject = this.#validators[event.member % this.#validators.length];
-        if (subject !== undefined) subject.isUp = event.isUp;
+        if (subject === undefined) break;
+        subject.isFrozen = event.kind === "Freeze";
+        subject.isUp = event.kind === "Turn" && event.isUp;
       }
     }
   }
@@ -84,6 +93,7 @@ export class ScalingWorld {
 
   #pass(): Decision {
     const decision = plan(this.#facts());
+    this.#asksOften = decision.needsFreshAnswers;
     if (decision.scale !== undefined) this.#do(decision.scale);
     return decision;
   }
@@ -147,7 +157,7 @@ export class ScalingWorld {
 
   #facts(): Facts {
     const whole = healthy(this.#next);
-    const members = this.#validators.map((each) => memberIn(whole, each));
+    const members = this.#validators.map((each) => memberIn(whole, each, this.#asksOften));
     const nextEpoch = Math.ceil(this.#height / EPOCH) * EPOCH + 1;
     const isNew = this.#height % EPOCH === 0;
     const chain = {
@@ -168,10 +178,13 @@ function healthy(replicas: number): Facts {
   return facts;
 }
 
-function memberIn(whole: Facts, { number, standing, isUp }: Validator): MemberFacts {
+function memberIn(whole: Facts, validator: Validator, asksOften: boolean): MemberFacts {
+  const { number, standing, isUp, isFrozen = false } = validator;
   const member = whole.members[number];
   if (member?.pod === undefined) throw new Error(`no facts for val-${number}`);
-  if (isUp) return { ...member, standing };
+  if (isUp && asksOften) return { ...member, standing };
+  if (isUp || isFrozen)
+    return { ...member, standing, answer: member.answer && { ...member.answer, ...OLD_ANSWER } };
   const pod = { ...member.pod, ready: false, running: false };
   return { ...member, standing, answer: undefined, safety: undefined, pod };
 }

@@ -146,7 +146,7 @@ export const NETWORK_CONDITIONS = {
       RolloutOpen: "A member that was stopped for a rollout is not back yet.",
       QuorumReserve: "Too few others sign.",
       FinalityDegraded: "No blocks are decided.",
-      ProbeUnanswered: "Too few members tell who votes.",
+      ProbeUnanswered: "Too few members tell who votes, or have said just now that they sign.",
     },
   },
 } as const satisfies Readonly<Record<string, ConditionLaw>>;

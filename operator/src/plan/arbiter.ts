@@ -28,16 +28,12 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   if (experiment !== undefined) return blocked("ExperimentRunning", experiment);
   if (!isVoter(subject)) return { allowed: true };
   const validators = facts.members.filter(isVoter);
-  const { others: elsewhere = 0, othersSigning: elsewhereSigning = 0 } = facts.chain ?? {};
-  // A pod that is stopping or has crashed may have given an answer just before.
-  const others = validators.filter((other) => other.member.name !== member.name && !isGoing(other));
+  const others = votersBeside(facts, subject);
   const fresh = others.filter((other) => validAnswer(facts, other, FRESH_MS) !== undefined);
-  const total = validators.length + elsewhere;
+  const total = validators.length + (facts.chain?.others ?? 0);
   const reserve = isKnownSilent(facts, subject) ? 0 : facts.network.spec.disruption.reserve;
   const needed = neededBeside(total, reserve);
-  const signing = signingMembers(facts, FRESH_MS);
-  const othersSigning =
-    others.filter((other) => signing.has(other.member.name)).length + elsewhereSigning;
+  const othersSigning = freshSignersBeside(facts, subject);
   if (othersSigning < needed) {
     const silent = others.filter((other) => !isStopped(facts, other)).length - fresh.length;
     return silent > 0 && othersSigning + silent >= needed
@@ -52,6 +48,17 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   const hasSay = subject.pod?.ready === true && reserveOf(total, reserve) >= reserveOf(total);
   return hasSay ? nodeAgrees(subject) : { allowed: true };
 }
+
+/** How many validators other than `subject` sign, by answers at most two seconds old. Scaling counts so, too. */
+export function freshSignersBeside(facts: Facts, subject: MemberFacts): number {
+  const signing = signingMembers(facts, FRESH_MS);
+  const here = votersBeside(facts, subject).filter(({ member }) => signing.has(member.name));
+  return here.length + (facts.chain?.othersSigning ?? 0);
+}
+
+/** A pod that is stopping or has crashed may have given an answer just before. */
+const votersBeside = ({ members }: Facts, { member }: MemberFacts) =>
+  members.filter((other) => isVoter(other) && other.member.name !== member.name && !isGoing(other));
 
 const isGoing = ({ pod }: MemberFacts) => pod !== undefined && (pod.deleting || !pod.running);
 

@@ -127,7 +127,7 @@ function planRunning(all: Facts): Decision {
       DisruptionBlocked: rollout.blocked,
       ScaleRefused: scaling.refused,
     },
-    needsFreshAnswers: rollout.needsFreshAnswers || experiment.needsFreshAnswers,
+    needsFreshAnswers: [rollout, experiment, scaling].some((each) => each.needsFreshAnswers),
     requeueAfterMs: isHeld ? HELD_MS : experiment.needsFreshAnswers ? BUSY_MS : restMs,
   };
 }

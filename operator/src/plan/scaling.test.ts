@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { CHAIN, healthyFacts, withMembers, withStatus } from "../../test/facts-fixture.ts";
+import { CHAIN, healthyFacts, podOf, withMembers, withStatus } from "../../test/facts-fixture.ts";
 import { ScalingWorld, type WorldEvent } from "../../test/scaling-world.ts";
 import type { ChainFacts, Facts, MemberFacts, Standing } from "./facts.ts";
 import { plan } from "./plan.ts";
@@ -118,7 +118,31 @@ describe("fewer validators", () => {
   });
 });
 
+/** The last answers of these members are three seconds old. */
+const late = (facts: Facts, ...names: readonly string[]): Facts =>
+  withMembers(facts, (each) =>
+    names.includes(each.member.name) && each.answer !== undefined
+      ? { ...each, answer: { ...each.answer, ageMs: 3_000, signedAgeMs: 3_000 } }
+      : each,
+  );
+
 describe("a change of the set waits", () => {
+  it.each([
+    ["a leave", scaled(7, 6)],
+    ["a join", standing(scaled(8, 8), "val-7", "Registered")],
+  ])("for fresh answers, and asks for them: %s just after two of seven froze", (_, facts) => {
+    const frozen = late(facts, "val-0", "val-1");
+    expect(plan(frozen)).toMatchObject({ scale: undefined, needsFreshAnswers: true });
+    expect(refusalOf(frozen)).toBe("ProbeUnanswered");
+    expect(plan(facts).scale).toBeDefined();
+  });
+
+  it("while validators that it counts on are being stopped", () => {
+    const pod = podOf("demo", "val-0", { deleting: true });
+    const both = change(change(scaled(7, 6), "val-0", { pod }), "val-1", { pod });
+    expect(plan(both).scale).toBeUndefined();
+  });
+
   it("for the next epoch, without a refusal", () => {
     const facts = scaled(7, 5, { setChanges: 1, maxSetChanges: 1, nextEpoch: 1021 });
     expect(plan(facts).scale).toBeUndefined();
@@ -166,6 +190,7 @@ const events: fc.Arbitrary<WorldEvent> = fc.oneof(
   fc
     .record({ member: fc.nat(20), isUp: fc.boolean() })
     .map((turn): WorldEvent => ({ kind: "Turn", ...turn })),
+  fc.nat(20).map((member): WorldEvent => ({ kind: "Freeze", member })),
   fc.constant<WorldEvent>({ kind: "Forget" }),
 );
 
@@ -174,7 +199,7 @@ describe("whatever happens in between", () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 4, max: 10 }),
-        fc.array(events, { maxLength: 80 }),
+        fc.array(events, { maxLength: 80, size: "max" }),
         (n, all) => {
           const world = new ScalingWorld(n);
           for (const event of all) world.happen(event);

@@ -4,6 +4,7 @@
  * whatever came of the last one (docs/adr/0038). Called by plan.ts, done by reconcile/scaling/scale.ts.
  */
 import type { Verdict } from "../api/condition.ts";
+import { freshSignersBeside } from "./arbiter.ts";
 import { risksOf } from "./at-risk.ts";
 import { experimentInTheWay } from "./experiments.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, type Standing } from "./facts.ts";
@@ -27,6 +28,8 @@ export interface ScalingDecision {
   readonly refused: Verdict;
   /** The set is about to change or changes: no member is stopped on purpose meanwhile. */
   readonly isSetChanging: boolean;
+  /** The next step changes the set, and is judged by answers younger than FRESH_MS. */
+  readonly needsFreshAnswers: boolean;
 }
 
 export const NOT_REFUSED: Verdict = {
@@ -40,6 +43,7 @@ const AT_REST: ScalingDecision = {
   progress: undefined,
   refused: NOT_REFUSED,
   isSetChanging: false,
+  needsFreshAnswers: false,
 };
 
 interface Plan {
@@ -47,6 +51,7 @@ interface Plan {
   /** Who does what. */
   readonly text: string;
   readonly refused?: Verdict;
+  readonly needsFreshAnswers?: boolean;
 }
 
 const waits = (text: string, reason?: Verdict["reason"]): Plan => ({
@@ -68,7 +73,12 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
   if (facts.chain === undefined && validators.length === wanted) return AT_REST;
   const next = nextPlan(facts, validators, input);
   if (next === undefined) return AT_REST;
-  const { step, text, refused = NOT_REFUSED } = unlessAtRisk(facts, next);
+  const {
+    step,
+    text,
+    refused = NOT_REFUSED,
+    needsFreshAnswers = false,
+  } = unlessAtRisk(facts, next);
   const voting = validators.filter(isVoter).length;
   const isLeaving = validators.some(({ standing }) => standing === "Leaving");
   return {
@@ -76,6 +86,7 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
     progress: `${voting} of ${wanted} validators vote; ${text}`,
     refused,
     isSetChanging: isLeaving || step?.kind === "Begin" || step?.kind === "Exit",
+    needsFreshAnswers,
   };
 }
 
@@ -140,14 +151,13 @@ function leave(facts: Facts, subject: MemberFacts | undefined, input: ScalingInp
   if (standing === "Ejected" || standing === "New") return removal(subject);
   const exit: Plan = { step: { kind: "Exit", member: member.name }, text: `${member.name} leaves` };
   if (standing === "Registered") return exit;
-  const { total, signing } = input.health;
+  const { total } = input.health;
   const least = facts.chain?.minValidators ?? total;
   if (total - 1 < least) {
     const text = `the chain keeps at least ${least} validators. Set validators.replicas to ${least} or more`;
     return waits(text, "BelowMinimum");
   }
-  const others = signersOf(input.health) - Number(signing.has(member.name));
-  return setChangeWaits(facts, input, { others, total: total - 1 }) ?? exit;
+  return changeOfSet(facts, input, { subject, total: total - 1, change: exit });
 }
 
 function join(facts: Facts, newcomer: MemberFacts, input: ScalingInput): Plan {
@@ -161,22 +171,29 @@ function join(facts: Facts, newcomer: MemberFacts, input: ScalingInput): Plan {
   if (standing === "New") {
     return { step: { kind: "Register", member: name }, text: `${name} is registered` };
   }
-  const { health } = input;
-  const others = signersOf(health);
-  return (
-    setChangeWaits(facts, input, { others, total: health.total + 1 }) ?? {
-      step: { kind: "Begin", member: name },
-      text: `${name} is registered and votes soon`,
-    }
-  );
+  const change: Plan = {
+    step: { kind: "Begin", member: name },
+    text: `${name} is registered and votes soon`,
+  };
+  return changeOfSet(facts, input, { subject: newcomer, total: input.health.total + 1, change });
 }
 
-/** Why the set may not change now; `others`: who signs without the one that joins or leaves, `total`: who votes then. */
-function setChangeWaits(
-  { chain, network }: Facts,
-  { quorate }: ScalingInput,
-  { others, total }: { readonly others: number; readonly total: number },
-): Plan | undefined {
+interface SetChange {
+  /** The one that joins or leaves. */
+  readonly subject: MemberFacts;
+  /** How many vote afterwards. */
+  readonly total: number;
+  readonly change: Plan;
+}
+
+/** The change, or why the set may not change now. Fresh answers are asked for once nothing else stands against it. */
+function changeOfSet(
+  facts: Facts,
+  { health, quorate }: ScalingInput,
+  { subject, total, change }: SetChange,
+): Plan {
+  const { chain, network } = facts;
+  const others = signersOf(health) - Number(health.signing.has(subject.member.name));
   if (quorate.status !== "True") return waits(quorate.message, "FinalityDegraded");
   // Sets below four can spare nobody: there all others must sign.
   const needed = Math.min(
@@ -192,5 +209,8 @@ function setChangeWaits(
       `the set has changed ${chain.setChanges} times in this epoch, and may again from height ${chain.nextEpoch} on`,
     );
   }
-  return undefined;
+  // A validator that has frozen just now still counts among `others` for a minute.
+  const fresh = freshSignersBeside(facts, subject);
+  const text = `a set of ${total} needs ${needed} others that sign, and ${fresh} have said so just now`;
+  return { ...(fresh < needed ? waits(text, "ProbeUnanswered") : change), needsFreshAnswers: true };
 }

@@ -13,7 +13,7 @@ import { readIfThere } from "./read-if-there.ts";
 import type { Refusals } from "./refusals.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 
-/** How long the acts of a pass may take before its eviction. Another validator may have failed meanwhile. */
+/** How long the acts of a pass may take before it stops a pod or changes the set. Another validator may have failed meanwhile. */
 const RULING_MS = 10_000;
 
 export async function evictAsDecided(
@@ -42,8 +42,7 @@ export async function evictAsDecided(
   // A pod that was to be replaced because it does not run, and meanwhile does, needs a ruling first.
   if (believed?.running === false && podFactsOf(pod).running) return;
   if (!(await wouldComeBack(services, gathered, evict.member))) return;
-  if (believed?.running === true && services.clock.monotonicMs() - gathered.readAtMs > RULING_MS)
-    throw new Error(`the API server is so slow that the ruling on ${name} is too old to stop it`);
+  if (believed?.running === true) refuseOldRuling(services, gathered, name);
   const event = { regarding: work.object, related: pod, action: "EvictPod" } as const;
   try {
     await services.http.evict({ namespace, name }, { uid: evict.podUID });
@@ -64,6 +63,16 @@ export async function evictAsDecided(
   }
   const note = `stopped pod ${name} so that a current one takes its place`;
   services.events.record({ ...event, type: "Normal", reason: "PodEvicted", note });
+}
+
+/** Ends a pass whose answers are too old for an act that may cost a vote. */
+export function refuseOldRuling(
+  { clock }: ReconcileServices,
+  { readAtMs }: Gathered,
+  subject: string,
+): void {
+  if (clock.monotonicMs() - readAtMs <= RULING_MS) return;
+  throw new Error(`the API server is so slow that the ruling on ${subject} is too old to act on`);
 }
 
 /** Whether claim, key and genesis are there to stay. Where not, the next pass says so (plan/at-risk.ts). */

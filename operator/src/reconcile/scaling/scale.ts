@@ -6,6 +6,7 @@ import type { GenesisFacts } from "../../desired/context.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { Decision } from "../../plan/plan.ts";
 import type { RequestKind } from "../../plan/scaling.ts";
+import { refuseOldRuling } from "../evict.ts";
 import { contextOf, type Gathered } from "../gather/gather.ts";
 import { answerOrNothing } from "../gather/validator-list.ts";
 import { wipe } from "../key-custody.ts";
@@ -98,6 +99,7 @@ async function request(
   if (seeds?.validatorSeed === undefined) return undefined;
   const treasury = await openTreasury(services, contextOf(services, gathered));
   try {
+    if (kind !== "Register") refuseOldRuling(services, gathered, name);
     const { validatorSeed, nodeSeed } = seeds;
     const { publicKey } = entry;
     return await sendRequest(client, {

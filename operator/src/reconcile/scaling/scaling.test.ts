@@ -244,3 +244,14 @@ it("a restored genesis waits for the lost key of a validator that has joined", a
   expect(podUids()).toEqual(pods);
   expect(bench.condition("Ready").status).toBe("True");
 });
+
+it("nobody leaves on a ruling that a slow API server has made old", async () => {
+  await started(5);
+  bench.beforeGet = (name) => bench.elapse(name === "demo-treasury" ? 11_000 : 0);
+  scaleTo(4);
+  for (let i = 0; i < 4; i++) await Promise.allSettled([bench.pass()]);
+  expect(reasons()).not.toContain("ValidatorLeaves");
+  bench.beforeGet = () => undefined;
+  await bench.settle();
+  expect(chain().voters).toHaveLength(4);
+});
