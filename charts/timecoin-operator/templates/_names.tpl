@@ -67,6 +67,10 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [get]
+# Whether a new network has room. Without this right a quota shows when it refuses an object.
+- apiGroups: [""]
+  resources: [resourcequotas]
+  verbs: [list]
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [create, patch]

@@ -29,12 +29,15 @@ const FACTORS: Readonly<Record<string, number>> = {
 const MILLISECONDS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 
 /** Bytes of a quantity, rounded up as Kubernetes does; throws RangeError for any other text. */
-export function quantityBytes(text: string): number {
+export const quantityBytes = (text: string): number => Math.ceil(quantityValue(text));
+
+/** The number that a quantity stands for, e.g. 0.1 for 100m; throws RangeError for any other text. */
+export function quantityValue(text: string): number {
   const match = QUANTITY_PATTERN.exec(text);
   if (match === null) throw new RangeError("not a quantity");
   const [, digits, unit = ""] = match;
   const factor = FACTORS[unit] ?? Number(`1${unit}`);
-  return Math.ceil(Number(digits) * factor);
+  return Number(digits) * factor;
 }
 
 /** Milliseconds of a duration that matches DURATION_PATTERN; throws RangeError for any other text. */

@@ -17,6 +17,7 @@ export const KINDS = Object.freeze({
   ServiceAccount: kindOf("", "v1", "serviceaccounts", "ServiceAccount"),
   Pod: kindOf("", "v1", "pods", "Pod"),
   PersistentVolumeClaim: kindOf("", "v1", "persistentvolumeclaims", "PersistentVolumeClaim"),
+  ResourceQuota: kindOf("", "v1", "resourcequotas", "ResourceQuota"),
   StatefulSet: kindOf("apps", "v1", "statefulsets", "StatefulSet"),
   Job: kindOf("batch", "v1", "jobs", "Job"),
   PodDisruptionBudget: kindOf("policy", "v1", "poddisruptionbudgets", "PodDisruptionBudget"),

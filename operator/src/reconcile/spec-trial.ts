@@ -1,8 +1,9 @@
 /**
  * Asks the API server whether it would take what a spec leads to, before anything is made or changed for
- * it: a dry run of the first members' objects, one after the other, ended by the first refusal. What was
- * taken is not asked about again. What was refused is, at the pace of attempts.ts, because a quota or a
- * StorageClass may be mended without a change of the spec. Bound: 1,000 networks.
+ * it: a dry run of the first members' objects, one after the other, ended by the first refusal. A new network
+ * must also fit into the quotas as a whole. What was taken is not asked about again. What was refused is, at the
+ * pace of attempts.ts, because a quota or a StorageClass may be mended without a change of the spec. Bound: 1,000
+ * networks.
  */
 import { LRUCache } from "lru-cache";
 import type { Manifest } from "../api/manifest.ts";
@@ -19,17 +20,21 @@ import { refuseStranger } from "./apply.ts";
 import { type Attempts, isRefusal, wordsOf } from "./attempts.ts";
 import { FIELD_MANAGER } from "./drift.ts";
 import { contextOf, type Gathered, type GatherServices } from "./gather/gather.ts";
+import { QuotaTrial } from "./gather/quota-trial.ts";
 import type { WatchedKind } from "./stores.ts";
 
 export interface SpecTrialOptions {
-  readonly http: Pick<KubeHttp, "get" | "tryApply" | "tryCreate">;
+  readonly http: Pick<KubeHttp, "get" | "list" | "tryApply" | "tryCreate">;
   readonly attempts: Attempts;
 }
 
 const MAX_REMEMBERED = 1_000;
+/** Stands in the place of an object for the question about all members. */
+const QUOTAS = "quotas";
 
 export class SpecTrial {
   readonly #options: SpecTrialOptions;
+  readonly #quotas: QuotaTrial;
   /** By network: the intents that the server took last. */
   readonly #taken = new LRUCache<string, string>({ max: MAX_REMEMBERED });
   /** By network: the object that was asked about last. Where it was refused it comes first the next time. */
@@ -37,6 +42,7 @@ export class SpecTrial {
 
   constructor(options: SpecTrialOptions) {
     this.#options = options;
+    this.#quotas = new QuotaTrial(options.http);
   }
 
   /** The server's words against the spec; undefined where it would take it, or nothing is to change. */
@@ -45,14 +51,15 @@ export class SpecTrial {
     gathered: Gathered,
   ): Promise<string | undefined> {
     const manifests = manifestsToTry(services, gathered);
-    const isReplacing = !isUnbegun(gathered.facts) && manifests.length > 1;
-    const { uid } = gathered.facts.network;
-    const intent = intentHash(manifests.map(intentOf));
+    const { facts } = gathered;
+    const { uid, generation } = facts.network;
+    // The first members do not show all that a quota is asked for.
+    const intent = intentHash([isUnbegun(facts) ? generation : 0, ...manifests.map(intentOf)]);
     try {
       await this.#findNewClasses(gathered);
       if (manifests.length === 0 || this.#taken.get(uid) === intent) return undefined;
       const act = { what: `dry run for network ${gathered.key}`, intent };
-      await this.#options.attempts.run(act, () => this.#try(uid, manifests, isReplacing));
+      await this.#options.attempts.run(act, () => this.#try(facts, manifests));
       // A pod that is missing is asked about until it is there: a quota fills up at any time.
       if (manifests.length > 1) this.#taken.set(uid, intent);
       return undefined;
@@ -74,17 +81,21 @@ export class SpecTrial {
     }
   }
 
-  async #try(uid: string, manifests: readonly Manifest[], isReplacing: boolean): Promise<void> {
+  async #try(facts: Facts, manifests: readonly Manifest[]): Promise<void> {
+    const { uid } = facts.network;
+    const isReplacing = !isUnbegun(facts) && manifests.length > 1;
+    const questions: readonly Question[] = isUnbegun(facts) ? [...manifests, QUOTAS] : manifests;
     const last = this.#asked.get(uid);
-    const isLast = (manifest: Manifest) => Number(placeOf(manifest) === last);
-    for (const manifest of manifests.toSorted((a, b) => isLast(b) - isLast(a))) {
-      this.#asked.set(uid, placeOf(manifest));
-      if (manifest.kind === "Pod") await this.#askForPod(manifest, isReplacing);
+    const isLast = (question: Question) => Number(placeOf(question) === last);
+    for (const question of questions.toSorted((a, b) => isLast(b) - isLast(a))) {
+      this.#asked.set(uid, placeOf(question));
+      if (question === QUOTAS) await this.#quotas.findRoom(facts);
+      else if (question.kind === "Pod") await this.#askForPod(question, isReplacing);
       else {
-        await this.#findClass(manifest.spec?.["storageClassName"]);
+        await this.#findClass(question.spec?.["storageClassName"]);
         // First: what the server says of a stranger's object and ours in one would mislead.
-        await refuseStranger(this.#options.http, manifest);
-        await this.#ask(manifest);
+        await refuseStranger(this.#options.http, question);
+        await this.#ask(question);
       }
     }
   }
@@ -130,7 +141,10 @@ export class SpecTrial {
   }
 }
 
-const placeOf = ({ kind, metadata }: Manifest): string => `${kind} ${metadata.name}`;
+type Question = Manifest | typeof QUOTAS;
+
+const placeOf = (question: Question): string =>
+  question === QUOTAS ? question : `${question.kind} ${question.metadata.name}`;
 
 /**
  * What is about to be made or changed: all of a first member, or the first workload that differs. Else the pod
