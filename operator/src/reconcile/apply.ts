@@ -169,9 +169,22 @@ async function applyOne(
     object: `${kind} ${manifest.metadata.name}`,
     reason: whyApplied(live, hasDrifted),
   });
-  if (live === undefined || !hasDrifted) return;
+  if (live === undefined) return tellLoss(services, network, manifest);
+  if (!hasDrifted) return;
   pace.note(live.metadata.uid ?? "");
   tellRepair(services, network, { live, drift });
+}
+
+function tellLoss(
+  { events, losses }: ReconcileServices,
+  network: NetworkObject,
+  { apiVersion, kind, metadata: { name, namespace } }: Manifest,
+): void {
+  if (!losses.wasLost(network, kind, name)) return;
+  const note = `made ${kind} ${name} again: it was deleted`;
+  const event = { type: "Warning", reason: "Recreated", action: "Apply", note } as const;
+  const related = { apiVersion, kind, metadata: { name, namespace } };
+  events.record({ regarding: network, related, ...event });
 }
 
 const isCurrent = (live: KubeObject, manifest: Manifest): boolean =>

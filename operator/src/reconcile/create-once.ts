@@ -161,6 +161,7 @@ async function removeGenesis(
     const uid = gathered.live.statefulSets.get(name)?.metadata.uid;
     if (uid === undefined) continue;
     const ref = { kind: KINDS.StatefulSet, namespace, name };
+    services.losses.mean(uid);
     await ignoreMissing(services.http.delete(ref, { uid, propagation: "Background" }));
   }
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(network.name) };

@@ -83,13 +83,14 @@ function mayGo(
 
 /** Deletes the very version that was looked at: a change in between is a conflict, not a deletion. */
 async function remove(
-  { http, events }: ReconcileServices,
+  { http, events, losses }: ReconcileServices,
   kind: WatchedKind,
   { child, object }: { readonly child: KubeObject; readonly object: NetworkObject },
 ): Promise<void> {
   const { name = "", namespace, uid = "", resourceVersion } = child.metadata;
   const ref = { kind: KINDS[kind], name, ...(namespace === undefined ? {} : { namespace }) };
   const version = resourceVersion === undefined ? {} : { resourceVersion };
+  losses.mean(uid);
   try {
     await http.delete(ref, { uid, ...version, propagation: "Background" });
   } catch (error) {

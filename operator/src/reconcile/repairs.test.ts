@@ -173,6 +173,20 @@ describe("a child that is deleted", () => {
     expect(withoutBooks(kind, name)).toEqual(before);
     expect(bench.cluster.evicted).toEqual([]);
     expect(bench.condition("Ready").status).toBe("True");
+    const told = bench.events.filter(({ reason }) => /Recreated|GenesisRestored/.test(reason));
+    expect(told.map(({ note }) => note)).toEqual([expect.stringContaining(`${kind} ${name}`)]);
+  });
+
+  it("by the operator, or with an earlier network, is no news when it is made again", async () => {
+    for (const replicas of [1, 0, 1]) {
+      bench.applyNetwork({ spec: { fullNodes: [{ name: "rpc", replicas }] } });
+      await bench.converge();
+    }
+    const { uid = "" } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};
+    bench.reapplyNetwork();
+    await bench.collect(uid);
+    await bench.converge();
+    expect(bench.events.map(({ reason }) => reason)).not.toContain("Recreated");
   });
 });
 

@@ -8,6 +8,7 @@ import { Attempts } from "./attempts.ts";
 import { Streaks } from "./failures/streaks.ts";
 import type { GatherServices } from "./gather/gather.ts";
 import { GenesisReader } from "./gather/genesis-reader.ts";
+import { Losses } from "./gather/losses.ts";
 import { Journal } from "./journal.ts";
 import { KeyCustody } from "./key-custody.ts";
 import { LatencyFailures } from "./latency-failures.ts";
@@ -38,6 +39,7 @@ export interface ReconcileServices extends ServiceParts, GatherServices {
   readonly patience: Patience;
   readonly latencyFailures: LatencyFailures;
   readonly pace: RepairPace;
+  readonly losses: Losses;
 }
 
 export interface ServiceClocks {
@@ -66,6 +68,7 @@ export function makeServices(
     patience: new Patience(),
     latencyFailures: new LatencyFailures(pauses),
     pace: new RepairPace(memory),
+    losses: new Losses(parts.reflectors),
   };
 }
 

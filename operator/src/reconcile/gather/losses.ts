@@ -1,0 +1,45 @@
+/**
+ * The children that somebody else has deleted, so that making one again is told apart from making it first. In
+ * memory only: what was deleted while no operator ran is made again with a log line alone. Asked by apply.ts. Bound:
+ * 10,000 objects.
+ */
+import { LRUCache } from "lru-cache";
+import { NETWORK_LABEL } from "../../desired/labels.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { CHILD_KINDS, type Reflectors } from "../stores.ts";
+
+const MAX_REMEMBERED = 10_000;
+
+export class Losses {
+  /** UIDs of what has left the stores, by the network's UID, kind and name. */
+  readonly #gone = new LRUCache<string, string>({ max: MAX_REMEMBERED });
+  /** UIDs of what the operator deletes itself. */
+  readonly #meant = new LRUCache<string, true>({ max: MAX_REMEMBERED });
+
+  constructor(reflectors: Reflectors) {
+    for (const kind of CHILD_KINDS.filter((each) => each !== "Pod")) {
+      reflectors[kind].onChange(({ type, object: { metadata } }) => {
+        if (type !== "deleted") return;
+        const { name, namespace, labels, uid = "", ownerReferences } = metadata;
+        const networks = reflectors.TimeCoinNetwork.store;
+        // What goes with an earlier network of this name is no loss of the present one.
+        const owner =
+          ownerReferences?.[0] ?? networks.get(`${namespace}/${labels?.[NETWORK_LABEL]}`)?.metadata;
+        this.#gone.set(`${owner?.uid} ${kind} ${name}`, uid);
+      });
+    }
+  }
+
+  /** The operator is about to delete the object of this UID. */
+  mean(uid: string): void {
+    this.#meant.set(uid, true);
+  }
+
+  /** Whether the child that was made just now takes the place of a lost one. True once for each loss. */
+  wasLost(network: KubeObject, kind: string, name: string): boolean {
+    const key = `${network.metadata.uid} ${kind} ${name}`;
+    const uid = this.#gone.get(key);
+    this.#gone.delete(key);
+    return uid !== undefined && !this.#meant.has(uid);
+  }
+}
