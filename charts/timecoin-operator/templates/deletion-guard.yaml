@@ -2,6 +2,7 @@
 {{- $name := printf "%s-%s-deletion-guard" .Release.Namespace .Release.Name }}
 # A validator's key and claim and the treasury cannot be made again. While their network is there, they are deleted
 # only where an annotation says that it is meant. What goes with an earlier network of the name is let go.
+# They are known by their names, as the pods know them: a label can be taken away.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -11,9 +12,6 @@ spec:
   failurePolicy: Ignore
   paramKind: {apiVersion: timecoin.dev/v1alpha1, kind: TimeCoinNetwork}
   matchConstraints:
-    objectSelector:
-      matchLabels:
-        app.kubernetes.io/managed-by: timecoin-operator
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]
@@ -21,15 +19,13 @@ spec:
         resources: [secrets, persistentvolumeclaims]
   matchConditions:
     - name: of-a-validator-or-the-treasury
-      expression: >-
-        oldObject.metadata.labels[?'timecoin.dev/role'].orValue('') == 'Validator' ||
-        oldObject.metadata.name.endsWith('-treasury')
+      expression: "oldObject.metadata.name.matches('-(val-[0-9]+-(keys|data)|treasury)$')"
     - name: not-confirmed
       expression: "!('timecoin.dev/confirm-deletion' in oldObject.metadata.?annotations.orValue({}))"
   variables:
     - name: isOfThisNetwork
       expression: >-
-        oldObject.metadata.labels[?'timecoin.dev/network'].orValue('') == params.metadata.name &&
+        oldObject.metadata.name.matches('^' + params.metadata.name + '-(val-[0-9]+-(keys|data)|treasury)$') &&
         oldObject.metadata.?ownerReferences.orValue([]).all(o, o.uid == params.metadata.uid)
     - name: isGoing
       expression: "has(params.metadata.deletionTimestamp) || has(namespaceObject.metadata.deletionTimestamp)"
