@@ -112,7 +112,8 @@ export class KubeError extends Error {
   readonly status: number;
   readonly reason: string;
   readonly details: JsonObject;
-  readonly retryAfterMs: number | undefined;
+  /** The least pause before the next try: the server's, or that of a caller who knows the failures before. */
+  retryAfterMs: number | undefined;
 
   constructor(fields: KubeErrorFields) {
     super(fields.message, fields.cause === undefined ? undefined : { cause: fields.cause });

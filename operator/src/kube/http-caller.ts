@@ -99,6 +99,8 @@ export class HttpCaller {
         return await this.#attempt(call, options, send);
       } catch (error) {
         if (!(error instanceof KubeError) || !KUBE_ERRORS[error.code].retryable) throw error;
+        // A webhook that is away fails every apply at once, and the next one as well.
+        if (call.verb === "apply" && error.code === "ServerError") throw error;
         const waitMs = error.retryAfterMs ?? this.#retryWaitMs(attempt);
         const heldMs = this.#options.clock.monotonicMs() - startedMs;
         if (attempt + 1 >= attempts || heldMs + waitMs > MAX_RETRY_WAIT_MS) throw error;

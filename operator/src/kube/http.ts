@@ -1,7 +1,8 @@
 /**
  * The Kubernetes API by verb, on raw JSON: what the server sends is what callers get, and what they
  * give is what is sent. Retried are only calls that may safely arrive twice: reads, applies without a
- * resourceVersion, deletes by UID. Everything in this room and in reconcile/ speaks through it.
+ * resourceVersion, deletes by UID. An apply that got a 5xx is not. Everything in this room and in reconcile/ speaks
+ * through it.
  * Errors: KubeError, see errors.ts.
  */
 

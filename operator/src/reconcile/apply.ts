@@ -137,6 +137,10 @@ async function applyOne(
   const { http, reflectors, attempts, pace, journal } = services;
   const { name = "", namespace = "", uid = "" } = network.metadata;
   const known = childrenOf(reflectors, kind, { name, namespace }).get(manifest.metadata.name);
+  const what = `apply ${kind} ${namespace}/${manifest.metadata.name}`;
+  const act = { what, intent: intentOf(manifest) ?? "" };
+  // What may not be made now is not looked for either.
+  if (known === undefined) attempts.refuseIfPaused(act);
   const live = known ?? (await refuseStranger(http, manifest));
   if (live?.metadata.deletionTimestamp !== undefined) return refuseHeld(services, live);
   if (live !== undefined) refuseForeign(live, uid);
@@ -150,10 +154,9 @@ async function applyOne(
   const isDue = isClaim || pace.isDue(live?.metadata.uid ?? "");
   if (!isChanged && (drift.length === 0 || !isDue)) return;
   const sent = isClaim && live !== undefined ? asGrown(manifest, live) : manifest;
-  const what = `apply ${kind} ${namespace}/${manifest.metadata.name}`;
   const options = { fieldManager: FIELD_MANAGER, force: live !== undefined };
   const hasDrifted = drift.length > 0;
-  await attempts.run({ what, intent: intentOf(manifest) ?? "" }, async () => {
+  await attempts.run(act, async () => {
     try {
       await http.apply(KINDS[kind], sent, options);
     } catch (error) {

@@ -3,7 +3,8 @@
  * doubles from two seconds to four minutes; until then the same words are the answer and nothing is sent.
  * An act with another intent is another act: what was corrected is tried at once. One log line for each
  * real attempt. What is no refusal (a 5xx, a timeout, another writer was first) passes through, and the work queue
- * sets its pace. A call that keeps failing so (failures/) counts as refused from then on. Bound: 10,000 acts.
+ * sets its pace, after a 5xx with a pause from here. A call that keeps failing so (failures/) counts as refused
+ * from then on. Bound: 10,000 acts.
  */
 import { LRUCache } from "lru-cache";
 import type { Logger } from "pino";
@@ -31,6 +32,8 @@ interface Refusal {
 const PAUSE = { baseMs: 2_000, maxMs: 240_000 };
 /** The work queue has taken the short pauses of an act that keeps failing. It goes on with 32 s. */
 const STEPS_TAKEN = 4;
+/** After a 5xx: 1 s, 8 s and 24 s. By its own pace the work queue would try fourteen times in that half minute. */
+const PAUSES_OF_5XX_MS = [1_000, 8_000, 24_000];
 const MAX_REMEMBERED = 10_000;
 
 export class Attempts {
@@ -45,11 +48,17 @@ export class Attempts {
     this.#streaks = new Streaks(options.clock);
   }
 
+  /** Throws the act's last refusal while that is young. */
+  refuseIfPaused(act: Act): void {
+    const before = this.#refusals.get(keyOf(act));
+    if (before !== undefined && this.#clock.monotonicMs() < before.againMs) throw before.error;
+  }
+
   /** What `work` gives, or its last refusal while that is young. */
   async run<T>(act: Act, work: () => Promise<T>): Promise<T> {
-    const key = `${act.what} ${act.intent}`;
+    this.refuseIfPaused(act);
+    const key = keyOf(act);
     const before = this.#refusals.get(key);
-    if (before !== undefined && this.#clock.monotonicMs() < before.againMs) throw before.error;
     try {
       const result = await work();
       this.#refusals.delete(key);
@@ -61,8 +70,11 @@ export class Attempts {
         throw error;
       }
       if (!(error instanceof KubeError) || isConflict(error)) throw error;
-      this.#streaks.failed(key);
-      if (!this.#streaks.lasts(key)) throw error;
+      const times = this.#streaks.failed(key);
+      if (!this.#streaks.lasts(key)) {
+        if (error.code === "ServerError") error.retryAfterMs ??= PAUSES_OF_5XX_MS[times - 1];
+        throw error;
+      }
       const { message, status } = error;
       const lasting = new KubeError({ code: "KeepsFailing", message, status, cause: error });
       this.#note(act, lasting, Math.max(before?.times ?? 0, STEPS_TAKEN));
@@ -74,10 +86,12 @@ export class Attempts {
     const { maxPauseMs: maxMs = PAUSE.maxMs } = act;
     const pauseMs = backoffMs(times, { ...PAUSE, maxMs });
     const againMs = this.#clock.monotonicMs() + pauseMs;
-    this.#refusals.set(`${act.what} ${act.intent}`, { error, times: times + 1, againMs });
+    this.#refusals.set(keyOf(act), { error, times: times + 1, againMs });
     this.#logger.warn({ act: act.what, error, pauseMs }, "refused: tried again after a pause");
   }
 }
+
+const keyOf = ({ what, intent }: Act): string => `${what} ${intent}`;
 
 /** A judgement on what was asked: it needs a person, or a change somewhere else. */
 export function isRefusal(error: unknown): error is KubeError | TerminalError {

@@ -2,6 +2,8 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
 import type { Fault, Verb } from "../../test/fake-apiserver/faults.ts";
 import { OperatorBench } from "../../test/operator-bench.ts";
+import { backoffMs } from "../kube/backoff.ts";
+import type { KubeError } from "../kube/errors.ts";
 
 let bench: OperatorBench;
 
@@ -76,10 +78,32 @@ it("what keeps failing is tried seldom, holds up nothing else, and stays told by
   const before = bench.fake.seenBy("apply").length;
   await passes(60);
   const sent = bench.fake.seenBy("apply").slice(before);
-  expect(sent.filter(({ url }) => url.includes("services")).length).toBeLessThanOrEqual(4 * 5);
+  expect(sent.filter(({ url }) => url.includes("services")).length).toBeLessThanOrEqual(4);
   expect(bench.names("StatefulSet")).toHaveLength(4);
   bench.restart();
   expect(await passes(6)).not.toContain("True");
+});
+
+it("a webhook that is away costs fewer than 20 requests and 20 log lines in ten minutes", async () => {
+  bench.fake.faults.inject({ verb: "apply", path: /services/, times }, WEBHOOK);
+  loseService();
+  const before = { requests: bench.fake.seen.length, lines: bench.lines.length };
+  let failed = 0;
+  for (let passedMs = 0; passedMs < 600_000; ) {
+    // As the work queue does: a pass at rest, or one after the pause of a failure. Each failure is a log line.
+    const pauseMs = await bench.pass().then(
+      () => 10_000,
+      ({ retryAfterMs = 0 }: KubeError) =>
+        Math.max(retryAfterMs, backoffMs(failed++, { baseMs: 5, maxMs: 60_000 })),
+    );
+    await bench.pauses.advance(pauseMs);
+    passedMs += pauseMs;
+  }
+  expect(bench.condition("Accepted").message).toContain("failed calling webhook");
+  // The status has its heartbeat beside a good object, too.
+  const sent = bench.fake.seen.slice(before.requests).filter(({ url }) => !url.includes("/status"));
+  expect(sent.length).toBeLessThan(20);
+  expect(bench.lines.length - before.lines + failed).toBeLessThan(20);
 });
 
 it("a cache that cannot be filled again is told", async () => {

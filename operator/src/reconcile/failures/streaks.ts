@@ -24,10 +24,12 @@ export class Streaks {
     this.#clock = clock;
   }
 
-  failed(subject: string): void {
+  /** Returns how often in a row it has failed. */
+  failed(subject: string): number {
     const lastMs = this.#clock.monotonicMs();
     const { times = 0, firstMs = lastMs } = this.#of(subject) ?? {};
     this.#streaks.set(subject, { times: times + 1, firstMs, lastMs });
+    return times + 1;
   }
 
   end(subject: string): void {
