@@ -8,7 +8,7 @@ import { CHAOS_KIND, type ChaosStatus, parseChaos, type TimeCoinChaos } from "..
 import { API_VERSION, type ParsedNetwork, parseNetwork } from "../api/network.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { EXPERIMENT_LABEL } from "../desired/labels.ts";
-import type { Reconcile, Source } from "../kube/controller.ts";
+import type { Reconcile, ReconcileResult, Source } from "../kube/controller.ts";
 import { keepsFailing } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import { keyOf } from "../kube/store.ts";
@@ -29,6 +29,7 @@ import {
 } from "./states.ts";
 
 const FOLLOW_MS = 1_000;
+const END_AGAIN_MS = 60_000;
 
 export const experimentSources = (reflectors: Reflectors): Source[] => [
   { reflector: reflectors.TimeCoinChaos, keysOf: (object) => [keyOf(object)] },
@@ -50,10 +51,7 @@ export function experimentReconcile(services: ChaosServices): Reconcile {
     const isForeign = ({ network }: ParsedNetwork) =>
       network?.spec.operatorClass !== services.operatorClass;
     if (networks.length > 0 && networks.every(isForeign)) return {};
-    if (chaos.status.verdict !== undefined) {
-      await endRunner(services, chaos);
-      return {};
-    }
+    if (chaos.status.verdict !== undefined) return afterVerdict(services, chaos, object);
     const state = await nextState(services, chaos, networks);
     const status = statusOf(chaos, state, rfc3339(services.clock.epochMs()));
     if (!isDeepStrictEqual(status, chaos.status)) {
@@ -69,6 +67,24 @@ export function experimentReconcile(services: ChaosServices): Reconcile {
     }
     return { requeueAfterMs: FOLLOW_MS };
   };
+}
+
+/** The status is final, so an Event tells of a runner that cannot be ended. */
+async function afterVerdict(
+  services: ChaosServices,
+  chaos: TimeCoinChaos,
+  regarding: KubeObject,
+): Promise<ReconcileResult> {
+  try {
+    await endRunner(services, chaos);
+    return {};
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+    const note = `Job ${chaos.status.job} cannot be deleted, so its faults may go on. Delete it by hand: ${wordsOf(error)}`;
+    const event = { type: "Warning", reason: "RunnerNotEnded", action: "EndRunner" } as const;
+    services.events.record({ regarding, note, ...event });
+    return { requeueAfterMs: END_AGAIN_MS };
+  }
 }
 
 /** The network that it names; where it names none, all of its namespace. */

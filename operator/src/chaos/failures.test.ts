@@ -91,6 +91,17 @@ it("a report that cannot be stored for long is told, and its verdict is kept", a
   expect(statusOf().verdict).toBe("Failed");
 });
 
+it("a Job that cannot be deleted after the verdict is told, and deleted once it can be", async () => {
+  await untilRunning();
+  bench.forbid("delete", /jobs/);
+  answer = { ...RUNNING, error: { isRefusal: false, message: "it broke" } };
+  await beats(2);
+  expect(bench.events.find(({ reason }) => reason === "RunnerNotEnded")?.note).toContain("403");
+  bench.fake.faults.clear();
+  await beats(1, 60_000);
+  expect(bench.names("Job")).toEqual([]);
+});
+
 it("a refused eviction of a member is not sent at every pass", async () => {
   await untilRunning();
   bench.forbid("evict", /pods/);

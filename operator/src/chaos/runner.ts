@@ -14,7 +14,7 @@ import type { TimeCoinChaos } from "../api/chaos.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { RUNNER_LABEL } from "../desired/labels.ts";
-import { isAlreadyExists } from "../kube/errors.ts";
+import { isAlreadyExists, isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { permitMsOf } from "../plan/experiments.ts";
@@ -167,6 +167,11 @@ export async function endRunner(services: ChaosServices, chaos: TimeCoinChaos): 
     return;
   }
   const ref = { kind: KINDS.Job, namespace: chaos.namespace, name: runnerName(chaos) };
-  const uid = (await readIfThere(services.http, ref))?.metadata.uid;
-  if (uid !== undefined) await services.http.delete(ref, { uid, propagation: "Background" });
+  await services.attempts.run(actOf("end the runner", chaos), async () => {
+    const uid = (await readIfThere(services.http, ref))?.metadata.uid;
+    if (uid === undefined) return;
+    await services.http.delete(ref, { uid, propagation: "Background" }).catch((error: unknown) => {
+      if (!isNotFound(error)) throw error;
+    });
+  });
 }
