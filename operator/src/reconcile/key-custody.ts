@@ -75,6 +75,8 @@ export class KeyCustody {
       return known.facts;
     }
     const secret = await this.#read(network, member);
+    // Else a later call that takes older knowledge would see a lost key again.
+    this.#remembered.delete(key);
     if (secret === undefined) return { state: "Missing" };
     // Deriving the public keys is the costly part, and a Secret that has not changed has the same ones.
     const version = `${secret.metadata.uid}/${secret.metadata.resourceVersion}`;

@@ -21,6 +21,7 @@ const permit = {
   since: TIME,
   deadline: TIME,
 } as const;
+const experiment = { name: "a", uid: "1", deadline: TIME, members: [], down: [] };
 
 it("reads the keys of a large network less often, while it starts or rests", () => {
   expect([4, 8, 20, 50, 200].map((members) => maxKeyAgeMs(calm, members))).toEqual([
@@ -32,6 +33,7 @@ it("reads the keys of a large network less often, while it starts or rests", () 
 it.each<[string, TimeCoinNetwork]>([
   ["its spec is new", { ...calm, generation: calm.generation + 1 }],
   ["a permit is open", { ...calm, status: { ...calm.status, disruptions: [permit] } }],
+  ["an experiment runs", { ...calm, status: { ...calm.status, experiment } }],
   ["it rolls out", doing("RollingOut")],
   ["it scales", doing("Scaling")],
   ["it is suspended", { ...calm, spec: { ...calm.spec, suspend: true } }],

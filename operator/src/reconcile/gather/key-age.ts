@@ -15,12 +15,13 @@ export function maxKeyAgeMs(network: TimeCoinNetwork, members: number): number {
   return Math.min(OLDEST_MS, Math.max(YOUNG_KEY_MS, MS_PER_MEMBER * members));
 }
 
-/** A stop follows a new spec, a permit, a suspension, a step of scaling or an expiry. */
+/** A stop follows a new spec, a permit, an experiment, a suspension, a step of scaling or an expiry. */
 function stopsNobody({ generation, spec, status }: TimeCoinNetwork): boolean {
   const doing = status.conditions?.find(({ type }) => type === "Progressing")?.reason;
   return (
     status.observedGeneration === generation &&
     (status.disruptions ?? []).length === 0 &&
+    status.experiment === undefined &&
     (doing === "Creating" || doing === "Complete") &&
     !spec.suspend &&
     spec.ttl === undefined
