@@ -195,6 +195,17 @@ describe("a network that is deleted and applied again at once", () => {
     expect(bench.condition("Ready").status).toBe("True");
   });
 
+  it("goes on where an earlier operator has run it from a genesis that differs", async () => {
+    bench.applyNetwork();
+    await bench.converge();
+    // What that operator left: a status that fixes spec.chain, and names this genesis.
+    const genesis = { create: { emptyBlockInterval: "5s" } };
+    bench.applyNetwork({ spec: { chain: { id: "demo-1", profile: "Testnet", genesis } } });
+    bench.restart();
+    await bench.converge();
+    expect(bench.condition("Ready").status).toBe("True");
+  });
+
   it("remembers no key of the old one", async () => {
     bench.applyNetwork();
     await bench.converge();

@@ -20,7 +20,7 @@ import type { GenesisState } from "../../plan/facts.ts";
 
 const MAX_KEPT = 200;
 
-type Network = Pick<TimeCoinNetwork, "namespace" | "name" | "spec">;
+type Network = Pick<TimeCoinNetwork, "namespace" | "name" | "spec" | "status">;
 
 export interface SeenGenesis extends Pick<GenesisFacts, "hash" | "firstClaims"> {
   readonly text: string;
@@ -41,13 +41,24 @@ const termsOf = (profile: string, hasFaults: boolean, emptyBlockIntervalMs: numb
   emptyBlockInterval: `${emptyBlockIntervalMs}ms`,
 });
 
-/** A network that is applied again may say something else than the genesis that was retained. */
-function mismatchOf({ spec: { chain } }: Network, terms: Terms): string | undefined {
+/**
+ * A network that is applied again may say something else than the genesis that was retained. One that has run from
+ * this genesis goes on: an earlier operator took it, and the CRD lets nobody change its spec.chain any more.
+ */
+function mismatchOf(
+  { spec: { chain }, status }: Network,
+  { genesis, terms }: Extract<Parsed, { readonly state: "Present" }>,
+): string | undefined {
+  if (status.chain?.genesisHash === genesis.hash) return undefined;
   const { faultInjection = false, emptyBlockInterval } = chain.genesis.create;
   const wanted = termsOf(chain.profile, faultInjection, durationMs(emptyBlockInterval));
   const field = (Object.keys(terms) as (keyof Terms)[]).find((key) => terms[key] !== wanted[key]);
   if (field === undefined) return undefined;
-  return `it has ${field} ${terms[field]}, and spec.chain says ${wanted[field]}. Correct the spec, or delete the genesis and the claims to begin a new chain`;
+  const mend =
+    status.chain === undefined
+      ? "Correct the spec"
+      : "spec.chain is fixed by now. Restore the genesis that belongs to it";
+  return `it has ${field} ${terms[field]}, and spec.chain says ${wanted[field]}. ${mend}, or delete the genesis and the claims to begin a new chain`;
 }
 
 const placeOf = ({ namespace, name }: Pick<Network, "namespace" | "name">) =>
@@ -72,7 +83,7 @@ export class GenesisReader {
     if (state.genesis.chainId !== network.spec.chain.id) {
       return { state: "Invalid", uid, reason: `it is of chain ${state.genesis.chainId}` };
     }
-    const reason = mismatchOf(network, state.terms);
+    const reason = mismatchOf(network, state);
     if (reason !== undefined) return { state: "Invalid", uid, reason };
     const { hash, firstClaims } = state.genesis;
     const text = configMap.data?.[GENESIS_KEY] ?? "";
