@@ -1,7 +1,7 @@
 // A name server that is slow delays links. It must not prevent them.
 import type { LookupFunction } from "node:net";
 import { afterEach, expect, it } from "vitest";
-import { logged, until, WsNodes } from "../../../test/ws-nodes.ts";
+import { identityOf, logged, until, WsNodes } from "../../../test/ws-nodes.ts";
 
 const nodes = new WsNodes();
 afterEach(() => nodes.closeAll());
@@ -31,4 +31,22 @@ it("gives up a name that is never resolved, and says that the name is the reason
   dialler.start();
   await until(() => logged(dialler, "PEER_UNREACHABLE") !== undefined, "the failed dial");
   expect(JSON.stringify(logged(dialler, "PEER_UNREACHABLE"))).toContain("no address within 50 ms");
+});
+
+it("keeps places for dials free, whatever names a stranger tells for validators", async () => {
+  const [stranger, reachable] = [await nodes.listening(), await nodes.node(4)];
+  reachable.start();
+  const dialler = await nodes.node(5, {
+    peers: [stranger.address],
+    lookup: () => {},
+    limits: { maxDialing: 2, nameTimeoutMs: 3_600_000 },
+  });
+  const absent = [identityOf(6), identityOf(7)];
+  dialler.transport.protect([...absent, reachable.identity].map(({ nodeKey }) => nodeKey));
+  dialler.start();
+  await until(() => dialler.transport.peers().length === 1, "the link to the stranger");
+  const dead = absent.map(({ nodeId }) => `${nodeId}@dead.example:24100`);
+  dialler.transport.learn(dead, stranger.identity.nodeId);
+  dialler.transport.learn([reachable.address], stranger.identity.nodeId);
+  await until(() => dialler.transport.peers().length === 2, "the link to the validator");
 });

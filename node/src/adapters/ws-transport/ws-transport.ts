@@ -6,8 +6,8 @@
 import type { Peer, Timer, Transport, TransportEvents } from "../../ports.ts";
 import type { Bans } from "../../types/bans.ts";
 import { fail } from "../../types/errors.ts";
+import { DialNames } from "./addresses/dial-names.ts";
 import { Dialler } from "./addresses/dialler.ts";
-import { peerLookups } from "./addresses/host-lookup.ts";
 import { KnownAddresses } from "./addresses/known-addresses.ts";
 import type { PeerAddress } from "./addresses/peer-address.ts";
 import { PendingHandshakes } from "./admission/pending-handshakes.ts";
@@ -45,7 +45,7 @@ export class WsTransport implements Transport {
   readonly #dialler: Dialler;
   readonly #reports: PeerReports;
   readonly #listener: PeerListener;
-  readonly #lookups: ReturnType<typeof peerLookups>;
+  readonly #names: DialNames;
   readonly #dials = new Set<{ abort(): void }>();
   #table: LinkTable | undefined;
   #sweep: Timer | undefined;
@@ -54,8 +54,8 @@ export class WsTransport implements Transport {
 
   constructor(options: WsTransportOptions) {
     this.#options = options;
-    this.#lookups = peerLookups(options.lookup);
     this.#limits = peerLimits(options.limits);
+    this.#names = new DialNames(this.#limits, options.lookup);
     this.#session = options.random.bytes(SESSION_BYTES);
     const configured = configuredPeers(options);
     this.#reports = new PeerReports(options);
@@ -259,14 +259,14 @@ export class WsTransport implements Transport {
     const { identity, clock } = this.#options;
     const { protectedPeers, groupsOf } = this.#gate;
     const version = this.#addresses.book.get(address.id)?.version ?? this.#newest;
-    let isOver = false;
+    const isConfigured = protectedPeers.isConfigured(address.id);
+    const name = this.#names.begin(isConfigured, protectedPeers.has(address.id));
     const context = {
       identity,
       clock,
       timeoutMs: this.#limits.handshakeTimeoutMs,
       knownTimeoutMs: this.#gate.knownHandshakeMs(this.#limits),
-      ...(protectedPeers.has(address.id) ? { nameTimeoutMs: this.#limits.nameTimeoutMs } : {}),
-      lookup: this.#lookups(protectedPeers.isConfigured(address.id), () => isOver),
+      ...name.parts,
       groupsOf,
       hello: this.#hello(version),
       isExpected: this.#gate.isExpected.bind(this.#gate),
@@ -276,7 +276,7 @@ export class WsTransport implements Transport {
       },
     };
     const dial = dialPeer(address, context, (reached) => {
-      isOver = true;
+      name.end();
       this.#dials.delete(dial);
       const outcome = this.#unlessUnwanted(reached);
       if (this.#stopping && !outcome.ok) return;

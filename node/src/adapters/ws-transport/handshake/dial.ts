@@ -1,6 +1,7 @@
 // One attempt to reach one address: TCP, TLS, the pinned node id, WebSocket, hello; one deadline over
-// all of it. The host name is resolved anew by each attempt, and has a deadline of its own before that. No byte of HTTP is sent before the other
-// side has proved to be who was dialled. The dialler decides when to try and what to do afterwards.
+// all of it. The host name is resolved anew by each attempt, and has a deadline of its own before that. No byte of
+// HTTP is sent before the other side has proved to be who was dialled. The dialler decides when to try and what to do
+// afterwards.
 
 import { connect as connectTcp, isIP, type LookupFunction, type Socket } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
