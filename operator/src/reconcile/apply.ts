@@ -137,6 +137,10 @@ async function applyOne(
   const { http, reflectors, attempts, pace, journal } = services;
   const { name = "", namespace = "", uid = "" } = network.metadata;
   const known = childrenOf(reflectors, kind, { name, namespace }).get(manifest.metadata.name);
+  const what = `apply ${kind} ${namespace}/${manifest.metadata.name}`;
+  const act = { what, intent: intentOf(manifest) ?? "" };
+  // What may not be made now is not looked for either.
+  if (known === undefined) attempts.refuseIfPaused(act);
   const live = known ?? (await refuseStranger(http, manifest));
   if (live?.metadata.deletionTimestamp !== undefined) return refuseHeld(services, live);
   if (live !== undefined) refuseForeign(live, uid);
@@ -150,10 +154,9 @@ async function applyOne(
   const isDue = isClaim || pace.isDue(live?.metadata.uid ?? "");
   if (!isChanged && (drift.length === 0 || !isDue)) return;
   const sent = isClaim && live !== undefined ? asGrown(manifest, live) : manifest;
-  const what = `apply ${kind} ${namespace}/${manifest.metadata.name}`;
   const options = { fieldManager: FIELD_MANAGER, force: live !== undefined };
   const hasDrifted = drift.length > 0;
-  await attempts.run({ what, intent: intentOf(manifest) ?? "" }, async () => {
+  await attempts.run(act, async () => {
     try {
       await http.apply(KINDS[kind], sent, options);
     } catch (error) {
@@ -169,9 +172,22 @@ async function applyOne(
     object: `${kind} ${manifest.metadata.name}`,
     reason: whyApplied(live, hasDrifted),
   });
-  if (live === undefined || !hasDrifted) return;
+  if (live === undefined) return tellLoss(services, network, manifest);
+  if (!hasDrifted) return;
   pace.note(live.metadata.uid ?? "");
   tellRepair(services, network, { live, drift });
+}
+
+function tellLoss(
+  { events, losses }: ReconcileServices,
+  network: NetworkObject,
+  { apiVersion, kind, metadata: { name, namespace } }: Manifest,
+): void {
+  if (!losses.wasLost(network, kind, name)) return;
+  const note = `made ${kind} ${name} again: it was deleted`;
+  const event = { type: "Warning", reason: "Recreated", action: "Apply", note } as const;
+  const related = { apiVersion, kind, metadata: { name, namespace } };
+  events.record({ regarding: network, related, ...event });
 }
 
 const isCurrent = (live: KubeObject, manifest: Manifest): boolean =>
