@@ -48,7 +48,7 @@ export const NETWORK_CONDITIONS = {
       Creating: "Members start for the first time.",
       ...SUSPENSION,
       MemberFailing:
-        "A member does not serve, or a validator does not sign, for half a minute. The others go on.",
+        "A member does not serve, or a validator does not sign, for half a minute. The others go on. With more than 31 validators it stays for two minutes after the last failure.",
       LatencyNotSet:
         "Setting spec.latency in a validator has failed for a minute. The message says why.",
       ...UPGRADE_FAULTS,

@@ -1,13 +1,23 @@
 /**
  * A member that comes back and a probe that is late hold up every rollout and every change of the validators for some
  * seconds. That something waits is told once it has done so for a minute without a step. What needs a person is told
- * at once. Bound: the networks that are served.
+ * at once. In a large network under load one member after the other fails for a moment. So it becomes Ready again only
+ * after two minutes in which none has failed. Bound: the networks that are served.
  */
+import { FAST_VALIDATORS } from "@timecoin/node/genesis";
 import type { Verdict } from "../api/condition.ts";
 import type { Reason } from "../api/conditions.ts";
 import type { Decision } from "../plan/plan.ts";
 
 const PATIENCE_MS = 60_000;
+
+const CALM_MS = 120_000;
+
+const NOT_CALM: Verdict = {
+  status: "False",
+  reason: "MemberFailing",
+  message: "a member has failed within the last two minutes; all work now",
+};
 
 const PASSING: ReadonlySet<Reason> = new Set([
   "MemberCatchingUp",
@@ -26,13 +36,28 @@ const PATIENT = ["DisruptionBlocked", "ScaleRefused"] as const;
 export class Patience {
   readonly #waitingSinceMs = new Map<string, number>();
 
+  /** Of large networks that have been Ready: when a member was last seen to fail. */
+  readonly #failedAtMs = new Map<string, number>();
+
   /** The decision as it is told at `nowMs` (monotonic). */
   told(network: string, decision: Decision, nowMs: number): Decision {
     const told = PATIENT.map((type) => {
       const verdict = decision.verdicts[type];
       return [type, this.#isNews(`${type} ${network}`, verdict, nowMs) ? verdict : SOON];
     });
-    return { ...decision, verdicts: { ...decision.verdicts, ...Object.fromEntries(told) } };
+    const Ready = this.#ready(network, decision, nowMs);
+    return { ...decision, verdicts: { ...decision.verdicts, ...Object.fromEntries(told), Ready } };
+  }
+
+  #ready(network: string, { health, verdicts: { Ready } }: Decision, nowMs: number): Verdict {
+    if (health.total <= FAST_VALIDATORS) return Ready;
+    const failedAtMs = this.#failedAtMs.get(network);
+    if (failedAtMs === undefined) {
+      if (Ready.status === "True") this.#failedAtMs.set(network, -Infinity);
+      return Ready;
+    }
+    if (Ready.reason === "MemberFailing") this.#failedAtMs.set(network, nowMs);
+    return Ready.status === "True" && nowMs - failedAtMs < CALM_MS ? NOT_CALM : Ready;
   }
 
   #isNews(key: string, { reason }: Verdict, nowMs: number): boolean {
@@ -46,6 +71,7 @@ export class Patience {
   }
 
   forget(network: string): void {
+    this.#failedAtMs.delete(network);
     for (const type of PATIENT) this.#waitingSinceMs.delete(`${type} ${network}`);
   }
 }
