@@ -186,8 +186,8 @@ async function measureStarved(say: Say, scale: number): Promise<Measurement> {
       const changes = await starved({ kube, say }, product, { watchedMs, members });
       say(`${changes} changes; the worker has all CPU again`);
       const fedAtMs = performance.now();
-      await new NetworkHandle(kube, NAME).waitForCondition("Ready", "True", STARTED_MS);
-      const back = `Ready ${seconds(performance.now() - fedAtMs)} after that`;
+      await new NetworkHandle(kube, NAME).waitForCondition("Quorate", "True", STARTED_MS);
+      const back = `Quorate ${seconds(performance.now() - fedAtMs)} after that`;
       return {
         figure: `${changes} changes`,
         pass: scale === 1 && changes < CHANGES,
