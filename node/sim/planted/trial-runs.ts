@@ -1,5 +1,6 @@
 // The thread of trial.ts: plants the bug, then runs until one fails, saying each time what it runs next.
 
+import { enableCompileCache, flushCompileCache } from "node:module";
 import { parentPort, workerData } from "node:worker_threads";
 import { plant } from "./plant.ts";
 import { bugNamed } from "./planted-bugs.ts";
@@ -10,9 +11,12 @@ const { name, from } = workerData as Trial;
 const bug = bugNamed(name);
 if (bug === undefined) throw new Error(`no planted bug "${name}"`);
 const planted = plant(bug);
+// Most searches take less time than compiling. Node compiles a file anew where its text differs, so a planted one, too.
+enableCompileCache();
 // The product's modules come with the simulator, and must not be here before the bug is.
 const { runRequest } = await import("../command/run-request.ts");
 const { isFailure } = await import("../command/run-report.ts");
+flushCompileCache();
 const missing = planted.missing()[0];
 if (missing !== undefined) throw new Error(`${name}: ${missing.file} is never loaded`);
 for (const request of runsFrom(from, bug)) {
