@@ -12,7 +12,7 @@ import { type Behaviour, type CulpritAdapter, type Outgoing, sent } from "./culp
 import type { CulpritKind } from "./culprit-kinds.ts";
 import { accuser, confessor, impostor, swapper } from "./impostors.ts";
 import { fuzzed, liar } from "./noise.ts";
-import { Plot, splitting } from "./plot.ts";
+import { drawSides, Plot, splitting } from "./plot.ts";
 import { keyOf } from "./seen.ts";
 
 const NOTHING: readonly Outgoing[] = [];
@@ -170,7 +170,7 @@ export const BEHAVIOURS: Readonly<Record<CulpritKind, Behaviour>> = {
   doubleVoter: votes(anyVote),
   lateVoter,
   equivocator: (culprit) =>
-    splitting(culprit, new Plot(culprit.count, [culprit.index], culprit.rng)),
+    splitting(culprit, new Plot(drawSides(culprit.count, [culprit.index], culprit.rng))),
   plotter: (culprit) => splitting(culprit, culprit.world.plot),
   staleProposer,
   reviver,

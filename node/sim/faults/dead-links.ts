@@ -3,7 +3,7 @@
 // ones have no link at all. What is promised then: the chain begins and goes on (docs/consensus.md).
 
 import { faultyPower } from "../../src/crypto/certificate.ts";
-import { newRng, type Rng } from "../world/rng.ts";
+import { newRng, type Rng, shuffled } from "../world/rng.ts";
 
 /** How often fewer than f are silent: rounds then fail in other ways, as more votes are seen. */
 const FEWER = 0.4;
@@ -54,14 +54,3 @@ function linksOf(members: readonly number[], rng: Rng): readonly Way[] {
 }
 
 const keyOf = (from: number, to: number): number => from * 1_000 + to;
-
-function shuffled(list: readonly number[], rng: Rng): readonly number[] {
-  const mixed = [...list];
-  for (let place = mixed.length - 1; place > 0; place--) {
-    const other = rng.int(place + 1);
-    const [a = 0, b = 0] = [mixed[place], mixed[other]];
-    mixed[place] = b;
-    mixed[other] = a;
-  }
-  return mixed;
-}

@@ -1,7 +1,8 @@
 // Two blocks in one round, each for its side of the honest, and votes for both: what an equivocator does
-// alone and plotters do together. The plotters themselves see the first block. Where both blocks have a commit,
-// some of those who have not decided yet are shown both.
+// alone and plotters do together. Where both blocks have a commit, some of those who have not decided yet are
+// shown both. The colluders of timed runs have the same plot and vote otherwise (timed/collusion.ts).
 
+import type { Message } from "../../src/codec/frames.ts";
 import { quorumPower } from "../../src/crypto/certificate.ts";
 import { type Certificate, PRECOMMIT } from "../../src/types/chain.ts";
 import type { ProposalMessage, Vote } from "../../src/types/consensus.ts";
@@ -22,34 +23,50 @@ const MAX_PAIRS = 16;
 /** Precommits of culprits that are kept, the latest. */
 const MAX_PRECOMMITS = 64;
 
+/** Whether a validator is on the side that sees the first block. */
+type Sides = (index: number, height: number) => boolean;
+
+/**
+ * The culprits see the first block. So do half of the honest, or as many as a quorum needs beside the culprits.
+ * Which of them changes from height to height.
+ */
+export function drawSides(nodes: number, culprits: readonly number[], rng: Rng): Sides {
+  const honest = [...Array(nodes).keys()].filter((index) => !culprits.includes(index));
+  const needed = Math.max(1, quorumPower(nodes) - culprits.length);
+  const firsts = rng.chance(0.5) ? Math.ceil(honest.length / 2) : needed;
+  return (index, height) => {
+    const place = honest.indexOf(index);
+    return place === -1 || (place + height) % honest.length < firsts;
+  };
+}
+
 export class Plot {
-  readonly #honest: readonly number[];
-  /** So many of the honest see the first block: half of them, or what a quorum needs beside the culprits. */
-  readonly #firsts: number;
+  readonly isFirst: Sides;
   readonly #pairs = new Map<string, Pair>();
   #precommits: Vote[] = [];
 
-  constructor(nodes: number, culprits: readonly number[], rng: Rng) {
-    this.#honest = [...Array(nodes).keys()].filter((index) => !culprits.includes(index));
-    const half = Math.ceil(this.#honest.length / 2);
-    const needed = Math.max(1, quorumPower(nodes) - culprits.length);
-    this.#firsts = rng.chance(0.5) ? half : needed;
+  constructor(isFirst: Sides) {
+    this.isFirst = isFirst;
   }
 
-  /** The group that sees the first block changes from height to height. */
-  isFirst(index: number, height: number): boolean {
-    const place = this.#honest.indexOf(index);
-    return place === -1 || (place + height) % this.#honest.length < this.#firsts;
+  /** The hashes of a round's two blocks: first that of the side of `index`. Undefined where there is no pair. */
+  blocksFor(index: number, { height, round }: Vote): readonly [Uint8Array, Uint8Array] | undefined {
+    const pair = this.#pairs.get(`${height}/${round}`);
+    if (pair === undefined) return undefined;
+    const [first, second] = [pair.first, pair.second.proposal.blockHash];
+    return this.isFirst(index, height) ? [first, second] : [second, first];
   }
 
-  pairOf(height: number, round: number): Pair | undefined {
-    return this.#pairs.get(`${height}/${round}`);
-  }
-
-  agree(height: number, round: number, pair: Pair): void {
+  /** What `index` gets in place of the culprit's own proposal; undefined: the message as it is. */
+  propose(culprit: CulpritAdapter, message: Message, index: number) {
+    const own = culprit.ownProposal(message);
+    if (own === undefined || !("proposal" in message)) return undefined;
+    const { height, round } = own.proposal;
+    const pair = this.#pairs.get(`${height}/${round}`) ?? newPair(culprit, own);
     const [oldest] = this.#pairs.keys();
     if (this.#pairs.size >= MAX_PAIRS && oldest !== undefined) this.#pairs.delete(oldest);
     this.#pairs.set(`${height}/${round}`, pair);
+    return this.isFirst(index, height) ? undefined : sent({ ...message, proposal: pair.second });
   }
 
   /** A culprit has signed a precommit. */
@@ -81,29 +98,22 @@ export class Plot {
 export function splitting(culprit: CulpritAdapter, plot: Plot): Send {
   return (message, { index }) => {
     const cast = culprit.ownVote(message);
-    if (cast !== undefined) return vote(culprit, plot, cast, index);
-    const own = culprit.ownProposal(message);
-    if (own === undefined || !("proposal" in message)) return undefined;
-    const { height, round, blockHash } = own.proposal;
-    const pair = plot.pairOf(height, round) ?? newPair(culprit, own, blockHash);
-    plot.agree(height, round, pair);
-    if (plot.isFirst(index, height)) return undefined;
-    return sent({ ...message, proposal: pair.second });
+    if (cast === undefined) return plot.propose(culprit, message, index);
+    return vote(culprit, plot, cast, index);
   };
 }
 
-function newPair(culprit: CulpritAdapter, message: ProposalMessage, first: Uint8Array): Pair {
+function newPair(culprit: CulpritAdapter, message: ProposalMessage): Pair {
   const block = culprit.freshBlock(message, message.proposal.round);
   const second = culprit.propose({ ...message, polc: undefined }, block, { validRound: -1 });
-  return { first, second };
+  return { first: message.proposal.blockHash, second };
 }
 
 /** Each side is voted with, whatever the node itself would say. */
 function vote(culprit: CulpritAdapter, plot: Plot, own: Vote, index: number) {
-  const pair = plot.pairOf(own.height, own.round);
-  if (pair === undefined) return undefined;
-  const blocks = [pair.first, pair.second.proposal.blockHash] as const;
-  const [here, there] = plot.isFirst(index, own.height) ? blocks : [blocks[1], blocks[0]];
+  const blocks = plot.blocksFor(index, own);
+  if (blocks === undefined) return undefined;
+  const [here, there] = blocks;
   const cast = culprit.vote(own, { blockHash: here });
   if (own.type === PRECOMMIT) plot.precommits(cast);
   const said = sent({ type: "vote", vote: cast });

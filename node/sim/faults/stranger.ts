@@ -8,7 +8,7 @@ import type { Transaction } from "../../src/types/chain.ts";
 import type { MemoryHub } from "../../test/memory/memory-hub.ts";
 import { MemoryTransport } from "../../test/memory/memory-transport.ts";
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
-import { type Chain, payment } from "../world/chain.ts";
+import { addressesOf, type Chain, payment } from "../world/chain.ts";
 import type { Rng } from "../world/rng.ts";
 
 export const STRANGER_KINDS = ["claimer", "asker", "payer"] as const;
@@ -23,7 +23,6 @@ interface StrangerWorld {
   readonly chain: Chain;
   readonly time: VirtualClock;
   readonly hub: MemoryHub;
-  readonly addresses: readonly string[];
   readonly rng: Rng;
 }
 
@@ -39,7 +38,7 @@ export class Stranger {
     this.#world = world;
     const nodeKey = new Uint8Array(32).fill(0xee, 1).fill(place, 0, 1);
     const id = nodeIdOf(nodeKey);
-    const { hub, addresses } = world;
+    const { hub, chain } = world;
     const address = `${id}@stranger${place}:1`;
     this.#transport = new MemoryTransport({
       hub,
@@ -47,7 +46,7 @@ export class Stranger {
       nodeKey,
       role: "full",
       address,
-      peers: addresses,
+      peers: addressesOf(chain),
     });
   }
 

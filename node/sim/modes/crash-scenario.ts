@@ -12,7 +12,7 @@ import { Checks } from "../checks/checks.ts";
 import { chainOf, payment } from "../world/chain.ts";
 import { FrameReader } from "../world/frame-reader.ts";
 import { type Losses, Machine, type MachineEvents } from "../world/machine.ts";
-import { MachineClock } from "../world/machine-clock.ts";
+import { EPOCH_MS } from "../world/machine-clock.ts";
 import type { PointKind } from "../world/process-gate.ts";
 import { NODE_CONFIG, newDisksFor } from "./node-config.ts";
 
@@ -55,7 +55,7 @@ export const playCrash = (node: number, death?: PlannedDeath): CrashOutcome =>
 
 class CrashScenario implements MachineEvents {
   readonly #chain = chainOf(CRASH_NODES);
-  readonly #time = new VirtualClock(1_700_000_000_000);
+  readonly #time = new VirtualClock(EPOCH_MS);
   readonly #reader = new FrameReader();
   readonly #checks = new Checks({ chain: this.#chain, culprits: new Set() });
   readonly #machines: readonly Machine[];
@@ -71,16 +71,12 @@ class CrashScenario implements MachineEvents {
       scheduler: this.#time,
       delayMs: (_from, _to, frame) => (isLost(frame) ? undefined : DELAY_MS),
     });
-    const addresses = this.#chain.nodeIds.map((id, i) => `${id}@v${i}:1`);
-    this.#machines = addresses.map(
-      (address, index) =>
+    this.#machines = this.#chain.set.map(
+      (_, index) =>
         new Machine({
           chain: this.#chain,
           index,
-          address,
-          peers: addresses.filter((_, other) => other !== index),
           time: this.#time,
-          clock: new MachineClock(this.#time, { rate: 1, skewMs: 0 }),
           hub,
           newDisks: newDisksFor("whole"),
           reader: this.#reader,

@@ -18,8 +18,8 @@ import { traced } from "../command/trace.ts";
 import { chainOf, joinersOf, keyOf, REQUESTS, requesting, WALLETS } from "../world/chain.ts";
 import { FrameReader } from "../world/frame-reader.ts";
 import { historyOf } from "../world/history.ts";
-import { Machine, type MachineEvents, type MachineOptions } from "../world/machine.ts";
-import { MachineClock } from "../world/machine-clock.ts";
+import { Machine, type MachineEvents } from "../world/machine.ts";
+import { EPOCH_MS } from "../world/machine-clock.ts";
 import { newRng, type Rng } from "../world/rng.ts";
 import { CheckedRun } from "./checked-run.ts";
 import { NODE_CONFIG, newDisksFor } from "./node-config.ts";
@@ -27,7 +27,6 @@ import { NODE_CONFIG, newDisksFor } from "./node-config.ts";
 export const FOUNDERS = 4;
 const JOINERS = 2;
 const EVERYBODY = FOUNDERS + JOINERS;
-const EPOCH_MS = 1_700_000_000_000;
 const DEADLINE_MS = 120_000;
 /** Near the end of the first epoch, or at the beginning. */
 const START_HEIGHTS = [0, 50] as const;
@@ -217,22 +216,17 @@ class MembersRun extends CheckedRun implements MachineEvents {
   }
 
   #newMachine(index: number): Machine {
-    const addresses = this.#chain.nodeIds.map((id, i) => `${id}@v${i}:1`);
-    const options: MachineOptions = {
+    return new Machine({
       chain: this.#chain,
       index,
-      address: addresses[index] ?? "",
-      peers: addresses.filter((_, other) => other !== index),
       time: this.time,
-      clock: new MachineClock(this.time, { rate: 1, skewMs: 0 }),
       hub: this.#hub,
       reader: this.#reader,
       newDisks: newDisksFor("fast"),
       config: NODE_CONFIG,
       history: historyOf(this.#chain, this.#startHeight, EPOCH_MS),
       events: this.#events,
-    };
-    return new Machine(options);
+    });
   }
 
   #report(outcome: RunReport["outcome"], reason: string): RunReport {

@@ -63,7 +63,7 @@ export function schedule(plan: FaultPlan, world: World): void {
     });
   }
   for (const { machine, atMs, byMs } of plan.jumps) {
-    at(atMs, () => on(machine).options.clock.jump(byMs));
+    at(atMs, () => on(machine).clock.jump(byMs));
   }
   for (const { machine, atMs, ...spend } of plan.payments) {
     at(atMs, () => on(machine).node?.driver.submit(payment(chain, spend)));

@@ -24,7 +24,7 @@ import {
   type PlanChange,
   wordsFor,
 } from "../faults/plan.ts";
-import { Plot } from "../faults/plot.ts";
+import { drawSides, Plot } from "../faults/plot.ts";
 import { Stranger } from "../faults/stranger.ts";
 import { type Chain, chainOf } from "../world/chain.ts";
 import { FrameReader } from "../world/frame-reader.ts";
@@ -36,7 +36,7 @@ import {
   type MachineOptions,
   newTransport,
 } from "../world/machine.ts";
-import { MachineClock } from "../world/machine-clock.ts";
+import { EPOCH_MS, MachineClock } from "../world/machine-clock.ts";
 import { newRng, type Rng } from "../world/rng.ts";
 import { roundPlaceOf } from "../world/round-cuts.ts";
 import { TwinLinks } from "../world/twin-links.ts";
@@ -59,7 +59,6 @@ const MAX_EVENTS = 4_000_000;
  * first halt.
  */
 const FORK_MS = 300;
-const EPOCH_MS = 1_700_000_000_000;
 /** How far wall clocks are off at most once they are looked after again. */
 const DISCIPLINED_MS = 20;
 /** How long a machine may be down before its next process starts: some come back at once. */
@@ -139,7 +138,7 @@ class Simulation extends CheckedRun implements MachineEvents {
       delayMs: (from, to, frame) => this.#links.delayMs(from, to, frame),
     });
     const places = culprits.map(({ index }) => index);
-    this.#plot = new Plot(nodes, places, this.#rng);
+    this.#plot = new Plot(drawSides(nodes, places, this.#rng));
     this.checks = new Checks({
       chain: this.#chain,
       culprits: new Set(places),
@@ -209,10 +208,9 @@ class Simulation extends CheckedRun implements MachineEvents {
     const { coverage } = this.checks;
     if (lateStarts.length > 0) coverage.once("lateStarts");
     if (deadLinks.length > 0) coverage.once("deadLinks");
-    const addresses = this.#addresses();
-    const world = { chain: this.#chain, time: this.time, hub: this.#hub, addresses };
+    const world = { chain: this.#chain, time: this.time, hub: this.#hub, rng: this.#rng };
     for (const [place, kind] of strangers.entries()) {
-      new Stranger(kind, place, { ...world, rng: this.#rng }).start();
+      new Stranger(kind, place, world).start();
     }
     schedule(this.#plan, {
       chain: this.#chain,
@@ -233,11 +231,8 @@ class Simulation extends CheckedRun implements MachineEvents {
     machine.start();
   }
 
-  #addresses = (): readonly string[] => this.#chain.nodeIds.map((id, i) => `${id}@v${i}:1`);
-
   #newMachine(index: number, place: number): Machine {
     const { nodes = 4, mode = "fast", seed } = this.#options;
-    const addresses = this.#addresses();
     const drawn = this.#plan.culprits.find((culprit) => culprit.index === index);
     const kind = drawn?.kind;
     const hasAdapter = drawn !== undefined && kind !== "twins" && kind !== "amnesia";
@@ -245,8 +240,6 @@ class Simulation extends CheckedRun implements MachineEvents {
     const options: MachineOptions = {
       chain: this.#chain,
       index,
-      address: addresses[index] ?? "",
-      peers: addresses.filter((_, other) => other !== index),
       time: this.time,
       clock: new MachineClock(this.time, this.#plan.clocks[place] ?? { rate: 1, skewMs: 0 }),
       hub: this.#hub,
@@ -273,7 +266,7 @@ class Simulation extends CheckedRun implements MachineEvents {
       reader: this.#reader,
       rng: this.#rng,
       plot: this.#plot,
-      dueMs: (other) => this.#machines[other]?.options.clock.dueMs ?? 0,
+      dueMs: (other) => this.#machines[other]?.clock.dueMs ?? 0,
       voted: (vote) => this.checks.forges(vote),
     });
   }
@@ -294,7 +287,7 @@ class Simulation extends CheckedRun implements MachineEvents {
       machine.gate.dieAt(Infinity);
       machine.nextDiesAt = Infinity;
       machine.disks.trouble = undefined;
-      machine.options.clock.discipline(this.#rng.int(2 * DISCIPLINED_MS + 1) - DISCIPLINED_MS);
+      machine.clock.discipline(this.#rng.int(2 * DISCIPLINED_MS + 1) - DISCIPLINED_MS);
     }
     this.#raiseTarget(HEIGHTS_AFTER_HEAL);
   }

@@ -20,16 +20,16 @@ import {
   type MachineOptions,
   newTransport,
 } from "../world/machine.ts";
-import { MachineClock } from "../world/machine-clock.ts";
+import { EPOCH_MS } from "../world/machine-clock.ts";
 import { newRng, type Rng } from "../world/rng.ts";
 import { TwinLinks } from "../world/twin-links.ts";
+import { CheckedRun } from "./checked-run.ts";
 import { NODE_CONFIG, newDisksFor } from "./node-config.ts";
 import { showTwins, TWINS_ROUNDS, TWINS_VALIDATORS, twinsScenario } from "./twins-scenario.ts";
 
 /** The key that runs twice, and the process that is its copy. */
 const TWIN = 0;
 const COPY = TWINS_VALIDATORS;
-const EPOCH_MS = 1_700_000_000_000;
 const LEAST_DELAY_MS = 8;
 const JITTER_MS = 4;
 const DEADLINE_MS = 30_000;
@@ -47,14 +47,14 @@ export interface TwinsOptions {
 /** Runs the scenario of a seed until the honest three have decided a height. */
 export const simulateTwins = (options: TwinsOptions): RunReport => new TwinsRun(options).run();
 
-class TwinsRun implements MachineEvents {
+class TwinsRun extends CheckedRun implements MachineEvents {
   readonly #seed: number;
   readonly #chain = chainOf(TWINS_VALIDATORS);
   readonly #rng: Rng;
   readonly #scenario;
-  readonly #time = new VirtualClock(EPOCH_MS);
+  protected readonly time = new VirtualClock(EPOCH_MS);
   readonly #reader = new FrameReader();
-  readonly #checks = new Checks({ chain: this.#chain, culprits: new Set([TWIN]) });
+  protected readonly checks = new Checks({ chain: this.#chain, culprits: new Set([TWIN]) });
   readonly #hub: MemoryHub;
   readonly #twins: TwinLinks;
   readonly #machines: readonly Machine[];
@@ -66,12 +66,13 @@ class TwinsRun implements MachineEvents {
   #eventCount = 0;
 
   constructor({ seed, trace }: TwinsOptions) {
+    super();
     this.#seed = seed;
     this.#rng = newRng(seed);
     this.#scenario = twinsScenario(seed);
-    this.#events = trace === undefined ? this : traced(this, trace, () => this.#time.monotonicMs());
+    this.#events = trace === undefined ? this : traced(this, trace, () => this.time.monotonicMs());
     this.#hub = new MemoryHub({
-      scheduler: this.#time,
+      scheduler: this.time,
       delayMs: (from, to, frame) => this.#delayMs(from, to, frame),
     });
     this.#twins = new TwinLinks(
@@ -83,12 +84,12 @@ class TwinsRun implements MachineEvents {
 
   run(): RunReport {
     for (const machine of this.#machines) machine.start();
-    const honest = this.#machines.filter((machine) => this.#checks.isHonest(machine));
-    const { violations } = this.#checks;
+    const honest = this.#machines.filter((machine) => this.checks.isHonest(machine));
+    const { violations } = this.checks;
     while (violations.length === 0) {
       if (honest.every(({ height }) => height > 0)) return this.#report("ok", "");
-      if (!this.#time.next() || this.#time.monotonicMs() > DEADLINE_MS) {
-        const ms = Math.round(this.#time.monotonicMs());
+      if (!this.time.next() || this.time.monotonicMs() > DEADLINE_MS) {
+        const ms = Math.round(this.time.monotonicMs());
         return this.#report("stuck", `nothing decided after ${ms} ms`);
       }
       this.#eventCount++;
@@ -96,36 +97,27 @@ class TwinsRun implements MachineEvents {
     return this.#report("unsafe", violations[0] ?? "");
   }
 
-  signed: MachineEvents["signed"] = (machine, request) => this.#checks.signs(machine, request);
-
-  refused: MachineEvents["refused"] = (machine, reason) => this.#checks.refuses(machine, reason);
+  /** What a node is shown is not judged here. */
+  override heard = (): void => undefined;
 
   committed: MachineEvents["committed"] = (machine, certified, head) =>
-    this.#checks.commits(machine, certified, head);
-
-  punished: MachineEvents["punished"] = (machine, peerId, reason) =>
-    this.#checks.punishes(machine, peerId, reason);
-
-  asked: MachineEvents["asked"] = (machine, frame) =>
-    this.#checks.asks(machine, this.#time.monotonicMs(), frame);
-
-  forked: MachineEvents["forked"] = (machine, found) => this.#checks.forks(machine, found);
+    this.checks.commits(machine, certified, head);
 
   losses: MachineEvents["losses"] = () => ({ disk: "everything", batch: "lost" });
 
-  logged: MachineEvents["logged"] = (machine, message, fields) => {
-    this.#checks.notes(machine, message, fields);
+  override logged: MachineEvents["logged"] = (machine, message, fields) => {
+    this.checks.notes(machine, message, fields);
     if (message !== "newRound") return;
     const { round } = fields as { round: number };
     const params = { ...WAITS, precisionMs: 0, messageDelayMs: 0 };
     const saidAgainMs = rebroadcastMs({ params, context: {} }, round);
     const apartUntilMs =
-      round < TWINS_ROUNDS && machine.height === 0 ? this.#time.monotonicMs() + saidAgainMs : 0;
+      round < TWINS_ROUNDS && machine.height === 0 ? this.time.monotonicMs() + saidAgainMs : 0;
     this.#rounds[this.#machines.indexOf(machine)] = { round, apartUntilMs };
   };
 
   /** Nobody dies here. */
-  stopped: MachineEvents["stopped"] = (machine, error) => this.#checks.fails(machine, error, false);
+  stopped: MachineEvents["stopped"] = (machine, error) => this.checks.fails(machine, error, false);
 
   #delayMs(fromId: string, toId: string, frame: Uint8Array | undefined): number | undefined {
     const delayMs = LEAST_DELAY_MS + this.#rng.int(JITTER_MS + 1);
@@ -154,7 +146,7 @@ class TwinsRun implements MachineEvents {
 
   #isApart(from: number, to: number): boolean {
     const sender = this.#rounds[from];
-    if (sender === undefined || this.#time.monotonicMs() >= sender.apartUntilMs) return false;
+    if (sender === undefined || this.time.monotonicMs() >= sender.apartUntilMs) return false;
     const groups = this.#scenario.groups[sender.round];
     return groups !== undefined && groups[from] !== groups[to];
   }
@@ -179,14 +171,10 @@ class TwinsRun implements MachineEvents {
   }
 
   #options(index: number): MachineOptions {
-    const addresses = this.#chain.nodeIds.map((id, i) => `${id}@v${i}:1`);
     return {
       chain: this.#chain,
       index,
-      address: addresses[index] ?? "",
-      peers: addresses.filter((_, other) => other !== index),
-      time: this.#time,
-      clock: new MachineClock(this.#time, { rate: 1, skewMs: 0 }),
+      time: this.time,
       hub: this.#hub,
       reader: this.#reader,
       newDisks: newDisksFor("fast"),
@@ -215,14 +203,14 @@ class TwinsRun implements MachineEvents {
       outcome,
       reason,
       events: this.#eventCount,
-      virtualMs: Math.round(this.#time.monotonicMs()),
+      virtualMs: Math.round(this.time.monotonicMs()),
       heights: Math.max(...this.#machines.map(({ height }) => height)),
       byzantine: `0 and its twin; ${showTwins(this.#scenario)}`,
-      maxRound: this.#checks.maxRound,
+      maxRound: this.checks.maxRound,
       transactions: 0,
-      convicted: this.#checks.convicted,
+      convicted: this.checks.convicted,
       deaths: 0,
-      coverage: this.#checks.counts,
+      coverage: this.checks.counts,
     };
   }
 }

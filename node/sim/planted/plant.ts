@@ -27,6 +27,11 @@ export function plantNamed(name: string | undefined): void {
 
 export function plant({ name, edits }: PlantedBug): Planted {
   planted = name;
+  return editWhileLoading(edits);
+}
+
+/** Timed runs raise a bound in this way (timed/command.ts). */
+export function editWhileLoading(edits: readonly Edit[]): Planted {
   const missing = new Set(edits);
   registerHooks({
     load(url, context, nextLoad) {

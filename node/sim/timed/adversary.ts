@@ -7,9 +7,8 @@ import { leadersOf } from "../../src/ledger/validator-state.ts";
 import type { Transport } from "../../src/ports.ts";
 import { BEHAVIOURS } from "../faults/behaviours.ts";
 import { CulpritAdapter } from "../faults/culprit.ts";
-import { Plot } from "../faults/plot.ts";
-import type { Rng } from "../world/rng.ts";
-import { Collusion } from "./collusion.ts";
+import { type Rng, shuffled } from "../world/rng.ts";
+import { collusion, plotOfHalves } from "./collusion.ts";
 import { type TimedWorld, timedChain } from "./network.ts";
 
 /**
@@ -31,40 +30,32 @@ export interface AdversaryOptions {
 }
 
 export function adversaryOf(options: AdversaryOptions, rng: Rng) {
-  const { adversary, nodes } = options;
+  const { adversary, nodes, warmUpHeights } = options;
   const indices = adversary === "none" ? [] : indicesOf(options, rng);
-  const collusion = new Collusion({ nodes, indices, afterHeight: options.warmUpHeights }, rng);
+  const behaviour = adversary === "silent" ? BEHAVIOURS.silent : collusion(warmUpHeights, rng);
+  const plot = plotOfHalves(nodes, indices);
   return {
     indices: new Set(indices),
     corrupt(index: number, { chain, time, reader }: TimedWorld) {
       if (!indices.includes(index)) return undefined;
-      const behaviour = adversary === "silent" ? BEHAVIOURS.silent : collusion.behaviour;
-      const culprit = new CulpritAdapter([behaviour], {
+      const world = {
         chain,
         index,
         time,
         reader,
         rng,
-        plot: new Plot(nodes, indices, rng),
+        plot,
         dueMs: () => 0,
         voted: () => undefined,
-      });
+      };
+      const culprit = new CulpritAdapter([behaviour], world);
       return (transport: Transport) => culprit.corrupt(transport);
     },
   };
-
-  function indicesOf({ placement }: AdversaryOptions, chance: Rng): readonly number[] {
-    const order = [...leadersOf(timedChain(nodes, options).state.head.validatorState, 1)];
-    if (placement === "drawn") shuffle(order, chance);
-    return order.slice(0, faultyPower(nodes));
-  }
 }
 
-function shuffle(order: number[], rng: Rng): void {
-  for (let i = order.length - 1; i > 0; i--) {
-    const j = rng.int(i + 1);
-    const [a, b] = [order[i] ?? i, order[j] ?? j];
-    order[i] = b;
-    order[j] = a;
-  }
+function indicesOf(options: AdversaryOptions, rng: Rng): readonly number[] {
+  const { nodes, placement } = options;
+  const order = leadersOf(timedChain(nodes, options).state.head.validatorState, 1);
+  return (placement === "drawn" ? shuffled(order, rng) : order).slice(0, faultyPower(nodes));
 }

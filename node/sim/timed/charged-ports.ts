@@ -17,6 +17,7 @@ import type {
 } from "../../src/ports.ts";
 import type { BlockCommit } from "../../src/types/ledger.ts";
 import type { Scheduler } from "../../test/memory/memory-hub.ts";
+import { readUint32 } from "../world/keyring.ts";
 import { type Costs, costOf, type TaskType, transactionsOf } from "./costs.ts";
 import { portWith } from "./port-with.ts";
 import type { Thread } from "./processor.ts";
@@ -173,10 +174,8 @@ function chargedSigner(signer: LastingSigner, node: ChargedNode): LastingSigner 
 const REMEMBERED = 50_000;
 
 /** The first half of a simulated signature names key and message: 53 bits of it are its name here. */
-const nameOf = (signature: Uint8Array): number => {
-  const view = new DataView(signature.buffer, signature.byteOffset);
-  return view.getUint32(0) * 2 ** 21 + (view.getUint32(4) >>> 11);
-};
+const nameOf = (signature: Uint8Array): number =>
+  readUint32(signature, 0) * 2 ** 21 + (readUint32(signature, 4) >>> 11);
 
 function chargedVerify(verify: VerifyFunction, { thread, costs }: ChargedNode): VerifyFunction {
   const known = new Set<number>();

@@ -3,11 +3,13 @@
 // option. Called by main.ts of the simulator.
 
 import { parseArgs } from "node:util";
-import { admitValidators } from "./more-validators.ts";
+import { editWhileLoading } from "../planted/plant.ts";
+import { edit } from "../planted/planted-bug.ts";
 import type { ScalingOptions } from "./scaling.ts";
+import type { TableOptions } from "./tables.ts";
 
 const USAGE = `npm run sim -- --mode timed [--json] and one of
-  --table view-change|round-zero [--scale S]
+  --table view-change|round-zero [--scale S] [--nodes 4,10] [--delays 50,100] [--placement drawn|row]
   --table scaling [--nodes 4,16] [--delays 0,50,regions] [--votes mesh,leader] [--cores own|K]
     [--heights H] [--warm-up H] [--interval MS] [--megabits M] [--late SHARE] [--unordered]
     [--seed N]`;
@@ -18,8 +20,9 @@ const OPTIONS = {
   mode: text("timed"),
   table: text("scaling"),
   scale: text("1"),
-  nodes: text("4"),
-  delays: text("50"),
+  nodes: { type: "string" },
+  delays: { type: "string" },
+  placement: { type: "string" },
   votes: text("mesh"),
   cores: text("own"),
   heights: text("10"),
@@ -32,8 +35,14 @@ const OPTIONS = {
   json: { type: "boolean", default: false },
 } as const;
 
-/** What the protocol admits; larger networks need a higher bound. */
+/** What the protocol admits (types/limits.ts). */
 const ADMITTED = 256;
+
+/** Raises that bound for this process. It must come before any module of the product is loaded. */
+export function admitValidators(most: number): void {
+  const bound = (count: number) => `const MAX_VALIDATORS = ${count};`;
+  editWhileLoading([edit("types/limits.ts", bound(ADMITTED), bound(most))]);
+}
 
 export interface Console {
   log(line: string): void;
@@ -51,29 +60,38 @@ export async function timedCommand(args: readonly string[], out: Console): Promi
   }
   let values: Values;
   let wanted: readonly ScalingOptions[];
+  let cells: Omit<TableOptions, "say"> | undefined;
   try {
     values = parseArgs({ args: [...args], options: OPTIONS }).values;
     wanted = scalingOptions(values);
     if (!["scaling", "view-change", "round-zero"].includes(values.table)) {
       throw new RangeError("--table is scaling, view-change or round-zero");
     }
+    if (values.table !== "scaling") cells = tableOptions(values);
   } catch (cause) {
     out.error(`error: ${(cause as Error).message}\nusage: ${USAGE}`);
     return 2;
   }
-  if (values.table === "scaling") await scaling(wanted, values.json, out);
-  else await table(values, out);
+  if (cells === undefined) await scaling(wanted, values.json, out);
+  else await table(values, { ...cells, say: (line) => out.error(line) }, out);
   return 0;
 }
 
 type Values = ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>["values"];
 
-async function table(values: Values, out: Console): Promise<void> {
-  const tables = await import("./tables.ts");
-  const options = {
-    scale: number("scale", values.scale, 0.001),
-    say: (line: string) => out.error(line),
+function tableOptions({ scale, nodes, delays, placement }: Values): Omit<TableOptions, "say"> {
+  if (placement !== undefined && placement !== "drawn" && placement !== "row")
+    throw new RangeError("--placement: drawn or row");
+  return {
+    scale: number("scale", scale, 0.001),
+    sizes: nodes?.split(",").map((size) => whole("nodes", size, 1)),
+    delaysMs: delays?.split(",").map((given) => number("delays", given, 0)),
+    placement,
   };
+}
+
+async function table(values: Values, options: TableOptions, out: Console): Promise<void> {
+  const tables = await import("./tables.ts");
   if (values.table === "view-change") {
     const viewChange = tables.viewChangeTable(options);
     out.log(values.json ? JSON.stringify({ viewChange }) : tables.viewChangeMarkdown(viewChange));
@@ -102,8 +120,8 @@ async function scaling(
 
 /** One for each size, kind of votes and delay. */
 function scalingOptions(values: Values): readonly ScalingOptions[] {
-  const sizes = values.nodes.split(",").map((size) => whole("nodes", size, 1));
-  const delays = values.delays
+  const sizes = (values.nodes ?? "4").split(",").map((size) => whole("nodes", size, 1));
+  const delays = (values.delays ?? "50")
     .split(",")
     .map((given) => (given === "regions" ? given : number("delays", given, 0)));
   const votes = values.votes.split(",").map((given) => {

@@ -3,7 +3,6 @@
 // imitated. Clocks agree and nothing dies; what a run does to a node it does at the node's links. Same
 // options, same run. Called by run.ts.
 
-import { decodeFrame, type Message } from "../../src/codec/frames.ts";
 import type { NodeOptions, NodePorts } from "../../src/daemon/consensus-node.ts";
 import { genesisState } from "../../src/genesis/ledger-start.ts";
 import { type Genesis, genesisHashOf } from "../../src/genesis.ts";
@@ -12,11 +11,11 @@ import type { CertifiedBlock } from "../../src/types/chain.ts";
 import type { ChainHead } from "../../src/types/ledger.ts";
 import { MemoryHub } from "../../test/memory/memory-hub.ts";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
-import { newDisksFor } from "../modes/node-config.ts";
+import { type DisksMode, NODE_CONFIG, newDisksFor } from "../modes/node-config.ts";
 import { type Chain, chainOf, payment } from "../world/chain.ts";
 import { FrameReader } from "../world/frame-reader.ts";
 import { Machine, type MachineEvents } from "../world/machine.ts";
-import { MachineClock } from "../world/machine-clock.ts";
+import { EPOCH_MS } from "../world/machine-clock.ts";
 import type { Rng } from "../world/rng.ts";
 import { chargedPorts } from "./charged-ports.ts";
 import type { Costs } from "./costs.ts";
@@ -24,9 +23,8 @@ import { Processor, Thread } from "./processor.ts";
 import type { DelayBetween } from "./regions.ts";
 import { Wire } from "./wire.ts";
 
-const EPOCH_MS = 1_700_000_000_000;
 /** What TLS 1.3 (22), WebSocket (6), TCP and IP (52) add to a frame. */
-export const OVERHEAD_BYTES = 80;
+const OVERHEAD_BYTES = 80;
 const UPKEEP_MS = 100;
 
 export interface NetworkOptions {
@@ -42,7 +40,9 @@ export interface NetworkOptions {
   readonly minBlockMs: number;
   readonly emptyBlockIntervalMs: number;
   /** Funded accounts with one coin each; 8 by default. */
-  readonly wallets?: number;
+  readonly wallets?: number | undefined;
+  /** Whole by default. No virtual time depends on it; node/bench measures what the file formats take. */
+  readonly disks?: DisksMode;
   readonly consensus?: Partial<NodeOptions["config"]["consensus"]>;
 }
 
@@ -73,21 +73,8 @@ export interface TimedNode {
 
 const COIN = 10_000_000n;
 
-/** As config.ts has it. */
-const CONSENSUS: NodeOptions["config"]["consensus"] = {
-  adaptive: true,
-  timeoutProposeMs: 300,
-  timeoutVoteMs: 100,
-  timeoutGrowth: 1.2,
-  maxTimeoutMs: 10_000,
-  voteRelay: "auto",
-  compactFromBytes: 16 * 1024,
-  doubleSignCheckHeight: 10,
-};
-const CONFIG = {
-  mempool: { maxTxs: 20_000, maxBytes: 64 * 1024 * 1024, ttlBlocks: 600 },
-  sync: { window: 20, requestTimeoutMs: 5_000 },
-};
+/** As production has it; other runs have a smaller pool. */
+const MEMPOOL = { maxTxs: 20_000, maxBytes: 64 * 1024 * 1024, ttlBlocks: 600 };
 
 /** The chain of so many validators with a devnet's parameters. */
 export function timedChain(
@@ -120,19 +107,6 @@ export function timedChain(
   return { ...base, genesis, genesisHash, state: genesisState(genesis, genesisHash) };
 }
 
-/** Frames wait long before a busy node: each is kept as read for as long as somebody may read it. */
-class LastingReader extends FrameReader {
-  readonly #messages = new WeakMap<Uint8Array, Message>();
-
-  override read(frame: Uint8Array): Message {
-    const known = this.#messages.get(frame);
-    if (known !== undefined) return known;
-    const message = decodeFrame(frame);
-    this.#messages.set(frame, message);
-    return message;
-  }
-}
-
 /** The simulator's wallets have no number of their own: whoever is paid shows its address. */
 const addressOf = (chain: Chain, wallet: number): Uint8Array =>
   payment(chain, { from: 0, to: wallet, outputs: 1 }).body.outputs[0]?.address ??
@@ -145,7 +119,7 @@ export class TimedNetwork implements TimedWorld {
   readonly nodes: readonly TimedNode[];
   readonly #options: NetworkOptions;
   readonly #events: NetworkEvents;
-  readonly reader = new LastingReader();
+  readonly reader = new FrameReader();
 
   constructor(options: NetworkOptions, rng: Rng, events: NetworkEvents) {
     this.#options = options;
@@ -155,8 +129,8 @@ export class TimedNetwork implements TimedWorld {
     const links = { delayMs: delay, spread: 0.2, lateShare, lateFactor: 4, megabitsPerSecond };
     this.wire = new Wire({ ...links, overheadBytes: OVERHEAD_BYTES }, rng, this.chain.nodeIds);
     const { time, wire } = this;
-    const shared = options.cores === "own" ? undefined : new Processor(time, options.cores);
-    const threads = this.chain.set.map(() => new Thread(shared ?? new Processor(time, 1)));
+    const processor = new Processor(time, options.cores === "own" ? Infinity : options.cores);
+    const threads = this.chain.set.map(() => new Thread(processor));
     const hub = new MemoryHub({
       scheduler: time,
       reorder: !options.inOrder,
@@ -188,23 +162,23 @@ export class TimedNetwork implements TimedWorld {
   }
 
   #newNode(index: number, thread: Thread, hub: MemoryHub): TimedNode {
-    const { nodeIds } = this.chain;
-    const addresses = nodeIds.map((id, i) => `${id}@v${i}:1`);
+    const { consensus, disks = "whole" } = this.#options;
     const node: { index: number; thread: Thread; machine?: Machine } = { index, thread };
     const machine = new Machine({
       chain: this.chain,
       index,
-      address: addresses[index] ?? "",
-      peers: addresses.filter((_, other) => other !== index),
       time: this.time,
-      clock: new MachineClock(this.time, { rate: 1, skewMs: 0 }),
       hub,
       reader: this.reader,
       history: [],
-      config: { ...CONFIG, consensus: { ...CONSENSUS, ...this.#options.consensus } },
+      config: {
+        ...NODE_CONFIG,
+        mempool: MEMPOOL,
+        consensus: { ...NODE_CONFIG.consensus, ...consensus },
+      },
       events: this.#machineEvents(() => node as TimedNode),
       corrupt: this.#events.corrupt?.(index, this),
-      newDisks: newDisksFor("whole"),
+      newDisks: newDisksFor(disks),
       ports: (ports) => this.#ports(ports, node as TimedNode),
     });
     node.machine = machine;

@@ -37,7 +37,7 @@ describe("a port with changes", () => {
 describe("the bound on validators", () => {
   it("is raised for a process that asks before it is read, and for no other", () => {
     const script = [
-      'import { admitValidators } from "./more-validators.ts";',
+      'import { admitValidators } from "./command.ts";',
       "admitValidators(400);",
       'const { MAX_VALIDATORS } = await import("../../src/types/limits.ts");',
       "console.log(MAX_VALIDATORS);",

@@ -24,6 +24,7 @@ export class Processor {
   #freeCores: number;
   readonly #waiting: Thread[] = [];
 
+  /** @param cores Infinity: each thread has one of its own. */
   constructor(time: VirtualClock, cores: number) {
     this.time = time;
     this.#freeCores = cores;
@@ -41,18 +42,14 @@ export class Processor {
       if (thread === undefined) return;
       this.#freeCores--;
       const spentMs = thread.run();
-      if (spentMs === 0) this.#release();
+      if (spentMs === 0 || this.#freeCores === Infinity) this.#freeCores++;
       else this.time.startTimer(spentMs, () => this.#freed());
     }
   }
 
   #freed(): void {
-    this.#release();
-    this.#serve();
-  }
-
-  #release(): void {
     this.#freeCores++;
+    this.#serve();
   }
 }
 
@@ -61,7 +58,10 @@ export class Thread {
   /** First in, first out; those before #next are done. */
   #tasks: Task[] = [];
   #next = 0;
-  #state: "idle" | "asking" | "running" = "idle";
+  /** It neither runs a task nor has asked for one to be run. */
+  #isIdle = true;
+  /** When the last task ends. */
+  #freeAtMs = 0;
   #spentMs = 0;
   #waitedMs = 0;
   /** All time spent so far, by what it was spent on. */
@@ -88,7 +88,7 @@ export class Thread {
   /** @param readyMs the work is there at this time, in the future or now. */
   enqueue(work: () => void, readyMs = 0): void {
     this.#tasks.push({ work, readyMs });
-    if (this.#state === "idle") this.#seek();
+    if (this.#isIdle) this.#seek();
   }
 
   /** Runs the next task; the time that it spent on its core. Called by the processor. */
@@ -98,24 +98,21 @@ export class Thread {
       this.#tasks = [];
       this.#next = 0;
     }
-    this.#state = "running";
     task?.work();
     const spentMs = this.#spentMs;
-    const tookMs = this.aheadMs;
+    this.#freeAtMs = this.#processor.time.monotonicMs() + this.aheadMs;
     this.#spentMs = 0;
     this.#waitedMs = 0;
-    if (tookMs === 0) this.#seek();
-    else this.#processor.time.startTimer(tookMs, () => this.#seek());
+    this.#seek();
     return spentMs;
   }
 
   #seek(): void {
-    this.#state = "idle";
     const task = this.#tasks[this.#next];
+    this.#isIdle = task === undefined;
     if (task === undefined) return;
-    this.#state = "asking";
     const { time } = this.#processor;
-    const inMs = task.readyMs - time.monotonicMs();
+    const inMs = Math.max(task.readyMs, this.#freeAtMs) - time.monotonicMs();
     if (inMs > 0) time.startTimer(inMs, () => this.#processor.ask(this));
     else this.#processor.ask(this);
   }

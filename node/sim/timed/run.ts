@@ -90,8 +90,7 @@ class TimedRun {
     const rng = newRng(options.seed);
     const adversary = adversaryOf(options, rng);
     this.#culprits = adversary.indices;
-    const wallets = options.payments;
-    const network = wallets === undefined ? options : { ...options, wallets };
+    const network = { ...options, wallets: options.payments, disks: "fast" } as const;
     this.#network = new TimedNetwork(network, rng, {
       entered: (node, height, round) => this.#entered(node, height, round),
       committed: (node, certified, head) => {

@@ -4,7 +4,7 @@
 
 import { FAST_VALIDATORS } from "../../src/genesis.ts";
 import { measuredCosts } from "./costs.ts";
-import { awsRegions, delayInRegions, evenDelay, placeByShare } from "./regions.ts";
+import { delayInRegions, evenDelay } from "./regions.ts";
 import { type RunOptions, runTimed, type Stretch } from "./run.ts";
 import { markdownRow } from "./tables.ts";
 
@@ -48,7 +48,7 @@ export function scalingRow(options: ScalingOptions): ScalingRow {
   const report = runTimed({
     ...options,
     costs: measuredCosts().costs,
-    delay: delayMs === "regions" ? delaysOf(nodes) : evenDelay(delayMs),
+    delay: delayMs === "regions" ? delayInRegions(nodes) : evenDelay(delayMs),
     minBlockMs: Math.min(minBlockMs, options.emptyBlockIntervalMs),
     adversary: "none",
     placement: "drawn",
@@ -71,11 +71,6 @@ export function scalingRow(options: ScalingOptions): ScalingRow {
     cpuMsByKind: stretch.cpuMs,
     tookSeconds: (performance.now() - startedAtMs) / 1_000,
   };
-}
-
-function delaysOf(nodes: number) {
-  const table = awsRegions();
-  return delayInRegions(table, placeByShare(table, nodes));
 }
 
 const HEAD = [

@@ -1,7 +1,6 @@
 // The cells of the timed runs as whole tables, and as markdown. Called by command.ts, the bars and through
 // them docs/benchmarks/consensus.md.
 
-import { faultyPower } from "../../src/crypto/certificate.ts";
 import type { Adversary, AdversaryPlace } from "./adversary.ts";
 import { measuredCosts } from "./costs.ts";
 import {
@@ -21,6 +20,10 @@ export interface TableOptions {
   /** 1: as many runs as the bars promise. */
   readonly scale: number;
   readonly say: (line: string) => void;
+  /** These sizes, delays or placements in place of the table's own. */
+  readonly sizes?: readonly number[] | undefined;
+  readonly delaysMs?: readonly number[] | undefined;
+  readonly placement?: AdversaryPlace | undefined;
 }
 
 interface Row {
@@ -44,77 +47,75 @@ const ROWS: readonly Row[] = [
 
 const ROUND_ZERO_HEIGHTS = 1_000;
 
-/** All cells of the view-change table. */
-export function viewChangeTable({ scale, say }: TableOptions): readonly Cell[] {
+/** The cells of the view-change table. Each is said as it is done. */
+export function viewChangeTable(options: TableOptions): readonly Cell[] {
+  const { scale, sizes = VIEW_CHANGE_SIZES, delaysMs = VIEW_CHANGE_DELAYS_MS } = options;
   const { costs } = measuredCosts();
-  return ROWS.flatMap(({ adversary, placement, runs, heights }) =>
-    VIEW_CHANGE_SIZES.flatMap((nodes) => {
-      say(`view change: ${rowName({ adversary, placement })}, ${nodes} nodes`);
-      const seeds = Array.from({ length: Math.ceil(runs * scale) }, (_, i) => i + 1);
-      const run = { adversary, placement, nodes, costs, seeds, heights };
-      return VIEW_CHANGE_DELAYS_MS.map((delayMs) => viewChangeCell({ ...run, delayMs }));
-    }),
+  const rows = ROWS.filter(({ placement }) => placement === (options.placement ?? placement));
+  return rows.flatMap(({ runs, ...row }) => {
+    const seeds = Array.from({ length: Math.ceil(runs * scale) }, (_, i) => i + 1);
+    return sizes.flatMap((nodes) =>
+      delaysMs.map((delayMs) =>
+        said(options, viewChangeCell({ ...row, nodes, costs, seeds, delayMs })),
+      ),
+    );
+  });
+}
+
+/** The cells of the round-zero table. Each is said as it is done. */
+export function roundZeroTable(options: TableOptions): readonly RoundZeroCell[] {
+  const { scale, sizes = ROUND_ZERO_SIZES, delaysMs = ROUND_ZERO_DELAYS_MS } = options;
+  const { costs } = measuredCosts();
+  const heights = Math.ceil(ROUND_ZERO_HEIGHTS * scale);
+  return sizes.flatMap((nodes) =>
+    delaysMs.map((delayMs) =>
+      said(options, roundZeroCell({ nodes, delayMs, costs, heights, seed: 1 })),
+    ),
   );
 }
 
-/** All cells of the round-zero table. */
-export function roundZeroTable({ scale, say }: TableOptions): readonly RoundZeroCell[] {
-  const { costs } = measuredCosts();
-  const heights = Math.ceil(ROUND_ZERO_HEIGHTS * scale);
-  return ROUND_ZERO_SIZES.flatMap((nodes) => {
-    say(`round zero: ${nodes} nodes`);
-    return ROUND_ZERO_DELAYS_MS.map((delayMs) =>
-      roundZeroCell({ nodes, delayMs, costs, heights, seed: 1 }),
-    );
-  });
+function said<T>({ say }: TableOptions, cell: T): T {
+  say(JSON.stringify(cell));
+  return cell;
 }
 
 export const markdownRow = (...cells: readonly (string | number)[]): string =>
   `| ${cells.join(" | ")} |`;
 
-const rowName = ({ adversary, placement }: Pick<Row, "adversary" | "placement">): string =>
+const rowName = ({ adversary, placement }: Cell): string =>
   `${adversary}${placement === "row" ? ", one after the other" : ""}`;
+
+/** The cells of each row, in the order in which they came. */
+const rowsOf = <T>(cells: readonly T[], nameOf: (cell: T) => string) => [
+  ...Map.groupBy(cells, nameOf),
+];
+
+function head(cells: readonly { readonly delayMs: number }[], ...first: string[]): string[] {
+  const names = [...first, ...new Set(cells.map(({ delayMs }) => `δ = ${delayMs} ms`))];
+  return [markdownRow(...names), markdownRow(...names.map(() => "---"))];
+}
 
 /** p50 / p99 / max in ms of the adversary's rounds; under them honest leaders' rounds and the worst height. */
 export function viewChangeMarkdown(cells: readonly Cell[]): string {
   const row = markdownRow;
-  const head = [
-    row("leaders", "", ...VIEW_CHANGE_DELAYS_MS.map((delayMs) => `δ = ${delayMs} ms`)),
-    row("---", "---", ...VIEW_CHANGE_DELAYS_MS.map(() => "---")),
-  ];
-  const body = ROWS.flatMap((kind) =>
-    VIEW_CHANGE_SIZES.flatMap((nodes) => {
-      const { adversary, placement } = kind;
-      const chosen = cells.filter(
-        (cell) =>
-          cell.adversary === adversary && cell.placement === placement && cell.nodes === nodes,
-      );
-      const who = `n = ${nodes}, f = ${faultyPower(nodes)} ${rowName(kind)}`;
-      const times = chosen.map(({ p50Ms, p99Ms, maxMs }) => `${p50Ms} / ${p99Ms} / ${maxMs}`);
-      const worst = chosen.map(
-        ({ worstRounds, worstHeightMs }) => `${worstRounds}, ${worstHeightMs}`,
-      );
-      return [
-        row(who, "p50 / p99 / max", ...times),
-        row("", "of view changes", ...chosen.map(({ viewChanges }) => viewChanges)),
-        row("", "honest leader's rounds: max", ...chosen.map((c) => c.honestLedMaxMs || "none")),
-        row("", "worst height: rounds, ms", ...worst),
-      ];
-    }),
-  );
-  return [...head, ...body].join("\n");
+  const nameOf = (cell: Cell) => `n = ${cell.nodes}, f = ${cell.faulty} ${rowName(cell)}`;
+  const body = rowsOf(cells, nameOf).flatMap(([who, chosen]) => [
+    row(who, "p50 / p99 / max", ...chosen.map((c) => `${c.p50Ms} / ${c.p99Ms} / ${c.maxMs}`)),
+    row("", "of view changes", ...chosen.map((c) => c.viewChanges)),
+    row("", "honest leader's rounds: max", ...chosen.map((c) => c.honestLedMaxMs || "none")),
+    row(
+      "",
+      "worst height: rounds, ms",
+      ...chosen.map((c) => `${c.worstRounds}, ${c.worstHeightMs}`),
+    ),
+  ]);
+  return [...head(cells, "leaders", ""), ...body].join("\n");
 }
 
 /** Share of heights in round 0, and the median time of a height. */
 export function roundZeroMarkdown(cells: readonly RoundZeroCell[]): string {
-  const lines = [
-    markdownRow("n", ...ROUND_ZERO_DELAYS_MS.map((delayMs) => `δ = ${delayMs} ms`)),
-    markdownRow("---", ...ROUND_ZERO_DELAYS_MS.map(() => "---")),
-  ];
-  for (const nodes of ROUND_ZERO_SIZES) {
-    const chosen = cells.filter((cell) => cell.nodes === nodes);
-    const shares = chosen.map((c) => `${(100 * c.share).toFixed(1)} %, ${c.p50Ms} ms`);
-    lines.push(markdownRow(nodes, ...shares));
-  }
-  return lines.join("\n");
+  const body = rowsOf(cells, ({ nodes }) => `${nodes}`).map(([nodes, chosen]) =>
+    markdownRow(nodes, ...chosen.map((c) => `${(100 * c.share).toFixed(1)} %, ${c.p50Ms} ms`)),
+  );
+  return [...head(cells, "n"), ...body].join("\n");
 }

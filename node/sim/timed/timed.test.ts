@@ -172,29 +172,29 @@ describe("the tables", () => {
           "heights": 36,
           "honestLedMaxMs": 0,
           "honestLedViewChanges": 0,
-          "maxMs": 374,
+          "maxMs": 372,
           "nodes": 4,
-          "p50Ms": 363,
-          "p99Ms": 374,
+          "p50Ms": 371,
+          "p99Ms": 372,
           "placement": "drawn",
           "viewChanges": 3,
-          "worstHeightMs": 530,
+          "worstHeightMs": 540,
           "worstRounds": 2,
         },
         {
           "adversary": "equivocating",
           "delayMs": 50,
           "faulty": 1,
-          "heights": 16,
-          "honestLedMaxMs": 360,
-          "honestLedViewChanges": 2,
-          "maxMs": 164,
+          "heights": 15,
+          "honestLedMaxMs": 160,
+          "honestLedViewChanges": 1,
+          "maxMs": 251,
           "nodes": 4,
-          "p50Ms": 146,
-          "p99Ms": 164,
+          "p50Ms": 162,
+          "p99Ms": 251,
           "placement": "drawn",
-          "viewChanges": 2,
-          "worstHeightMs": 523,
+          "viewChanges": 3,
+          "worstHeightMs": 429,
           "worstRounds": 3,
         },
       ]
@@ -212,7 +212,7 @@ describe("the tables", () => {
           "delayMs": 2,
           "heights": 40,
           "inRoundZero": 40,
-          "maxMs": 12,
+          "maxMs": 13,
           "nodes": 4,
           "p50Ms": 11,
           "share": 1,
@@ -221,9 +221,9 @@ describe("the tables", () => {
           "delayMs": 100,
           "heights": 40,
           "inRoundZero": 40,
-          "maxMs": 349,
+          "maxMs": 426,
           "nodes": 4,
-          "p50Ms": 322,
+          "p50Ms": 317,
           "share": 1,
         },
       ]
@@ -265,6 +265,12 @@ describe("the command", () => {
     const { code, text } = await run("--nodes", "4", "--heights", "2", "--json");
     expect(code).toBe(0);
     expect(JSON.parse(text.split("\n").at(-1) ?? "")).toMatchObject({ rows: [{ nodes: 4 }] });
+  });
+
+  it("prints the cells of a table that are asked for", async () => {
+    const part = ["--nodes", "4", "--delays", "2,50", "--scale", "0.002"];
+    const { text } = await run("--table", "round-zero", ...part);
+    expect(text).toMatch(/\| n \| δ = 2 ms \| δ = 50 ms \|\n.*\n\| 4 \|[^\n]*$/);
   });
 
   it("refuses what it does not know, and says what there is", async () => {

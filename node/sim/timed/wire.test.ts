@@ -1,8 +1,9 @@
 // The model of the network: lines of so many bits a second, and delays.
 
 import { describe, expect, it } from "vitest";
+import { PRESETS } from "../../src/chaos/plan/regions.ts";
 import { newRng } from "../world/rng.ts";
-import { awsRegions, delayInRegions, evenDelay, placeByShare } from "./regions.ts";
+import { delayInRegions, evenDelay } from "./regions.ts";
 import { Wire } from "./wire.ts";
 
 const wireOf = (megabitsPerSecond: number, lateShare = 0): Wire =>
@@ -44,7 +45,7 @@ describe("a line", () => {
 
 describe("regions", () => {
   it("have a delay for each pair, about the same both ways", () => {
-    const { regions, oneWayMs, source, date } = awsRegions();
+    const { regions, oneWayMs, source, date } = PRESETS["aws-13"];
     expect(regions).toHaveLength(13);
     expect([source.length > 0, /^\d{4}-\d\d-\d\d$/.test(date)]).toEqual([true, true]);
     for (const [from, row] of oneWayMs.entries()) {
@@ -55,26 +56,8 @@ describe("regions", () => {
     }
   });
 
-  it("take validators by share", () => {
-    const table = awsRegions();
-    const even = placeByShare(table, 26);
-    expect(even.filter((region) => region === 4)).toHaveLength(2);
-    const shares = { London: 3, Tokyo: 1 };
-    expect(placeByShare(table, 8, shares).map((region) => table.regions[region])).toEqual([
-      "London",
-      "London",
-      "Tokyo",
-      "London",
-      "London",
-      "London",
-      "Tokyo",
-      "London",
-    ]);
-  });
-
-  it("give the delays of the places", () => {
-    const table = awsRegions();
-    const delay = delayInRegions(table, [0, 3, 3]);
-    expect([delay(0, 1), delay(1, 0), delay(1, 2)]).toEqual([38, 38, 0.5]);
+  it("take validators in turn, and give the delays of their places", () => {
+    const delay = delayInRegions(26);
+    expect([delay(0, 3), delay(3, 0), delay(3, 16)]).toEqual([38, 38, 0.5]);
   });
 });

@@ -26,7 +26,6 @@ interface Line {
   outFreeMs: number;
   inFreeMs: number;
   outBytes: number;
-  inBytes: number;
 }
 
 export class Wire {
@@ -39,7 +38,7 @@ export class Wire {
     this.#options = options;
     this.#rng = rng;
     this.#indexOf = new Map(nodeIds.map((id, index) => [id, index]));
-    this.#lines = nodeIds.map(() => ({ outFreeMs: 0, inFreeMs: 0, outBytes: 0, inBytes: 0 }));
+    this.#lines = nodeIds.map(() => ({ outFreeMs: 0, inFreeMs: 0, outBytes: 0 }));
   }
 
   indexOf(nodeId: string): number {
@@ -64,7 +63,6 @@ export class Wire {
   receivedMs(to: number, sizeBytes: number, nowMs: number): number {
     const line = this.#line(to);
     const bytes = sizeBytes + this.#options.overheadBytes;
-    line.inBytes += bytes;
     line.inFreeMs = Math.max(nowMs, line.inFreeMs) + this.#transferMs(bytes);
     return line.inFreeMs;
   }

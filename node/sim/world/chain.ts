@@ -70,6 +70,10 @@ export function identityOf({ set }: Chain, index: number): NodeSigner {
   return { nodeKey: key, sign: (message) => fakeSign(message, key) };
 }
 
+/** Where the validators listen, by index. */
+export const addressesOf = ({ nodeIds }: Chain): string[] =>
+  nodeIds.map((id, index) => `${id}@v${index}:1`);
+
 const chains = new Map<string, Chain>();
 
 /**

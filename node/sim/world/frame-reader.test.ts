@@ -15,15 +15,6 @@ describe("FrameReader", () => {
     expect(reader.read(copy)).toEqual(message);
   });
 
-  it("forgets the oldest, and is right all the same", () => {
-    const reader = new FrameReader();
-    const frames = Array.from({ length: 100 }, (_, nonce) => ping(nonce));
-    const messages = frames.map((frame) => reader.read(frame));
-    expect(reader.read(frames[99] ?? ping(0))).toBe(messages[99]);
-    expect(reader.read(frames[0] ?? ping(0))).not.toBe(messages[0]);
-    expect(reader.read(frames[0] ?? ping(0))).toEqual(messages[0]);
-  });
-
   it("refuses what does not decode, each time", () => {
     const reader = new FrameReader();
     const frame = Uint8Array.of(0xff, 1);

@@ -1,17 +1,23 @@
 // Reads each frame once for all nodes of a run: a broadcast is the same bytes, in the same array, at every
 // receiver (memory-transport.ts), and messages are never changed. What a Byzantine validator sends to one
-// peer only is another array, and what does not decode is refused anew by each receiver. Bound: SLOTS.
+// peer only is another array, and what does not decode is refused anew by each receiver. A message is kept for
+// as long as somebody holds its frame.
 
 import { decodeFrame, type Message } from "../../src/codec/frames.ts";
 import { CodedError } from "../../src/types/errors.ts";
 
-/** Frames that are on their way to several nodes at a time. */
-const SLOTS = 32;
-
 export class FrameReader {
-  readonly #frames: (Uint8Array | undefined)[] = Array.from({ length: SLOTS }, () => undefined);
-  readonly #messages: (Message | undefined)[] = Array.from({ length: SLOTS }, () => undefined);
-  #next = 0;
+  readonly #messages = new WeakMap<Uint8Array, Message>();
+  readonly #senders = new WeakMap<Uint8Array, string>();
+
+  /** A frame may wait before it is read. Each array has one sender. */
+  came(frame: Uint8Array, peerId: string): void {
+    if (!this.#senders.has(frame)) this.#senders.set(frame, peerId);
+  }
+
+  senderOf(frame: Uint8Array): string {
+    return this.#senders.get(frame) ?? "";
+  }
 
   /** Undefined where it does not decode. */
   tryRead(frame: Uint8Array): Message | undefined {
@@ -25,13 +31,10 @@ export class FrameReader {
 
   /** As decodeFrame. */
   read(frame: Uint8Array): Message {
-    const place = this.#frames.indexOf(frame);
-    const known = place === -1 ? undefined : this.#messages[place];
+    const known = this.#messages.get(frame);
     if (known !== undefined) return known;
     const message = decodeFrame(frame);
-    this.#frames[this.#next] = frame;
-    this.#messages[this.#next] = message;
-    this.#next = (this.#next + 1) % SLOTS;
+    this.#messages.set(frame, message);
     return message;
   }
 }

@@ -10,6 +10,8 @@ export interface Power {
   on: boolean;
 }
 
+/** The wall time at which every run begins. */
+export const EPOCH_MS = 1_700_000_000_000;
 const LONG_MS = 50;
 
 export class MachineClock {

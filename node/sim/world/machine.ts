@@ -23,12 +23,12 @@ import type { MemoryHub } from "../../test/memory/memory-hub.ts";
 import { type BatchKeeps, MemoryStore } from "../../test/memory/memory-store.ts";
 import { MemoryTransport } from "../../test/memory/memory-transport.ts";
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
-import { type Chain, identityOf, keyOf } from "./chain.ts";
+import { addressesOf, type Chain, identityOf, keyOf } from "./chain.ts";
 import type { Disks, NewDisks } from "./disks.ts";
 import type { FrameReader } from "./frame-reader.ts";
 import { lastSigned } from "./history.ts";
 import { fakeVerify } from "./keyring.ts";
-import type { MachineClock, Power } from "./machine-clock.ts";
+import { MachineClock, type Power } from "./machine-clock.ts";
 import { type PointKind, ProcessDeath, ProcessGate } from "./process-gate.ts";
 import { gatedStore, gatedTransport } from "./process-ports.ts";
 import type { ProcessLinks } from "./twin-links.ts";
@@ -68,10 +68,9 @@ export interface MachineOptions {
   readonly chain: Chain;
   /** Validator index; twins share it. */
   readonly index: number;
-  readonly address: string;
-  readonly peers: readonly string[];
   readonly time: VirtualClock;
-  readonly clock: MachineClock;
+  /** A true one by default. */
+  readonly clock?: MachineClock;
   readonly hub: MemoryHub;
   /** Shared by the machines of a run. */
   readonly reader: FrameReader;
@@ -92,11 +91,6 @@ export interface MachineOptions {
   readonly ports?: ((ports: NodePorts) => NodePorts) | undefined;
 }
 
-export type TransportOptions = Pick<
-  MachineOptions,
-  "chain" | "index" | "hub" | "address" | "peers"
->;
-
 interface Running extends ConsensusNode {
   readonly links: ProcessLinks;
   readonly power: Power;
@@ -104,6 +98,7 @@ interface Running extends ConsensusNode {
 
 export class Machine {
   readonly options: MachineOptions;
+  readonly clock: MachineClock;
   readonly disks: Disks;
   store: MemoryStore;
   readonly id: string;
@@ -121,7 +116,8 @@ export class Machine {
 
   constructor(options: MachineOptions) {
     this.options = options;
-    const { chain, index } = options;
+    const { chain, index, time } = options;
+    this.clock = options.clock ?? new MachineClock(time, { rate: 1, skewMs: 0 });
     this.#key = keyOf(chain, index);
     const last = lastSigned(options.history, chain.genesisHash, index);
     this.disks = options.newDisks(this.#key, chain.genesisHash, last);
@@ -176,10 +172,10 @@ export class Machine {
   }
 
   #start(gate: ProcessGate): void {
-    const { chain, clock, config, events, corrupt, reader } = this.options;
+    const { chain, config, events, corrupt, reader } = this.options;
     const { genesis, genesisHash } = chain;
     const power: Power = { on: true };
-    const processClock = clock.forProcess(power);
+    const processClock = this.clock.forProcess(power);
     const { store } = this;
     const lastBlocks = config.consensus.doubleSignCheckHeight;
     const { publicKey } = this.#key;
@@ -187,8 +183,6 @@ export class Machine {
       seenSigning({ publicKey, store, wal: log, lastBlocks }),
     );
     const links = this.options.openLinks?.() ?? newTransport(this.options);
-    // A frame may wait before it is read.
-    const senders = new WeakMap<Uint8Array, string>();
     const ports: NodePorts = {
       clock: processClock,
       store: gatedStore(store, gate, { disks: this.disks, clock: processClock }),
@@ -196,7 +190,7 @@ export class Machine {
       transport: gatedTransport(corrupt?.(links) ?? links, gate, {
         punished: (peerId, reason) => events.punished(this, peerId, reason),
         asked: (frame) => events.asked(this, frame),
-        came: (peerId, frame) => senders.set(frame, peerId),
+        came: (peerId, frame) => events.heard && reader.came(frame, peerId),
       }),
       signer: this.#heard(this.options.forgetful === true ? forgetful(this.#key) : signer),
       identity: identityOf(chain, this.options.index),
@@ -206,7 +200,7 @@ export class Machine {
       verify: fakeVerify,
       decode: (frame) => {
         const message = reader.read(frame);
-        events.heard?.(this, message, senders.get(frame) ?? "");
+        events.heard?.(this, message, reader.senderOf(frame));
         return message;
       },
       ...(this.options.forgetful === true ? { hold: new HeedlessHold() } : {}),
@@ -216,7 +210,7 @@ export class Machine {
       config,
       onFatal: (error) => this.#stop(error),
       onFork: (found) => {
-        this.haltMarker = haltMarkerOf(found, { genesisHash, nowMs: clock.nowMs() });
+        this.haltMarker = haltMarkerOf(found, { genesisHash, nowMs: this.clock.nowMs() });
         events.forked(this, found);
       },
       onCommit: (certified, { head }) => events.committed(this, certified, head),
@@ -276,8 +270,12 @@ export class Machine {
 }
 
 /** The links of a machine that has its node id for itself. */
-export function newTransport(options: TransportOptions): MemoryTransport {
-  const { chain, index, hub, address, peers } = options;
+export function newTransport(
+  options: Pick<MachineOptions, "chain" | "index" | "hub">,
+): MemoryTransport {
+  const { chain, index, hub } = options;
+  const peers = addressesOf(chain);
+  const [address = ""] = peers.splice(index, 1);
   const id = chain.nodeIds[index] ?? "";
   const { nodeKey } = identityOf(chain, index);
   return new MemoryTransport({ hub, id, nodeKey, role: "validator", address, peers });

@@ -39,6 +39,17 @@ export function newRng(seed: number, stream = ""): Rng {
   };
 }
 
+export function shuffled(list: readonly number[], rng: Rng): readonly number[] {
+  const mixed = [...list];
+  for (let place = mixed.length - 1; place > 0; place--) {
+    const other = rng.int(place + 1);
+    const [a = 0, b = 0] = [mixed[place], mixed[other]];
+    mixed[place] = b;
+    mixed[other] = a;
+  }
+  return mixed;
+}
+
 /** Of a name; 0 for none. */
 function hashOf(name: string): number {
   let hash = 0;
