@@ -9,6 +9,8 @@ import type { RunReport } from "./run-report.ts";
 import { type RunRequest, runRequest } from "./run-request.ts";
 import { kindOf, shrink } from "./shrink.ts";
 
+/** Seed 3 fails with two fuzzers and so few faults that none can be taken away. */
+const FIRST_SEED = 4;
 const SEARCHED = 40;
 
 const requestOf = (seed: number, change: PlanChange): RunRequest => {
@@ -26,7 +28,7 @@ const requestOf = (seed: number, change: PlanChange): RunRequest => {
 /** The first run that fails with two culprits of this kind among four. */
 function found(kind: CulpritKind): { readonly request: RunRequest; readonly report: RunReport } {
   const culprits = [0, 1].map((index) => ({ index, kind }));
-  for (let seed = 1; seed <= SEARCHED; seed++) {
+  for (let seed = FIRST_SEED; seed <= SEARCHED; seed++) {
     const request = requestOf(seed, { culprits });
     const report = runRequest(request);
     if (report.outcome !== "ok") return { request, report };

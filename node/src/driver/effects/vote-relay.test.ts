@@ -72,6 +72,33 @@ describe("relayed votes", () => {
   });
 });
 
+describe("a commit certificate in a mesh", () => {
+  /** Certificates that one of seven nodes sends per block, while so many others are linked and silent. */
+  function shownBeside(silent: number): number {
+    const network = started("mesh", 7);
+    network.untilHeight(2);
+    for (const index of [5, 6].slice(0, silent)) {
+      network.at(index).crash();
+      network.loosePeer(index);
+    }
+    network.untilHeight(30);
+    const shown = () =>
+      network.at(0).metrics.value("p2p_messages_total", { direction: "out", type: "certificate" });
+    const before = shown();
+    network.untilHeight(40);
+    // A round that fails now and then adds a few.
+    return Math.floor((shown() - before) / 10);
+  }
+
+  it("goes only to the silent one while a vote can be spared", () => {
+    expect(shownBeside(1)).toBe(1);
+  });
+
+  it("goes to everybody at once where every vote is needed", () => {
+    expect(shownBeside(2)).toBe(6);
+  });
+});
+
 interface Scene {
   readonly network: DriverNetwork;
   readonly peer: LoosePeer;

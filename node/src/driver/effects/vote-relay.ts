@@ -9,15 +9,16 @@
 // it holds into its block.
 //
 // A commit certificate goes to validators that are not known to have decided. In a full mesh they decide from the votes
-// and say so in their next status, so this node waits for that first. While votes are relayed, a node that received the
-// commit certificate does not pass it on: that would be n² messages again. A validator that the leader left out learns
-// our height from our status and fetches the block.
+// and say so in their next status, so this node waits for that first. It does not wait where only a bare quorum votes.
+// While votes are relayed, a node that received the commit certificate does not pass it on: that would be n² messages
+// again. A validator that the leader left out learns our height from our status and fetches the block.
 
 import type { HeightContext } from "../../consensus/api.ts";
 import { isCommit } from "../../consensus/conflict.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import { leaderOf } from "../../consensus/proposer.ts";
 import { isNil } from "../../consensus/tally.ts";
+import { quorumPower, totalPowerOf } from "../../crypto/certificate.ts";
 import type { Clock, Metrics, Timer } from "../../ports.ts";
 import { type Certificate, type Height, PREVOTE } from "../../types/chain.ts";
 import type { Vote } from "../../types/consensus.ts";
@@ -42,7 +43,14 @@ export interface VoteRelayParts {
   readonly metrics: Metrics;
   readonly core: Pick<
     CoreView,
-    "context" | "round" | "isDecided" | "ownVotes" | "nilPower" | "faultyPower" | "polkaOf"
+    | "context"
+    | "round"
+    | "isDecided"
+    | "ownVotes"
+    | "nilPower"
+    | "othersPower"
+    | "faultyPower"
+    | "polkaOf"
   >;
 }
 
@@ -149,7 +157,7 @@ export class VoteRelay {
     const waitMs = Math.max(OWN_DECISION_MS, allToAllMs(core.context.validators));
     const timer = clock.startTimer(waitMs, () => this.#showWaiting());
     this.#waiting = { certificate, timer };
-    if (isRelayed || !this.#isWholeMesh()) this.#showWaiting();
+    if (isRelayed || !this.#isWholeMesh() || this.#needsEveryVote()) this.#showWaiting();
   }
 
   #showWaiting(): void {
@@ -168,6 +176,16 @@ export class VoteRelay {
   #isWholeMesh(): boolean {
     const { core, peers, reach } = this.#parts;
     return !reach.isPartial && peers.validators().length >= core.context.validators.length - 1;
+  }
+
+  /**
+   * The others that voted are no quorum without this node. So one late precommit keeps a validator in this height,
+   * and the next round cannot end without it. A large set waits all the same: it may be overloaded (docs/adr/0045).
+   */
+  #needsEveryVote(): boolean {
+    const { context, othersPower, faultyPower } = this.#parts.core;
+    if (faultyPower === 0 || context.validators.length > MESH_VALIDATORS) return false;
+    return othersPower < quorumPower(totalPowerOf(context.validators));
   }
 
   #isOn({ validators }: HeightContext): boolean {
