@@ -52,6 +52,21 @@ describe("a network that loses parts of itself", () => {
     }
   });
 
+  it("takes no other word for a confirmation, and no foreign owner for one", async () => {
+    const key = "secret/demo-val-0-keys";
+    const isRefused = async () =>
+      (await kubectl("delete", key, "--dry-run=server")).stderr.includes("is in use");
+    const patch = async (metadata: object) =>
+      await fixture().kube.run(["patch", key, "--type=merge", "-p", JSON.stringify({ metadata })]);
+    await patch({ annotations: { "timecoin.dev/confirm-deletion": "false" } });
+    expect(await isRefused()).toBe(true);
+    const { name, uid } = (await fixture().kube.find("configmap", "demo-genesis"))?.metadata ?? {};
+    const ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name, uid }];
+    await patch({ annotations: null, ownerReferences });
+    expect(await isRefused()).toBe(true);
+    await patch({ ownerReferences: null });
+  });
+
   it("gives a backup of genesis and treasury", async () => {
     await expect(follow("A backup", "val-0")).resolves.toBe("");
   });

@@ -21,12 +21,12 @@ spec:
     - name: of-a-validator-or-the-treasury
       expression: "oldObject.metadata.name.matches('-(val-[0-9]+-(keys|data)|treasury)$')"
     - name: not-confirmed
-      expression: "!('timecoin.dev/confirm-deletion' in oldObject.metadata.?annotations.orValue({}))"
+      expression: "oldObject.metadata.?annotations[?'timecoin.dev/confirm-deletion'].orValue('') != 'true'"
   variables:
     - name: isOfThisNetwork
       expression: >-
         oldObject.metadata.name.matches('^' + params.metadata.name + '-(val-[0-9]+-(keys|data)|treasury)$') &&
-        oldObject.metadata.?ownerReferences.orValue([]).all(o, o.uid == params.metadata.uid)
+        oldObject.metadata.?ownerReferences.orValue([]).all(o, o.kind != 'TimeCoinNetwork' || o.uid == params.metadata.uid)
     - name: isGoing
       expression: "has(params.metadata.deletionTimestamp) || has(namespaceObject.metadata.deletionTimestamp)"
   validations:
