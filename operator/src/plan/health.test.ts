@@ -113,6 +113,22 @@ describe("Quorate", () => {
     expect([standing(20_000, "False"), standing(500, "False")]).toEqual(["False", "True"]);
   });
 
+  it("counts no validator in the margin whose pod is not ready and has been silent for half a minute", () => {
+    const marginOf = (ready: boolean) => {
+      const facts = withMembers(healthyFacts(), (member, index) =>
+        index === 0 && member.pod !== undefined && member.answer !== undefined
+          ? {
+              ...member,
+              pod: { ...member.pod, ready },
+              answer: { ...member.answer, ageMs: 31_000 },
+            }
+          : member,
+      );
+      return networkStatus(facts, plan(facts)).quorum?.margin;
+    };
+    expect([marginOf(true), marginOf(false)]).toEqual([1, 0]);
+  });
+
   it("leaves no negative margin beside it", () => {
     const facts = withAnswers(3, (answer) => ({ ...answer, signedAgeMs: undefined }));
     const decision = plan(facts);

@@ -59,8 +59,15 @@ function highestHeight(facts: Facts, maxAgeMs: number): number | undefined {
 
 const nameOf = ({ member }: MemberFacts): string => member.name;
 
+/** A pod that is not ready and has not answered for so long counts no more. Ready tells of it after as long. */
+const SILENT_UNREADY_MS = 30_000;
+
 function signs(facts: Facts, member: MemberFacts): boolean {
-  const answer = validAnswer(facts, member, STALE_MS);
+  const answer = validAnswer(
+    facts,
+    member,
+    member.pod?.ready === false ? SILENT_UNREADY_MS : STALE_MS,
+  );
   if (answer?.signedAgeMs === undefined || answer.isStateLost) return false;
   return answer.signedAgeMs <= STALE_MS;
 }
