@@ -50,6 +50,11 @@ export const EDITS: readonly (readonly string[])[] = [
   patch("service/demo-p2p", { metadata: { ownerReferences: null } }),
   patch("pdb/demo-validators", { spec: { minAvailable: 0 } }),
   patch("pdb/demo-validators", { spec: { unhealthyPodEvictionPolicy: "IfHealthyBudget" } }),
+  patch("pdb/demo-validators", { spec: { minAvailable: null, maxUnavailable: 4 } }),
+  patch("sts/demo-val-0", { spec: { ordinals: { start: 1 } } }),
+  patch("sts/demo-val-1", {
+    spec: { updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 1 } } },
+  }),
   patch("networkpolicy/demo-node", { spec: { ingress: [] } }),
   patch("networkpolicy/demo-node", { spec: { podSelector: { matchLabels: mine } } }),
   patch("sa/demo-node", { automountServiceAccountToken: true }),

@@ -31,6 +31,7 @@ import {
 } from "./drift.ts";
 import { eachLimited } from "./each-limited.ts";
 import { wouldComeBack } from "./evict.ts";
+import { withoutRivals } from "./failures/rival-fields.ts";
 import { contextOf, type Gathered } from "./gather/gather.ts";
 import { readIfThere } from "./read-if-there.ts";
 import type { Refusals } from "./refusals.ts";
@@ -138,7 +139,8 @@ async function applyOne(
   const { name = "", namespace = "", uid = "" } = network.metadata;
   const known = childrenOf(reflectors, kind, { name, namespace }).get(manifest.metadata.name);
   const what = `apply ${kind} ${namespace}/${manifest.metadata.name}`;
-  const act = { what, intent: intentOf(manifest) ?? "" };
+  // A refused object that somebody deletes is made again at once.
+  const act = { what, intent: `${intentOf(manifest)}/${known?.metadata.uid}` };
   // What may not be made now is not looked for either.
   if (known === undefined) attempts.refuseIfPaused(act);
   const live = known ?? (await refuseStranger(http, manifest));
@@ -157,6 +159,9 @@ async function applyOne(
   const options = { fieldManager: FIELD_MANAGER, force: live !== undefined };
   const hasDrifted = drift.length > 0;
   await attempts.run(act, async () => {
+    const patch = live && withoutRivals(sent, live);
+    const ref = { kind: KINDS[kind], namespace, name: sent.metadata.name };
+    if (patch !== undefined) await http.mergePatch(ref, patch);
     try {
       await http.apply(KINDS[kind], sent, options);
     } catch (error) {

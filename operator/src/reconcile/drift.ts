@@ -2,12 +2,13 @@
  * Drift: fields that the operator applied and that somebody else has changed or removed since. The API server
  * keeps the books: whoever changes a field takes it from its owner in `metadata.managedFields`. So no value is
  * ever compared, and defaults, injected sidecars, another spelling of a quantity and fields that others add
- * are no drift. One apply takes the fields back, so what is found once is not found again (docs/adr/0028).
+ * are no drift, but for a few that undo ours (failures/rival-fields.ts). One apply takes the fields back, so what is found once is not found again (docs/adr/0028).
  */
 import type { JsonMap, Manifest } from "../api/manifest.ts";
 import { INTENT_ANNOTATION } from "../desired/labels.ts";
 import { isJsonObject } from "../kube/errors.ts";
 import type { JsonObject, KubeObject } from "../kube/types.ts";
+import { rivalFields } from "./failures/rival-fields.ts";
 import { listIn, nodeContainerIn, objectIn, textIn } from "./gather/read.ts";
 
 /** Every name under which a version of the operator applies begins so. */
@@ -29,10 +30,10 @@ export function driftOf(intent: Manifest, live: KubeObject): readonly Drift[] {
   const ours = entries.find((entry) => isOurs(entry) && entry["operation"] === "Apply");
   const others = entries.filter((entry) => !isOurs(entry) && entry["subresource"] !== "status");
   const lost = lostPaths(withoutIdentity(intent), ours?.["fieldsV1"], []);
-  return lost.map((path) => ({
-    field: fieldOf(path),
-    manager: managerOf(path, others),
-  }));
+  return [
+    ...lost.map((path) => ({ field: fieldOf(path), manager: managerOf(path, others) })),
+    ...rivalFields(intent, live).map((fields) => driftAt(live, fields)),
+  ];
 }
 
 /** The drift of a field that is known to differ, in an object that is never applied. */

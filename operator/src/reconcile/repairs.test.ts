@@ -51,6 +51,13 @@ describe("an edit of a child", () => {
       { spec: { publishNotReadyAddresses: false } },
     ],
     ["PodDisruptionBudget", "demo-validators", "spec.minAvailable", { spec: { minAvailable: 0 } }],
+    [
+      "PodDisruptionBudget",
+      "demo-validators",
+      "spec.minAvailable was changed or removed; spec.maxUnavailable",
+      { spec: { minAvailable: null, maxUnavailable: 4 } },
+    ],
+    ["StatefulSet", "demo-val-1", "spec.ordinals", { spec: { ordinals: { start: 1 } } }],
     ["NetworkPolicy", "demo-node", "spec.ingress", { spec: { ingress: [] } }],
     ["NetworkPolicy", "demo-node", "spec.policyTypes", { spec: { policyTypes: ["Egress"] } }],
     [
