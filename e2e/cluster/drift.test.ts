@@ -1,4 +1,4 @@
-// Thirty edits and deletions of a network's parts by somebody with kubectl, on a network at rest and during a
+// Edits and deletions of a network's parts by somebody with kubectl, on a network at rest and during a
 // rollout: in the end every part is as it was, or the API server has refused the edit, and the chain went on.
 
 import { beforeAll, describe, expect, it } from "vitest";

@@ -152,7 +152,7 @@ async function applyOne(
   const isChanged =
     live === undefined || !(isCurrent(live, manifest) || (isApplied(live) && hasLostIntent(lost)));
   const drift = isChanged ? [] : lost;
-  // The labels of a claim guard its data: without them the API server lets anybody delete it.
+  // A claim's labels are put back at once: without them the operator does not see its deletion.
   const isDue = isClaim || pace.isDue(live?.metadata.uid ?? "");
   if (!isChanged && (drift.length === 0 || !isDue)) return;
   const sent = isClaim && live !== undefined ? asGrown(manifest, live) : manifest;

@@ -27,7 +27,7 @@ export const DEFAULT_PEER_LIMITS = {
   reservedHandshakesPerSec: 100,
   /** From the TCP connection to the verified hello, in either direction. */
   handshakeTimeoutMs: 5_000,
-  /** To resolve the name of a validator or a configured peer. Names wait for each other: 8 of 3 s each fit. */
+  /** To resolve the name of a validator or a configured peer. It covers 8 names in a row that take 3 s each. */
   nameTimeoutMs: 30_000,
   /** A link on which nothing was written out for so long, while something waits, is dropped. */
   stallTimeoutMs: 5_000,

@@ -9,6 +9,7 @@ afterEach(() => nodes.closeAll());
 const HANDSHAKE_MS = 1_000;
 
 it("links to a peer whose name takes longer than a handshake may", async () => {
+  // The delay is the fault under test. The test itself waits for the link.
   const slow: LookupFunction = (_name, _options, answer) => {
     setTimeout(() => answer(null, [{ address: "127.0.0.1", family: 4 }]), HANDSHAKE_MS + 200);
   };
