@@ -45,10 +45,10 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 - apiGroups: [""]
   resources: [services, serviceaccounts]
   verbs: [get, list, watch, create, patch]
-# Pods are created to check a new image, and in dry runs.
+# Pods are created to check a new image, and in dry runs. They are patched to put their labels back.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get, list, watch, create]
+  verbs: [get, list, watch, create, patch]
 - apiGroups: [""]
   resources: [pods/eviction]
   verbs: [create]

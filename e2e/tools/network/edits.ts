@@ -6,7 +6,7 @@ import type { KubeAccess, KubeJson } from "./kube-access.ts";
 const NETWORK_LABEL = "timecoin.dev/network";
 
 const KINDS =
-  "statefulsets,services,serviceaccounts,poddisruptionbudgets,networkpolicies,configmaps,persistentvolumeclaims,timecoinnodes,secrets";
+  "statefulsets,services,serviceaccounts,poddisruptionbudgets,networkpolicies,configmaps,persistentvolumeclaims,timecoinnodes,secrets,pods";
 
 const mine = { app: "mine" };
 const strangers = { disruptions: [], quorum: { total: 0 } };
@@ -55,10 +55,14 @@ export const EDITS: readonly (readonly string[])[] = [
   patch("sts/demo-val-1", {
     spec: { updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 1 } } },
   }),
+  patch("service/demo-rpc", {
+    spec: { type: "LoadBalancer", loadBalancerSourceRanges: ["10.0.0.0/8"] },
+  }),
   patch("networkpolicy/demo-node", { spec: { ingress: [] } }),
   patch("networkpolicy/demo-node", { spec: { podSelector: { matchLabels: mine } } }),
   patch("sa/demo-node", { automountServiceAccountToken: true }),
   ["annotate", "pod/demo-val-0-0", "--overwrite", "timecoin.dev/config=rpc: {}"],
+  label("pod/demo-val-0-0", `${NETWORK_LABEL}-`),
   label("configmap/demo-genesis", `${NETWORK_LABEL}-`),
   patch("configmap/demo-genesis", { data: { "genesis.json": "{}" } }),
   label("pvc/demo-val-0-data", `${NETWORK_LABEL}-`),
@@ -85,9 +89,15 @@ export async function partsOf(kube: KubeAccess): Promise<ReadonlyMap<string, str
   const { stdout } = await kube.run(["get", KINDS, "-o", "json"]);
   const { items } = JSON.parse(stdout) as { items: readonly KubeJson[] };
   const own = items.filter(({ metadata }) => metadata.name.startsWith("demo-"));
-  return new Map(
-    own.map((each) => [`${String(each["kind"])}/${each.metadata.name}`, partOf(each)]),
-  );
+  const pods = own.filter(({ kind }) => kind === "Pod");
+  const strays = pods.filter(({ metadata }) => metadata.labels?.[NETWORK_LABEL] !== "demo");
+  const parts = own.filter((each) => !pods.includes(each));
+  return new Map([
+    ...parts.map(
+      (each) => [`${String(each["kind"])}/${each.metadata.name}`, partOf(each)] as const,
+    ),
+    ["pods without their label", strays.map(({ metadata }) => metadata.name).join()],
+  ]);
 }
 
 /** What the operator decides of an object; the rest is the server's and other controllers'. */

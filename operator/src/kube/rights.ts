@@ -33,7 +33,7 @@ export const RIGHTS: readonly Right[] = [
   { kind: KINDS.PersistentVolumeClaim, verbs: OWN },
   { kind: KINDS.Service, verbs: KEEP },
   { kind: KINDS.ServiceAccount, verbs: KEEP },
-  { kind: KINDS.Pod, verbs: [...WATCH, "create"] },
+  { kind: KINDS.Pod, verbs: KEEP },
   { kind: KINDS.Pod, subresource: "eviction", verbs: ["create"] },
   { kind: KINDS.StatefulSet, verbs: OWN },
   { kind: KINDS.PodDisruptionBudget, verbs: OWN },

@@ -6,7 +6,7 @@
 import { isJsonObject } from "../kube/errors.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import type { JsonObject, KubeObject, ResourceKind } from "../kube/types.ts";
-import { formerManagersOf, STATUS_MANAGER } from "./drift.ts";
+import { formerManagersOf, STATUS_MANAGER } from "./drift/drift.ts";
 
 export async function applyStatus(
   http: Pick<KubeHttp, "applyStatus" | "mergePatchStatus">,

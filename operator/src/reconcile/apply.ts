@@ -17,7 +17,7 @@ import { TerminalError } from "../kube/controller.ts";
 import { KubeError } from "../kube/errors.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
-import type { KubeObject, ResourceKind } from "../kube/types.ts";
+import type { KubeObject } from "../kube/types.ts";
 import type { Decision } from "../plan/plan.ts";
 import { membersToWrite } from "../plan/spec-checks.ts";
 import { isRefusal } from "./attempts.ts";
@@ -28,10 +28,11 @@ import {
   formerManagersOf,
   hasLostIntent,
   isApplied,
-} from "./drift.ts";
+  withoutEdit,
+} from "./drift/drift.ts";
+import { withoutRivals } from "./drift/rival-fields.ts";
 import { eachLimited } from "./each-limited.ts";
 import { wouldComeBack } from "./evict.ts";
-import { withoutRivals } from "./failures/rival-fields.ts";
 import { contextOf, type Gathered } from "./gather/gather.ts";
 import { readIfThere } from "./read-if-there.ts";
 import type { Refusals } from "./refusals.ts";
@@ -165,8 +166,8 @@ async function applyOne(
     try {
       await http.apply(KINDS[kind], sent, options);
     } catch (error) {
-      if (!hasDrifted || !isInvalid(error)) throw error;
-      await putBackLists(http, KINDS[kind], sent);
+      if (live === undefined || !hasDrifted || !isInvalid(error)) throw error;
+      await http.mergePatch(ref, withoutEdit(sent, live, drift));
       await http.apply(KINDS[kind], sent, options);
     }
     await retireManagers(http, sent, live);
@@ -215,18 +216,6 @@ async function retireManagers(
 
 const isInvalid = (error: unknown): boolean =>
   error instanceof KubeError && error.code === "Invalid";
-
-/**
- * An apply adds an item whose key was edited beside the edited one: a Service would have two ports of one name, and
- * the API server refuses that. A merge patch replaces lists as a whole. The apply after it takes the fields back.
- */
-async function putBackLists(
-  http: Pick<KubeHttp, "mergePatch">,
-  kind: ResourceKind,
-  { metadata: { name, namespace }, spec }: Manifest,
-): Promise<void> {
-  await http.mergePatch({ kind, name, namespace }, { spec });
-}
 
 /**
  * The object that the stores do not hold: it may be newer than they are, or have lost the label by which they

@@ -10,7 +10,7 @@ import { isAlreadyExists } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../kube/types.ts";
 import { tellRepair } from "./apply.ts";
-import { type Drift, driftAt } from "./drift.ts";
+import { type Drift, driftAt } from "./drift/drift.ts";
 import { contextOf, type Gathered } from "./gather/gather.ts";
 import type { NetworkObject, ReconcileServices } from "./services.ts";
 

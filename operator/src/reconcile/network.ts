@@ -12,6 +12,7 @@ import { isToldRefused, isUnbegun } from "../plan/spec-checks.ts";
 import { applyMembers, applyShared, type Work } from "./apply.ts";
 import { keepCheckPods } from "./check-pods.ts";
 import { createKeys, settleGenesis } from "./create-once.ts";
+import { keepPodLabels } from "./drift/pod-labels.ts";
 import { evictAsDecided } from "./evict.ts";
 import { keepChaosSecret, letGo, takeDown } from "./experiments.ts";
 import { expire, losesNothing } from "./expire.ts";
@@ -148,6 +149,7 @@ async function act(services: ReconcileServices, gathered: Gathered, work: Work):
     ...work,
     decision: { ...decision, applyWorkloads },
   });
+  await attempt("put labels of a pod back", () => keepPodLabels(services, gathered, object));
   if (!mayStop) return;
   if (!unwritten.has(decision.evict?.member ?? ""))
     await attempt("evict a pod", () => evictAsDecided(services, gathered, work));

@@ -6,7 +6,7 @@ import { ownerOf } from "../api/network.ts";
 import { claimName } from "../desired/names.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject, ResourceKind } from "../kube/types.ts";
-import { isApplied } from "./drift.ts";
+import { isApplied } from "./drift/drift.ts";
 import { eachLimited } from "./each-limited.ts";
 import type { Gathered } from "./gather/gather.ts";
 import type { ReconcileServices } from "./services.ts";

@@ -107,6 +107,33 @@ describe("an edit of a child", () => {
     expect(await bench.pass()).toBe(0);
   });
 
+  it("that adds a field which the server refuses beside ours is undone as a whole", async () => {
+    const specOf = () => bench.object("Service", "demo-rpc")?.spec;
+    const before = specOf();
+    const spec = { type: "LoadBalancer", loadBalancerSourceRanges: ["10.0.0.0/8"] };
+    await edit("Service", "demo-rpc", { spec });
+    bench.fake.admission = ({ kind }) =>
+      kind === "Service" && specOf()?.["loadBalancerSourceRanges"] !== undefined
+        ? "spec.LoadBalancerSourceRanges: may only be used when type is LoadBalancer"
+        : undefined;
+    await bench.converge();
+    expect(specOf()).toEqual(before);
+  });
+
+  it("that makes every dry run of a StatefulSet fail is no fault of the spec", async () => {
+    const strategyOf = () => bench.object("StatefulSet", "demo-val-1")?.spec?.["updateStrategy"];
+    const updateStrategy = { type: "RollingUpdate", rollingUpdate: { partition: 1 } };
+    await edit("StatefulSet", "demo-val-1", { spec: { updateStrategy } });
+    bench.fake.admission = ({ kind }) =>
+      kind === "StatefulSet" && JSON.stringify(strategyOf()).includes("partition")
+        ? "spec.updateStrategy.rollingUpdate: only allowed for updateStrategy RollingUpdate"
+        : undefined;
+    await bench.pass();
+    expect(bench.condition("Accepted").status).toBe("True");
+    await bench.converge();
+    expect(strategyOf()).toEqual({ type: "OnDelete" });
+  });
+
   it("that adds what the operator does not have stays, and costs nothing", async () => {
     const annotations = { "example.com/team": "chain" };
     await edit("Service", "demo-rpc", { metadata: { annotations } });
@@ -197,6 +224,49 @@ describe("a child that is deleted", () => {
   });
 });
 
+describe("a pod whose labels somebody edits", () => {
+  const POD = "demo-val-1-0";
+  const labelsOf = () => bench.object("Pod", POD)?.metadata.labels;
+  /** A member without a pod is looked for after some seconds. */
+  async function waitForSearch(): Promise<void> {
+    await bench.pass();
+    bench.change("TimeCoinNode", "demo-val-1", (node) => {
+      const text = JSON.stringify(node.status).replaceAll(/\d{4}(?=-\d\d-\d\dT)/g, "2020");
+      return { ...node, status: JSON.parse(text) as JsonObject };
+    });
+    await bench.pass();
+  }
+
+  it.each([
+    ["timecoin.dev/network", null],
+    ["timecoin.dev/network", "other"],
+    ["timecoin.dev/role", "FullNode"],
+    ["timecoin.dev/member", null],
+    ["app.kubernetes.io/managed-by", null],
+  ])("gets %s back after it was set to %s, and keeps running", async (label, value) => {
+    const before = labelsOf();
+    await edit("Pod", POD, { metadata: { labels: { [label]: value } } });
+    await waitForSearch();
+    await bench.converge();
+    expect(labelsOf()).toEqual(before);
+    expect(bench.cluster.evicted).toEqual([]);
+    expect(bench.events.map(({ note }) => note)).toContainEqual(
+      expect.stringContaining(`put back Pod ${POD}: metadata.labels.${label}`),
+    );
+    expect(bench.condition("Ready").status).toBe("True");
+  });
+
+  it("is left alone where it is a stranger's pod of that name", async () => {
+    bench.change("Pod", POD, (pod) => ({
+      ...pod,
+      metadata: { ...pod.metadata, labels: { app: "mine" } },
+      spec: { ...pod.spec, volumes: [] },
+    }));
+    await waitForSearch();
+    expect(labelsOf()).toEqual({ app: "mine" });
+  });
+});
+
 describe("a pod whose configuration somebody edits", () => {
   it("is replaced through the arbiter, because its next container would start with it", async () => {
     const annotations = { "timecoin.dev/config": "rpc: {}" };
@@ -251,6 +321,16 @@ describe("a validator's first pod", () => {
     bench.change("Pod", POD, (pod) => ({ ...pod, spec: JSON.parse(text) as JsonObject }));
     await bench.converge();
     expect(bench.cluster.evicted).toEqual(evicted);
+  });
+});
+
+describe("a status that somebody else writes", () => {
+  it("loses an expiry that the spec does not have in the next pass", async () => {
+    const ref = { kind: KINDS.TimeCoinNetwork, namespace: NAMESPACE, name: "demo" };
+    const status = { expiresAt: "2030-01-01T00:00:00Z" };
+    await clientOf(bench.fake).mergePatchStatus(ref, { status });
+    await bench.pass();
+    expect(bench.object("TimeCoinNetwork", "demo")?.status).not.toHaveProperty("expiresAt");
   });
 });
 

@@ -5,6 +5,7 @@ import type { EventInput } from "../kube/events.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type { Decision } from "../plan/plan.ts";
 import { Attempts } from "./attempts.ts";
+import { RepairPace } from "./drift/repair-pace.ts";
 import { Streaks } from "./failures/streaks.ts";
 import type { GatherServices } from "./gather/gather.ts";
 import { GenesisReader } from "./gather/genesis-reader.ts";
@@ -13,7 +14,6 @@ import { Journal } from "./journal.ts";
 import { KeyCustody } from "./key-custody.ts";
 import { LatencyFailures } from "./latency-failures.ts";
 import { Patience } from "./patience.ts";
-import { RepairPace } from "./repair-pace.ts";
 import { SpecTrial } from "./spec-trial.ts";
 
 export interface NetworkObserver {

@@ -8,6 +8,7 @@
 import { LRUCache } from "lru-cache";
 import type { Manifest } from "../api/manifest.ts";
 import { intentHash, intentOf } from "../desired/intent-hash.ts";
+import { MEMBER_LABEL } from "../desired/labels.ts";
 import { templateOf } from "../desired/member-template.ts";
 import { podOf, specimensOf } from "../desired/specimen.ts";
 import { TerminalError } from "../kube/controller.ts";
@@ -18,7 +19,7 @@ import type { Facts, MemberFacts } from "../plan/facts.ts";
 import { isUnbegun, isUnmade } from "../plan/spec-checks.ts";
 import { refuseStranger } from "./apply.ts";
 import { type Attempts, isRefusal, wordsOf } from "./attempts.ts";
-import { FIELD_MANAGER } from "./drift.ts";
+import { FIELD_MANAGER } from "./drift/drift.ts";
 import { contextOf, type Gathered, type GatherServices } from "./gather/gather.ts";
 import { QuotaTrial } from "./gather/quota-trial.ts";
 import type { WatchedKind } from "./stores.ts";
@@ -91,7 +92,7 @@ export class SpecTrial {
       this.#asked.set(uid, placeOf(question));
       if (question === QUOTAS) await this.#quotas.findRoom(facts);
       else if (question.kind === "Pod") await this.#askForPod(question, isReplacing);
-      else {
+      else if (!hasDrifted(facts, question)) {
         await this.#findClass(question.spec?.["storageClassName"]);
         // First: what the server says of a stranger's object and ours in one would mislead.
         await refuseStranger(this.#options.http, question);
@@ -143,6 +144,14 @@ export class SpecTrial {
 
 type Question = Manifest | typeof QUOTAS;
 
+/** A dry run of a StatefulSet that somebody has changed may fail on what they added. That says nothing of the spec. */
+const hasDrifted = ({ members }: Facts, { kind, metadata }: Manifest): boolean =>
+  kind === "StatefulSet" &&
+  members.some(
+    ({ member, workload }) =>
+      member.name === metadata.labels?.[MEMBER_LABEL] && workload?.intent === "",
+  );
+
 const placeOf = (question: Question): string =>
   question === QUOTAS ? question : `${question.kind} ${question.metadata.name}`;
 
@@ -176,7 +185,8 @@ function manifestsToTry(
 /** A StatefulSet has its next pod within a second or two. */
 const PODLESS_MS = 10_000;
 
-function isPodless({ nowMs }: Facts, { pod, workload, node }: MemberFacts): boolean {
+/** Whether the member has a StatefulSet, and has had no pod for longer than a new one takes. */
+export function isPodless({ nowMs }: Facts, { pod, workload, node }: MemberFacts): boolean {
   if (pod !== undefined || workload?.observed !== true) return false;
   const ready = node?.status.conditions?.find(({ type }) => type === "Ready");
   return ready?.reason === "NoPod" && nowMs - Date.parse(ready.lastTransitionTime) >= PODLESS_MS;

@@ -32,6 +32,8 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   upgrade: rest.upgrade,
   disruptions: rest.disruptions,
   experiment: rest.experiment,
+  expiresAt: rest.expiresAt,
+  endpoints: rest.endpoints,
   isChainFixed: chain !== undefined,
   genesisHash: chain?.genesisHash,
   conditions: conditions.map(({ type, status, reason, message }) => ({

@@ -35,7 +35,7 @@ import type {
   Standing,
   WorkloadFacts,
 } from "../../plan/facts.ts";
-import { driftOf, hasEditedImage, isStray } from "../drift.ts";
+import { driftOf, hasEditedImage, isStray } from "../drift/drift.ts";
 import { eachLimited } from "../each-limited.ts";
 import type { KeyCustody } from "../key-custody.ts";
 import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors } from "../stores.ts";

@@ -4,7 +4,7 @@
  * early by one. Asked by apply.ts.
  */
 import { LRUCache } from "lru-cache";
-import type { Clock } from "../kube/clock.ts";
+import type { Clock } from "../../kube/clock.ts";
 
 const PAUSE_MS = 30_000;
 const MAX_OBJECTS = 10_000;

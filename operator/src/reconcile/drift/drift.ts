@@ -2,14 +2,15 @@
  * Drift: fields that the operator applied and that somebody else has changed or removed since. The API server
  * keeps the books: whoever changes a field takes it from its owner in `metadata.managedFields`. So no value is
  * ever compared, and defaults, injected sidecars, another spelling of a quantity and fields that others add
- * are no drift, but for a few that undo ours (failures/rival-fields.ts). One apply takes the fields back, so what is found once is not found again (docs/adr/0028).
+ * are no drift, but for a few that undo ours (rival-fields.ts). One apply takes the fields back, so what is found
+ * once is not found again (docs/adr/0028).
  */
-import type { JsonMap, Manifest } from "../api/manifest.ts";
-import { INTENT_ANNOTATION } from "../desired/labels.ts";
-import { isJsonObject } from "../kube/errors.ts";
-import type { JsonObject, KubeObject } from "../kube/types.ts";
-import { rivalFields } from "./failures/rival-fields.ts";
-import { listIn, nodeContainerIn, objectIn, textIn } from "./gather/read.ts";
+import type { JsonMap, Manifest } from "../../api/manifest.ts";
+import { INTENT_ANNOTATION } from "../../desired/labels.ts";
+import { isJsonObject } from "../../kube/errors.ts";
+import type { JsonObject, KubeObject } from "../../kube/types.ts";
+import { listIn, nodeContainerIn, objectIn, textIn } from "../gather/read.ts";
+import { rivalFields } from "./rival-fields.ts";
 
 /** Every name under which a version of the operator applies begins so. */
 const MANAGER_PREFIX = "timecoin-operator";
@@ -41,6 +42,34 @@ export function driftAt(live: KubeObject, fields: readonly string[]): Drift {
   const path = fields.map((field) => `f:${field}`);
   const entries = (live.metadata.managedFields ?? []).filter(isJsonObject);
   return { field: fieldOf(path), manager: managerOf(path, entries) };
+}
+
+/**
+ * The merge patch for an edit that an apply cannot undo, because the API server refuses our fields beside the
+ * editor's. Examples: a Service with a renumbered port would have two ports of one name, and only a LoadBalancer may
+ * have source ranges. The patch replaces lists as a whole, and removes what the managers in `drift` added to the spec.
+ */
+export function withoutEdit(
+  intent: Manifest,
+  live: KubeObject,
+  drift: readonly Drift[],
+): JsonObject {
+  const spec = (live.metadata.managedFields ?? [])
+    .filter(isJsonObject)
+    .filter((entry) => drift.some(({ manager }) => manager === entry["manager"]))
+    .map((entry) => objectIn(objectIn(entry, "fieldsV1"), "f:spec"))
+    .reduce(withoutAdded, objectIn(intent, "spec"));
+  return { spec };
+}
+
+/** `wanted`, and null for each field that only `owned` has. */
+function withoutAdded(wanted: JsonObject, owned: JsonObject): JsonObject {
+  const names = Object.keys(owned).flatMap((key) => (key.startsWith("f:") ? [key.slice(2)] : []));
+  const fields = names.map((name) => {
+    const value = wanted[name] ?? null;
+    return [name, isJsonObject(value) ? withoutAdded(value, objectIn(owned, `f:${name}`)) : value];
+  });
+  return { ...wanted, ...Object.fromEntries(fields) };
 }
 
 /** Whether the hash of the intent is among what was lost. Then another hash is no sign of a new intent. */

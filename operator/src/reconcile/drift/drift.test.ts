@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../kube/types.ts";
+import type { KubeObject } from "../../kube/types.ts";
 import { driftOf } from "./drift.ts";
 
 const intent = {

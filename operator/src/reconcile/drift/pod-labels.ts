@@ -1,0 +1,73 @@
+/**
+ * The labels by which a member's pod is found. Without them its StatefulSet lets it go, and no budget, Service or
+ * NetworkPolicy covers it. A StatefulSet does not put them back, so the operator does. Called by network.ts.
+ */
+import {
+  MANAGED_BY,
+  MANAGED_BY_LABEL,
+  memberSelector,
+  roleSelector,
+} from "../../desired/labels.ts";
+import { claimName, podName } from "../../desired/names.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import type { MemberFacts } from "../../plan/facts.ts";
+import { tellRepair } from "../apply.ts";
+import type { Gathered } from "../gather/gather.ts";
+import { listIn, objectIn, textIn } from "../gather/read.ts";
+import { readIfThere } from "../read-if-there.ts";
+import type { NetworkObject, ReconcileServices } from "../services.ts";
+import { isPodless } from "../spec-trial.ts";
+import { driftAt } from "./drift.ts";
+
+export async function keepPodLabels(
+  services: ReconcileServices,
+  gathered: Gathered,
+  object: NetworkObject,
+): Promise<void> {
+  const { name: network, namespace } = gathered.facts.network;
+  for (const subject of gathered.facts.members) {
+    const { member } = subject;
+    const name = podName(network, member.name);
+    const live = gathered.live.pods.get(name) ?? (await unlistedPod(services, gathered, subject));
+    if (live === undefined || live.metadata.deletionTimestamp !== undefined) continue;
+    const labels = {
+      [MANAGED_BY_LABEL]: MANAGED_BY,
+      ...memberSelector(network, member),
+      ...roleSelector(network, member.role),
+    };
+    const drift = Object.entries(labels)
+      .filter(([label, value]) => live.metadata.labels?.[label] !== value)
+      .map(([label]) => driftAt(live, ["metadata", "labels", label]));
+    const { uid = "", resourceVersion } = live.metadata;
+    if (drift.length === 0 || !services.pace.isDue(uid)) continue;
+    const ref = { kind: KINDS.Pod, namespace, name };
+    await services.http.mergePatch(ref, { metadata: { resourceVersion, labels } });
+    services.pace.note(uid);
+    const reason = "somebody changed them";
+    services.journal.did("put labels back", { network: gathered.key, member: member.name, reason });
+    tellRepair(services, object, { live, drift });
+  }
+}
+
+/**
+ * The pod that the stores do not have, as they know pods by their labels. It is asked for by name, once in half a
+ * minute. A pod of that name which does not mount the member's claim is a stranger's.
+ */
+async function unlistedPod(
+  { http, pace }: ReconcileServices,
+  { key, facts }: Gathered,
+  subject: MemberFacts,
+): Promise<KubeObject | undefined> {
+  const { name: network, namespace } = facts.network;
+  const member = subject.member.name;
+  const search = `search for the pod of ${key} ${member}`;
+  if (!isPodless(facts, subject) || !pace.isDue(search)) return undefined;
+  const ref = { kind: KINDS.Pod, namespace, name: podName(network, member) };
+  const pod = await readIfThere(http, ref);
+  pace.note(search);
+  const claims = listIn(pod?.spec ?? {}, "volumes").map((volume) =>
+    textIn(objectIn(volume, "persistentVolumeClaim"), "claimName"),
+  );
+  return claims.includes(claimName(network, member)) ? pod : undefined;
+}
