@@ -2,8 +2,10 @@
 // until it is ready. Installing again changes nothing unless an image or a chart changed.
 
 import { basename, join } from "node:path";
+import { inputFiles } from "../cluster/build-image.ts";
 import { logPath } from "../cluster/cache.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import { contentKey, keyOfFiles } from "../cluster/content-key.ts";
 import { kubectl } from "../cluster/kubectl.ts";
 import type { Progress } from "../progress.ts";
 import { run } from "../run-command.ts";
@@ -23,19 +25,11 @@ export async function installOperator(
   progress: Progress,
   checkout: string = fromRoot(),
 ): Promise<InstalledProduct> {
-  const provide = async ({ spec }: ProductImage): Promise<string> => {
-    await cluster.buildImage(spec);
-    return await cluster.loadImage(spec.image);
-  };
-  const provideBoth = async () =>
-    [await provide(nodeImage()), await provide(operatorImage(checkout))] as const;
   const helm = async (chart: string, args: readonly string[]) =>
     await installChart({ cluster, progress }, join(checkout, "charts", chart), args);
-  const [, [nodeName, operatorName]] = await Promise.all([
-    helm("timecoin-crds", []),
-    provideBoth(),
-  ]);
-  const image = splitImage(operatorName);
+  const provideBoth = async () =>
+    [await provide(cluster, nodeImage()), await provide(cluster, operatorImage(checkout))] as const;
+  const [, [product, image]] = await Promise.all([helm("timecoin-crds", []), provideBoth()]);
   await helm("timecoin-operator", [
     "--set-string",
     `image.repository=${image.repository},image.tag=${image.tag},watchNamespace=*`,
@@ -43,7 +37,60 @@ export async function installOperator(
     "--timeout",
     "180s",
   ]);
-  return splitImage(nodeName);
+  return product;
+}
+
+/**
+ * As `installOperator`, but Helm is not called where this very operator runs already: that takes 4 s of a second
+ * start. The key of charts and image stands on Helm's record of the release, so any later upgrade drops it.
+ */
+export async function ensureOperator(
+  cluster: Cluster,
+  progress: Progress,
+): Promise<InstalledProduct> {
+  const key = releaseKey();
+  if (await runsRelease(cluster, key)) {
+    progress.say("helm", "the operator runs, and its charts and image have not changed");
+    return await provide(cluster, nodeImage());
+  }
+  const product = await installOperator(cluster, progress);
+  await inOwnNamespace(cluster, ["annotate", ...RELEASE, "--overwrite", `${KEY}=${key}`]);
+  return product;
+}
+
+const KEY = "timecoin-release-key";
+const RELEASE = ["secret", "-l", "owner=helm,name=timecoin-operator,status=deployed"];
+const CRDS = ["timecoinnetworks", "timecoinnodes", "timecoinchaos"];
+
+function releaseKey(): string {
+  const files = inputFiles(fromRoot(), ["charts/timecoin-crds", "charts/timecoin-operator"]);
+  const charts = keyOfFiles(Object.fromEntries(files.map((name) => [name, fromRoot(name)])));
+  return contentKey({ charts, image: operatorImage().tag });
+}
+
+/** Whether the release has this key, its CRDs are there, and a pod of it is available. */
+async function runsRelease(cluster: Cluster, key: string): Promise<boolean> {
+  const read = async (objects: readonly string[], path: string): Promise<string> => {
+    const args = ["get", ...objects, "--ignore-not-found", "-o", `jsonpath={${path}}`];
+    return await inOwnNamespace(cluster, args);
+  };
+  if ((await read(RELEASE, `.items[*].metadata.annotations.${KEY}`)) !== key) return false;
+  const [plurals, available] = await Promise.all([
+    read(["crd", ...CRDS.map((plural) => `${plural}.timecoin.dev`)], "..spec.names.plural"),
+    read(["deployment", "timecoin-operator"], ".status.availableReplicas"),
+  ]);
+  return plurals === CRDS.join(" ") && Number(available) > 0;
+}
+
+async function inOwnNamespace(cluster: Cluster, args: readonly string[]): Promise<string> {
+  const all = ["--namespace", OPERATOR_NAMESPACE, ...args];
+  return (await kubectl(cluster, all, { timeoutMs: 30_000 })).stdout;
+}
+
+/** Builds the image and brings it to the cluster's nodes. */
+async function provide(cluster: Cluster, { spec }: ProductImage): Promise<InstalledProduct> {
+  await cluster.buildImage(spec);
+  return splitImage(await cluster.loadImage(spec.image));
 }
 
 async function installChart(
@@ -91,9 +138,7 @@ async function forgetKilled(cluster: Cluster, release: string): Promise<void> {
   if (!cluster.isKind) return;
   const pending = "status in (pending-install,pending-upgrade,pending-rollback)";
   const records = ["secret", "-l", `owner=helm,name=${release},${pending}`];
-  await kubectl(cluster, ["--namespace", OPERATOR_NAMESPACE, "delete", ...records], {
-    timeoutMs: 30_000,
-  });
+  await inOwnNamespace(cluster, ["delete", ...records]);
 }
 
 function splitImage(name: string): InstalledProduct {

@@ -10,7 +10,7 @@ import { waitFor } from "../wait-for.ts";
 import { Faucet } from "./faucet.ts";
 import { KubeAccess } from "./kube-access.ts";
 import { NetworkHandle, RPC_PORT } from "./network-handle.ts";
-import { type InstalledProduct, installOperator } from "./operator-release.ts";
+import { ensureOperator, type InstalledProduct } from "./operator-release.ts";
 import { fromRoot } from "./product-images.ts";
 
 export const QUICKSTART_NAMESPACE = "timecoin";
@@ -42,7 +42,7 @@ export function quickstart(product: InstalledProduct, faucet: Faucet): Quickstar
 /** Starts the quickstart network, or finds it running, and shows that it works. */
 export async function startNetwork(cluster: Cluster, progress: Progress): Promise<void> {
   const kube = new KubeAccess(cluster, QUICKSTART_NAMESPACE);
-  const [product] = await Promise.all([installOperator(cluster, progress), kube.ensureNamespace()]);
+  const [product] = await Promise.all([ensureOperator(cluster, progress), kube.ensureNamespace()]);
   const name = "quickstart";
   const faucet = await Faucet.ensure(kube, name);
   const network = new NetworkHandle(kube, name);
