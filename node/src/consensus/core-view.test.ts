@@ -91,6 +91,8 @@ describe("the view on the core", () => {
           );
           const prevotes = counted.filter((vote) => vote.type === PREVOTE && vote.round === round);
           expect(core.nilPower(round)).toBe(prevotes.filter((v) => isNil(v.blockHash)).length);
+          const blocks = prevotes.map((v) => v.blockHash).filter((hash) => !isNil(hash));
+          expect(core.isSplit(round)).toBe(new Set(blocks.map((hash) => toHex(hash))).size > 1);
           expect(new Set(core.prevotersFor(round, blockHash))).toEqual(
             new Set(prevotes.filter(isFor).map(({ validatorIndex }) => validatorIndex)),
           );

@@ -73,19 +73,31 @@ describe("relayed votes", () => {
 });
 
 describe("a commit certificate in a mesh", () => {
-  /** Certificates that one of seven nodes sends per block, while so many others are linked and silent. */
-  function shownBeside(silent: number): number {
+  /**
+   * Certificates that one of seven nodes sends per block, while so many others are linked and silent. With `strayHash`
+   * they prevote that hash in each height.
+   */
+  function shownBeside(silent: number, strayHash?: Uint8Array): number {
     const network = started("mesh", 7);
     network.untilHeight(2);
-    for (const index of [5, 6].slice(0, silent)) {
+    const peers = [5, 6].slice(0, silent).map((index) => {
       network.at(index).crash();
-      network.loosePeer(index);
-    }
+      return { index, peer: network.loosePeer(index) };
+    });
     network.untilHeight(30);
     const shown = () =>
       network.at(0).metrics.value("p2p_messages_total", { direction: "out", type: "certificate" });
     const before = shown();
-    network.untilHeight(40);
+    for (let height = 31; height <= 40; height++) {
+      for (const { index, peer } of peers) {
+        if (strayHash === undefined) continue;
+        const stray = { type: PREVOTE, height, round: 0, blockHash: strayHash } as const;
+        const vote = network.voteOf(index, stray);
+        for (const node of network.nodes.toSpliced(index, 1))
+          peer.send(node, { type: "vote", vote });
+      }
+      network.untilHeight(height);
+    }
     // A round that fails now and then adds a few.
     return Math.floor((shown() - before) / 10);
   }
@@ -96,6 +108,12 @@ describe("a commit certificate in a mesh", () => {
 
   it("goes to everybody at once where every vote is needed", () => {
     expect(shownBeside(2)).toBe(6);
+  });
+
+  it("goes to everybody at once where a second block was prevoted, and not for a nil prevote", () => {
+    // Any prevote that differs makes a node show its polka to the six others, too.
+    expect(shownBeside(1, new Uint8Array(32))).toBe(6 + 1);
+    expect(shownBeside(1, new Uint8Array(32).fill(1))).toBeGreaterThanOrEqual(6 + 5);
   });
 });
 

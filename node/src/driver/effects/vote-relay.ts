@@ -9,7 +9,8 @@
 // it holds into its block.
 //
 // A commit certificate goes to validators that are not known to have decided. In a full mesh they decide from the votes
-// and say so in their next status, so this node waits for that first. It does not wait where only a bare quorum votes.
+// and say so in their next status, so this node waits for that first. It does not wait where only a bare quorum votes,
+// or where two blocks were prevoted.
 // While votes are relayed, a node that received the commit certificate does not pass it on: that would be n² messages
 // again. A validator that the leader left out learns our height from our status and fetches the block.
 
@@ -20,7 +21,7 @@ import { leaderOf } from "../../consensus/proposer.ts";
 import { isNil } from "../../consensus/tally.ts";
 import { quorumPower, totalPowerOf } from "../../crypto/certificate.ts";
 import type { Clock, Metrics, Timer } from "../../ports.ts";
-import { type Certificate, type Height, PREVOTE } from "../../types/chain.ts";
+import { type Certificate, type Height, PREVOTE, type Round } from "../../types/chain.ts";
 import type { Vote } from "../../types/consensus.ts";
 import { allToAllMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
@@ -50,6 +51,7 @@ export interface VoteRelayParts {
     | "nilPower"
     | "othersPower"
     | "faultyPower"
+    | "isSplit"
     | "polkaOf"
   >;
 }
@@ -157,7 +159,7 @@ export class VoteRelay {
     const waitMs = Math.max(OWN_DECISION_MS, allToAllMs(core.context.validators));
     const timer = clock.startTimer(waitMs, () => this.#showWaiting());
     this.#waiting = { certificate, timer };
-    if (isRelayed || !this.#isWholeMesh() || this.#needsEveryVote()) this.#showWaiting();
+    if (isRelayed || !this.#isWholeMesh() || this.#mayLeaveBehind(round)) this.#showWaiting();
   }
 
   #showWaiting(): void {
@@ -179,13 +181,15 @@ export class VoteRelay {
   }
 
   /**
-   * The others that voted are no quorum without this node. So one late precommit keeps a validator in this height,
-   * and the next round cannot end without it. A large set waits all the same: it may be overloaded (docs/adr/0045).
+   * Whether a validator may be kept in this height, although all links work. Where the others that voted are no quorum
+   * without this node, one late precommit keeps it. Where two blocks were prevoted, faulty validators may have shown
+   * it other precommits. A large set waits all the same: it may be overloaded (docs/adr/0045).
    */
-  #needsEveryVote(): boolean {
-    const { context, othersPower, faultyPower } = this.#parts.core;
-    if (faultyPower === 0 || context.validators.length > MESH_VALIDATORS) return false;
-    return othersPower < quorumPower(totalPowerOf(context.validators));
+  #mayLeaveBehind(round: Round): boolean {
+    const { core } = this.#parts;
+    const { validators } = core.context;
+    if (core.faultyPower === 0 || validators.length > MESH_VALIDATORS) return false;
+    return core.othersPower < quorumPower(totalPowerOf(validators)) || core.isSplit(round);
   }
 
   #isOn({ validators }: HeightContext): boolean {
