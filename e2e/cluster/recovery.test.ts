@@ -1,6 +1,7 @@
 // What docs/operations/recovery.md tells a person to do, run as it stands there on a network that has lost
 // just that. And what an edit or a deletion of a child comes to on a real API server.
 
+import { randomUUID } from "node:crypto";
 import { beforeAll, describe, expect, it } from "vitest";
 import { followGuide } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
@@ -64,6 +65,10 @@ describe("a network that loses parts of itself", () => {
     const ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name, uid }];
     await patch({ annotations: null, ownerReferences });
     expect(await isRefused()).toBe(true);
+    const other = { apiVersion: "timecoin.dev/v1alpha1", kind: "TimeCoinNetwork", name: "other" };
+    // No such network exists, so the garbage collector tries to delete the key.
+    await patch({ ownerReferences: [{ ...other, uid: randomUUID() }] });
+    expect(await isRefused()).toBe(true);
     await patch({ ownerReferences: null });
   });
 
@@ -108,6 +113,29 @@ describe("a network that loses parts of itself", () => {
     await network().waitForCondition("Accepted", "True", 60_000);
     await kubectl("delete", "pod/demo-val-1-0");
     await signsAgain("demo-val-1-0");
+  });
+
+  it("gets back a genesis that only its pods have", async () => {
+    const genesisOf = async () => (await fixture().kube.find("configmap", "demo-genesis"))?.data;
+    const pause = async (paused: boolean) => {
+      await kubectl("patch", "tcn", "demo", "--type=merge", "-p", `{"spec":{"paused":${paused}}}`);
+      await waitFor("the operator has seen it", WAIT_MS, async () => {
+        const { metadata, status } = (await network().object()) ?? {};
+        return status?.["observedGeneration"] === metadata?.generation
+          ? { done: undefined }
+          : { waiting: "it has not" };
+      });
+    };
+    const before = await genesisOf();
+    // An operator that is at work puts the genesis back by itself.
+    await pause(true);
+    await kubectl("delete", "configmap/demo-genesis");
+    await follow("The genesis", "val-0");
+    await pause(false);
+    expect(await genesisOf()).toEqual(before);
+    await kubectl("delete", "pod/demo-val-0-0");
+    await signsAgain("demo-val-0-0");
+    await network().waitForCondition("Ready", "True", WAIT_MS);
   });
 
   it("goes on after a validator has lost its claim for good", async () => {

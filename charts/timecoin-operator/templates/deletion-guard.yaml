@@ -26,7 +26,8 @@ spec:
     - name: isOfThisNetwork
       expression: >-
         oldObject.metadata.name.matches('^' + params.metadata.name + '-(val-[0-9]+-(keys|data)|treasury)$') &&
-        oldObject.metadata.?ownerReferences.orValue([]).all(o, o.kind != 'TimeCoinNetwork' || o.uid == params.metadata.uid)
+        oldObject.metadata.?ownerReferences.orValue([]).all(o,
+        o.kind != 'TimeCoinNetwork' || o.name != params.metadata.name || o.uid == params.metadata.uid)
     - name: isGoing
       expression: "has(params.metadata.deletionTimestamp) || has(namespaceObject.metadata.deletionTimestamp)"
   validations:

@@ -47,6 +47,9 @@ export const EDITS: readonly (readonly string[])[] = [
   patch("service/demo-rpc", { spec: { ports: [{ name: "rpc", port: 1, targetPort: 1 }] } }),
   label("service/demo-rpc", `${NETWORK_LABEL}=other`),
   patch("service/demo-p2p", { spec: { publishNotReadyAddresses: false } }),
+  patch("service/demo-p2p", {
+    spec: { type: "ExternalName", externalName: "example.com", clusterIP: null, clusterIPs: null },
+  }),
   patch("service/demo-p2p", { metadata: { ownerReferences: null } }),
   patch("pdb/demo-validators", { spec: { minAvailable: 0 } }),
   patch("pdb/demo-validators", { spec: { unhealthyPodEvictionPolicy: "IfHealthyBudget" } }),

@@ -62,12 +62,12 @@ const nameOf = ({ member }: MemberFacts): string => member.name;
 /** A pod that is not ready and has not answered for so long counts no more. Ready tells of it after as long. */
 const SILENT_UNREADY_MS = 30_000;
 
+/** The member's last answer, while it still says whether the member signs. */
+export const signingAnswer = (facts: Facts, member: MemberFacts) =>
+  validAnswer(facts, member, member.pod?.ready === false ? SILENT_UNREADY_MS : STALE_MS);
+
 function signs(facts: Facts, member: MemberFacts): boolean {
-  const answer = validAnswer(
-    facts,
-    member,
-    member.pod?.ready === false ? SILENT_UNREADY_MS : STALE_MS,
-  );
+  const answer = signingAnswer(facts, member);
   if (answer?.signedAgeMs === undefined || answer.isStateLost) return false;
   return answer.signedAgeMs <= STALE_MS;
 }

@@ -26,6 +26,7 @@ import {
   driftOf,
   FIELD_MANAGER,
   formerManagersOf,
+  hasEditor,
   hasLostIntent,
   isApplied,
   withoutEdit,
@@ -166,8 +167,8 @@ async function applyOne(
     try {
       await http.apply(KINDS[kind], sent, options);
     } catch (error) {
-      if (live === undefined || !hasDrifted || !isInvalid(error)) throw error;
-      await http.mergePatch(ref, withoutEdit(sent, live, drift));
+      if (live === undefined || !(hasDrifted || hasEditor(lost)) || !isInvalid(error)) throw error;
+      await http.mergePatch(ref, withoutEdit(sent, live, lost));
       await http.apply(KINDS[kind], sent, options);
     }
     await retireManagers(http, sent, live);

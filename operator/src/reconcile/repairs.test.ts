@@ -58,6 +58,7 @@ describe("an edit of a child", () => {
       { spec: { minAvailable: null, maxUnavailable: 4 } },
     ],
     ["StatefulSet", "demo-val-1", "spec.ordinals", { spec: { ordinals: { start: 1 } } }],
+    ["Service", "demo-p2p", "spec.type", { spec: { type: "ExternalName", externalName: "a.b" } }],
     ["NetworkPolicy", "demo-node", "spec.ingress", { spec: { ingress: [] } }],
     ["NetworkPolicy", "demo-node", "spec.policyTypes", { spec: { policyTypes: ["Egress"] } }],
     [
@@ -107,11 +108,15 @@ describe("an edit of a child", () => {
     expect(await bench.pass()).toBe(0);
   });
 
-  it("that adds a field which the server refuses beside ours is undone as a whole", async () => {
+  it.each([
+    ["under the same spec", {}],
+    ["and a new spec follows", { expose: { rpc: { annotations: { team: "chain" } } } }],
+  ])("that adds a field which the server refuses beside ours is undone, %s", async (_, change) => {
     const specOf = () => bench.object("Service", "demo-rpc")?.spec;
     const before = specOf();
     const spec = { type: "LoadBalancer", loadBalancerSourceRanges: ["10.0.0.0/8"] };
     await edit("Service", "demo-rpc", { spec });
+    bench.applyNetwork({ spec: change });
     bench.fake.admission = ({ kind }) =>
       kind === "Service" && specOf()?.["loadBalancerSourceRanges"] !== undefined
         ? "spec.LoadBalancerSourceRanges: may only be used when type is LoadBalancer"
@@ -132,6 +137,15 @@ describe("an edit of a child", () => {
     expect(bench.condition("Accepted").status).toBe("True");
     await bench.converge();
     expect(strategyOf()).toEqual({ type: "OnDelete" });
+  });
+
+  it("is not what a new field of the spec is: that is tried first", async () => {
+    bench.fake.admission = ({ kind }) => (kind === "StatefulSet" ? "no selectors" : undefined);
+    const template = { scheduling: { nodeSelector: { disk: "fast" } } };
+    bench.applyNetwork({ spec: { template, fullNodes: [{ name: "rpc", replicas: 1 }] } });
+    await bench.pass();
+    expect(bench.condition("Accepted").message).toContain("no selectors");
+    expect(bench.object("Secret", "demo-rpc-0-keys")).toBeUndefined();
   });
 
   it("that adds what the operator does not have stays, and costs nothing", async () => {
@@ -254,6 +268,13 @@ describe("a pod whose labels somebody edits", () => {
       expect.stringContaining(`put back Pod ${POD}: metadata.labels.${label}`),
     );
     expect(bench.condition("Ready").status).toBe("True");
+  });
+
+  it("gets them back during a suspension, so that its StatefulSet can stop it", async () => {
+    await edit("Pod", POD, labels(null));
+    bench.applyNetwork({ spec: { suspend: true } });
+    for (let i = 0; i < 3; i++) await bench.pass();
+    expect(labelsOf()).toHaveProperty(["timecoin.dev/network"], "demo");
   });
 
   it("is left alone where it is a stranger's pod of that name", async () => {

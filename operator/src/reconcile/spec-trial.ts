@@ -8,7 +8,6 @@
 import { LRUCache } from "lru-cache";
 import type { Manifest } from "../api/manifest.ts";
 import { intentHash, intentOf } from "../desired/intent-hash.ts";
-import { MEMBER_LABEL } from "../desired/labels.ts";
 import { templateOf } from "../desired/member-template.ts";
 import { podOf, specimensOf } from "../desired/specimen.ts";
 import { TerminalError } from "../kube/controller.ts";
@@ -19,7 +18,7 @@ import type { Facts, MemberFacts } from "../plan/facts.ts";
 import { isUnbegun, isUnmade } from "../plan/spec-checks.ts";
 import { refuseStranger } from "./apply.ts";
 import { type Attempts, isRefusal, wordsOf } from "./attempts.ts";
-import { FIELD_MANAGER } from "./drift/drift.ts";
+import { driftOf, FIELD_MANAGER, hasEditor } from "./drift/drift.ts";
 import { contextOf, type Gathered, type GatherServices } from "./gather/gather.ts";
 import { QuotaTrial } from "./gather/quota-trial.ts";
 import type { WatchedKind } from "./stores.ts";
@@ -60,7 +59,7 @@ export class SpecTrial {
       await this.#findNewClasses(gathered);
       if (manifests.length === 0 || this.#taken.get(uid) === intent) return undefined;
       const act = { what: `dry run for network ${gathered.key}`, intent };
-      await this.#options.attempts.run(act, () => this.#try(facts, manifests));
+      await this.#options.attempts.run(act, () => this.#try(gathered, manifests));
       // A pod that is missing is asked about until it is there: a quota fills up at any time.
       if (manifests.length > 1) this.#taken.set(uid, intent);
       return undefined;
@@ -82,7 +81,8 @@ export class SpecTrial {
     }
   }
 
-  async #try(facts: Facts, manifests: readonly Manifest[]): Promise<void> {
+  async #try(gathered: Gathered, manifests: readonly Manifest[]): Promise<void> {
+    const { facts } = gathered;
     const { uid } = facts.network;
     const isReplacing = !isUnbegun(facts) && manifests.length > 1;
     const questions: readonly Question[] = isUnbegun(facts) ? [...manifests, QUOTAS] : manifests;
@@ -92,7 +92,7 @@ export class SpecTrial {
       this.#asked.set(uid, placeOf(question));
       if (question === QUOTAS) await this.#quotas.findRoom(facts);
       else if (question.kind === "Pod") await this.#askForPod(question, isReplacing);
-      else if (!hasDrifted(facts, question)) {
+      else if (!isEdited(gathered, question)) {
         await this.#findClass(question.spec?.["storageClassName"]);
         // First: what the server says of a stranger's object and ours in one would mislead.
         await refuseStranger(this.#options.http, question);
@@ -144,13 +144,12 @@ export class SpecTrial {
 
 type Question = Manifest | typeof QUOTAS;
 
-/** A dry run of a StatefulSet that somebody has changed may fail on what they added. That says nothing of the spec. */
-const hasDrifted = ({ members }: Facts, { kind, metadata }: Manifest): boolean =>
-  kind === "StatefulSet" &&
-  members.some(
-    ({ member, workload }) =>
-      member.name === metadata.labels?.[MEMBER_LABEL] && workload?.intent === "",
-  );
+/** A dry run of a StatefulSet that somebody has edited may fail on what they added. That says nothing of the spec. */
+function isEdited({ live }: Gathered, manifest: Manifest): boolean {
+  const statefulSet = live.statefulSets.get(manifest.metadata.name);
+  if (manifest.kind !== "StatefulSet" || statefulSet === undefined) return false;
+  return hasEditor(driftOf(manifest, statefulSet));
+}
 
 const placeOf = (question: Question): string =>
   question === QUOTAS ? question : `${question.kind} ${question.metadata.name}`;

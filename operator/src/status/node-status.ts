@@ -11,7 +11,7 @@ import {
   STALE_MS,
   type Standing,
 } from "../plan/facts.ts";
-import { type Health, validAnswer } from "../plan/health.ts";
+import { type Health, signingAnswer } from "../plan/health.ts";
 
 /** Reason of a member that waits for a person. */
 export const HALTED = "Halted";
@@ -95,7 +95,7 @@ function signingVerdict(facts: Facts, subject: MemberFacts, health: Health): Ver
   }
   const stopped = stoppedVerdict(facts, subject);
   if (stopped !== undefined) return { ...stopped, reason: "NotSigning" };
-  const answer = validAnswer(facts, subject, STALE_MS);
+  const answer = signingAnswer(facts, subject);
   if (answer === undefined) {
     return { status: "Unknown", reason: "Unanswered", message: "the member does not answer" };
   }

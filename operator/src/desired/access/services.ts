@@ -11,6 +11,7 @@ import { portsOf } from "../ports.ts";
 export function p2pService(context: BuildContext): Manifest {
   const { p2p } = portsOf(context.network.spec.chain.profile);
   return service(context, p2pServiceName(context.network.name), {
+    type: "ClusterIP",
     clusterIP: "None",
     publishNotReadyAddresses: true,
     ports: [{ name: "p2p", port: p2p, targetPort: "p2p", protocol: "TCP" }],

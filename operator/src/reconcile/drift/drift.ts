@@ -44,6 +44,10 @@ export function driftAt(live: KubeObject, fields: readonly string[]): Drift {
   return { field: fieldOf(path), manager: managerOf(path, entries) };
 }
 
+/** Whether somebody else has one of the fields. A field that is new in the intent has no manager yet. */
+export const hasEditor = (drift: readonly Drift[]): boolean =>
+  drift.some(({ manager }) => manager !== undefined);
+
 /**
  * The merge patch for an edit that an apply cannot undo, because the API server refuses our fields beside the
  * editor's. Examples: a Service with a renumbered port would have two ports of one name, and only a LoadBalancer may

@@ -8,7 +8,7 @@ import {
   memberSelector,
   roleSelector,
 } from "../../desired/labels.ts";
-import { claimName, podName } from "../../desired/names.ts";
+import { claimName, podName, workloadName } from "../../desired/names.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import type { MemberFacts } from "../../plan/facts.ts";
@@ -19,6 +19,8 @@ import { readIfThere } from "../read-if-there.ts";
 import type { NetworkObject, ReconcileServices } from "../services.ts";
 import { isPodless } from "../spec-trial.ts";
 import { driftAt } from "./drift.ts";
+
+const STOPPED_MS = 600_000;
 
 export async function keepPodLabels(
   services: ReconcileServices,
@@ -52,22 +54,29 @@ export async function keepPodLabels(
 
 /**
  * The pod that the stores do not have, as they know pods by their labels. It is asked for by name, once in half a
- * minute. A pod of that name which does not mount the member's claim is a stranger's.
+ * minute. Where the member is stopped on purpose, it is asked for at the stop and then seldom. A pod of that name
+ * which does not mount the member's claim is a stranger's.
  */
 async function unlistedPod(
   { http, pace }: ReconcileServices,
-  { key, facts }: Gathered,
+  { facts, live }: Gathered,
   subject: MemberFacts,
 ): Promise<KubeObject | undefined> {
   const { name: network, namespace } = facts.network;
   const member = subject.member.name;
-  const search = `search for the pod of ${key} ${member}`;
-  if (!isPodless(facts, subject) || !pace.isDue(search)) return undefined;
+  const statefulSet = live.statefulSets.get(workloadName(network, member));
+  const search = `pod of ${statefulSet?.metadata.uid}/${statefulSet?.metadata.generation}`;
+  const isDue =
+    statefulSet?.spec?.["replicas"] === 0
+      ? pace.isDue(search, STOPPED_MS)
+      : isPodless(facts, subject) && pace.isDue(search);
+  if (!isDue) return undefined;
   const ref = { kind: KINDS.Pod, namespace, name: podName(network, member) };
   const pod = await readIfThere(http, ref);
-  pace.note(search);
-  const claims = listIn(pod?.spec ?? {}, "volumes").map((volume) =>
+  const claims = listIn(pod?.spec, "volumes").map((volume) =>
     textIn(objectIn(volume, "persistentVolumeClaim"), "claimName"),
   );
-  return claims.includes(claimName(network, member)) ? pod : undefined;
+  if (claims.includes(claimName(network, member))) return pod;
+  pace.note(search);
+  return undefined;
 }

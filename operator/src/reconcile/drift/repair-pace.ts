@@ -19,9 +19,9 @@ export class RepairPace {
   }
 
   /** Whether the object may be repaired now. */
-  isDue(uid: string): boolean {
+  isDue(uid: string, pauseMs = PAUSE_MS): boolean {
     const repairedMs = this.#repaired.get(uid) ?? Number.NEGATIVE_INFINITY;
-    return this.#clock.monotonicMs() - repairedMs >= PAUSE_MS;
+    return this.#clock.monotonicMs() - repairedMs >= pauseMs;
   }
 
   /** It is repaired. A repair that fails is not noted: attempts.ts paces it, and its failure is told by every pass. */

@@ -39,10 +39,11 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 96dced4003a8097e592eda8132b1ce6aabf10fb0aa4f28e29b1532a3eff57cd0
+    timecoin.dev/intent: 6ce90f2737b0774141da6655cd66bc285823b1360fcbe2fcaf4cef3d83bd3f7c
 spec:
   selector:
     timecoin.dev/network: main
+  type: ClusterIP
   clusterIP: None
   publishNotReadyAddresses: true
   ports:

@@ -39,10 +39,11 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: df8fdc23d6f8c69e1fce63ed6fe95de7169d1ac17f20502e4683f7980b5c4b93
+    timecoin.dev/intent: 2ae31984c0c80c99a5c98839fa9d7ccd96d72f497f5e59ef570f0f1995806a3c
 spec:
   selector:
     timecoin.dev/network: shaped
+  type: ClusterIP
   clusterIP: None
   publishNotReadyAddresses: true
   ports:

@@ -39,10 +39,11 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: fadc5d79026f313fbe7fe6c1b0594f9e87f67ae6e4227f9d0e0f777567752aba
+    timecoin.dev/intent: ede1be9a7316cf082ed62491483cba4ed7ad89a268a821763bcf0b73ec192fd1
 spec:
   selector:
     timecoin.dev/network: quickstart
+  type: ClusterIP
   clusterIP: None
   publishNotReadyAddresses: true
   ports:

@@ -39,10 +39,11 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 612322bfe62bfec80ac22ddae8c28142b8614e3d71ff3ee4347cc5c49a33c7ec
+    timecoin.dev/intent: f9cb090af4839350397026c1338d1bed65b24c82a03a9928605698d6f4fc59f2
 spec:
   selector:
     timecoin.dev/network: solo
+  type: ClusterIP
   clusterIP: None
   publishNotReadyAddresses: true
   ports:
