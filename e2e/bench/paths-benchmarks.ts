@@ -1,6 +1,6 @@
 // start.paths: `npm start` where the engine pulls official images, by a user without Go and without rights.
 // This machine's images from packages stand in for the official ones, in a registry on loopback.
-// start.mishaps: the same with an unusual engine and an impatient user.
+// start.mishaps: the same with an unusual engine and an impatient user. start.obstacles: with what is in the way.
 
 import { join } from "node:path";
 import { ensurePrograms } from "../tools/cluster/packages/components.ts";
@@ -113,6 +113,48 @@ const measureMishaps = (say: Say): Promise<Measurement> =>
     return { figure, pass: true, detail: "the last two starts ran at once, and both ended well" };
   });
 
+/** Runs a start that must fail with this code and a next step. */
+async function refusedStart(machine: NewcomerMachine, say: Say, code: string): Promise<void> {
+  const { stdout } = await machine.newcomer("! npm start 2>&1", LIMIT_MS);
+  const told = new RegExp(`^error ${code}: .*?^next: .*?$`, "ms").exec(stdout);
+  if (told === null) throw new Error(`no ${code} with a next step in:\n${stdout}`);
+  say(told[0]);
+}
+
+const OLD_TOOLS = `for tool in ${TOOLS.join(" ")}; do
+  printf '#!/bin/sh\\necho v0.11.0\\n' > /usr/local/bin/$tool && chmod +x /usr/local/bin/$tool
+done`;
+const CACHE = "/home/node/.cache/timecoin";
+const CONTROL_PLANE = "timecoin-control-plane";
+
+const measureObstacles = (say: Say): Promise<Measurement> =>
+  onMachine("overlay2", async (machine, checkOut) => {
+    await checkOut();
+    await machine.root(OLD_TOOLS);
+
+    await machine.newcomer(`mkdir -p ${CACHE}`);
+    await machine.root(`mount -t tmpfs -o size=4m,mode=777 full ${CACHE}`);
+    await refusedStart(machine, say, "DISK_FULL");
+    await machine.root(`mount -o remount,size=1g ${CACHE}`);
+
+    const foreign = "--name theirs --label io.x-k8s.kind.cluster=timecoin node:24-trixie-slim";
+    await machine.newcomer(`docker create ${foreign}`);
+    await refusedStart(machine, say, "CLUSTER_NAME_TAKEN");
+    // This fails where the start has removed it.
+    await machine.newcomer("docker rm theirs");
+    await start(machine, say);
+
+    const address = (await machine.newcomer(`docker port ${CONTROL_PLANE} 6443`)).stdout.trim();
+    await machine.newcomer(`docker stop ${CONTROL_PLANE}`);
+    await machine.root(`busybox httpd -p ${address} -h /tmp`);
+    await refusedStart(machine, say, "CLUSTER_PORT_TAKEN");
+    await machine.root(`kill $(pgrep -xf 'busybox httpd -p ${address} -h /tmp')`);
+    await start(machine, say);
+    const detail =
+      "each was told with its code and a next step, and the start after that step worked";
+    return { figure: "a final payment after 3 refusals", pass: true, detail };
+  });
+
 export const PATHS_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "start.paths",
@@ -125,5 +167,11 @@ export const PATHS_BENCHMARKS: readonly Benchmark[] = [
     bar: "a final payment",
     what: "the same with the containerd store, another builder, Ctrl-C in each step, and two starts at once",
     measure: measureMishaps,
+  },
+  {
+    name: "start.obstacles",
+    bar: "a final payment",
+    what: "the same with old tools on PATH, a full disk, a stranger's kind cluster, and a port that is taken",
+    measure: measureObstacles,
   },
 ];

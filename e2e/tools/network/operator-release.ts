@@ -42,7 +42,8 @@ export async function installOperator(
 
 /**
  * As `installOperator`, but Helm is not called where this very operator runs already: that takes 4 s of a second
- * start. The key of charts and image stands on Helm's record of the release, so any later upgrade drops it.
+ * start. The key of charts and image stands on Helm's newest record of each release. Any later upgrade makes a
+ * record without it, also one that fails.
  */
 export async function ensureOperator(
   cluster: Cluster,
@@ -54,32 +55,54 @@ export async function ensureOperator(
     return await provide(cluster, nodeImage());
   }
   const product = await installOperator(cluster, progress);
-  await inOwnNamespace(cluster, ["annotate", ...RELEASE, "--overwrite", `${KEY}=${key}`]);
+  await inOwnNamespace(cluster, [
+    "annotate",
+    "secret",
+    "-l",
+    `${RECORDS},status=deployed`,
+    "--overwrite",
+    `${KEY}=${key}`,
+  ]);
   return product;
 }
 
 const KEY = "timecoin-release-key";
-const RELEASE = ["secret", "-l", "owner=helm,name=timecoin-operator,status=deployed"];
+const CHARTS = ["timecoin-crds", "timecoin-operator"];
+const RECORDS = `owner=helm,name in (${CHARTS.join(",")})`;
 const CRDS = ["timecoinnetworks", "timecoinnodes", "timecoinchaos"];
 
 function releaseKey(): string {
-  const files = inputFiles(fromRoot(), ["charts/timecoin-crds", "charts/timecoin-operator"]);
+  const files = inputFiles(
+    fromRoot(),
+    CHARTS.map((chart) => `charts/${chart}`),
+  );
   const charts = keyOfFiles(Object.fromEntries(files.map((name) => [name, fromRoot(name)])));
   return contentKey({ charts, image: operatorImage().tag });
 }
 
-/** Whether the release has this key, its CRDs are there, and a pod of it is available. */
+/** Whether both releases have this key, the CRDs are there, and a pod of the operator is available. */
 async function runsRelease(cluster: Cluster, key: string): Promise<boolean> {
   const read = async (objects: readonly string[], path: string): Promise<string> => {
-    const args = ["get", ...objects, "--ignore-not-found", "-o", `jsonpath={${path}}`];
+    const args = ["get", ...objects, "--ignore-not-found", "-o", `jsonpath=${path}`];
     return await inOwnNamespace(cluster, args);
   };
-  if ((await read(RELEASE, `.items[*].metadata.annotations.${KEY}`)) !== key) return false;
+  const fields = `{.metadata.labels.name} {.metadata.labels.version} {.metadata.annotations.${KEY}}`;
+  const records = await read(["secret", "-l", RECORDS], `{range .items[*]}${fields};{end}`);
+  if (!CHARTS.every((chart) => newestKey(records, chart) === key)) return false;
   const [plurals, available] = await Promise.all([
-    read(["crd", ...CRDS.map((plural) => `${plural}.timecoin.dev`)], "..spec.names.plural"),
-    read(["deployment", "timecoin-operator"], ".status.availableReplicas"),
+    read(["crd", ...CRDS.map((plural) => `${plural}.timecoin.dev`)], "{..spec.names.plural}"),
+    read(["deployment", "timecoin-operator"], "{.status.availableReplicas}"),
   ]);
   return plurals === CRDS.join(" ") && Number(available) > 0;
+}
+
+/** The key on the newest record of a release. `records` is a list of "RELEASE VERSION KEY;". */
+export function newestKey(records: string, release: string): string | undefined {
+  return records
+    .split(";")
+    .map((record) => record.split(" "))
+    .filter(([name]) => name === release)
+    .toSorted((a, b) => Number(b[1]) - Number(a[1]))[0]?.[2];
 }
 
 async function inOwnNamespace(cluster: Cluster, args: readonly string[]): Promise<string> {
