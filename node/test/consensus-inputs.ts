@@ -1,7 +1,6 @@
 // Random inputs for one validator of four at one height, with unchecked signatures: for properties of step().
 
 import * as fc from "fast-check";
-import { toHex } from "../src/codec/hex.ts";
 import type { ConsensusParams, Input } from "../src/consensus/api.ts";
 import { leaderOf } from "../src/consensus/proposer.ts";
 import { groupVotes } from "../src/consensus/round-certificate.ts";
@@ -104,7 +103,7 @@ const proposal = fc
     const proposerIndex = leaderOf(context, at);
     const body = { height: HEIGHT, round: at, validRound: -1, blockHash, proposerIndex };
     const message = { proposal: { ...PROPOSAL, ...body }, block, polc: undefined };
-    return { type: "proposal", message, blockHash: toHex(blockHash), valid };
+    return { type: "proposal", message, valid };
   });
 const timeout = fc
   .record({

@@ -4,7 +4,6 @@
 // its validRound, where a re-proposal is the first).
 
 import { ZERO_HASH } from "../../src/codec/bytes.ts";
-import { toHex } from "../../src/codec/hex.ts";
 import type { ConsensusParams, Input, Step } from "../../src/consensus/api.ts";
 import { leaderOf } from "../../src/consensus/proposer.ts";
 import { groupVotes } from "../../src/consensus/round-certificate.ts";
@@ -94,7 +93,7 @@ function inputsOf(scene: Scene, line: Line): readonly Input[] {
       return [proposal(scene, line)];
     case "built": {
       const block = blockOf(scene, wordAt(line, 2), numberAt(line, 1));
-      const blockHash = toHex(hashOf(wordAt(line, 2)));
+      const blockHash = hashOf(wordAt(line, 2));
       return [{ type: "blockBuilt", round: numberAt(line, 1), block, blockHash }];
     }
     case "prevote":
@@ -107,7 +106,7 @@ function inputsOf(scene: Scene, line: Line): readonly Input[] {
     case "certified": {
       const block = blockOf(scene, wordAt(line, 3), numberAt(line, 2));
       const certified = { block, certificate: certificate(scene, line) };
-      return [{ type: "certifiedBlock", certified, blockHash: toHex(hashOf(wordAt(line, 3))) }];
+      return [{ type: "certifiedBlock", certified, blockHash: hashOf(wordAt(line, 3)) }];
     }
     default:
       throw new Error(`a scenario knows no "${command ?? ""}"`);
@@ -156,7 +155,7 @@ function proposal(scene: Scene, line: Line): Input {
         : certificateBy(scene, { type: 1, round: validRound, blockHash, signers }),
   };
   const valid = !line.words.includes("invalid");
-  return { type: "proposal", message, blockHash: toHex(blockHash), valid };
+  return { type: "proposal", message, valid };
 }
 
 function votes(scene: Scene, line: Line): readonly Input[] {

@@ -43,10 +43,10 @@ export function showEffect(effect: Effect): string {
       return `build block for round ${effect.round}`;
     case "signProposal": {
       const polc = effect.polc === undefined ? "" : ` with ${showCertificate(effect.polc)}`;
-      return `sign proposal of round ${effect.round}: ${nameOf(fromHex(effect.blockHash))}${polc}`;
+      return `sign proposal of round ${effect.round}: ${nameOf(effect.blockHash)}${polc}`;
     }
     case "signVote": {
-      const name = effect.blockHash === undefined ? "nil" : nameOf(fromHex(effect.blockHash));
+      const name = effect.blockHash === undefined ? "nil" : nameOf(effect.blockHash);
       return `sign ${effect.voteType === 1 ? "prevote" : "precommit"} of round ${effect.round}: ${name}`;
     }
     case "startTimeout":
@@ -60,11 +60,11 @@ export function showEffect(effect: Effect): string {
     case "rebroadcast":
       return showRebroadcast(effect);
     case "fetchBlock":
-      return `fetch block ${nameOf(fromHex(effect.blockHash))}`;
+      return `fetch block ${nameOf(effect.blockHash)}`;
     case "fetchProposal":
-      return `fetch proposal of ${nameOf(fromHex(effect.blockHash))}, prevoted in round ${effect.round}`;
+      return `fetch proposal of ${nameOf(effect.blockHash)}, prevoted in round ${effect.round}`;
     case "decide":
-      return `DECIDE ${nameOf(fromHex(effect.blockHash))}: ${showCertificate(effect.certified.certificate)}`;
+      return `DECIDE ${nameOf(effect.blockHash)}: ${showCertificate(effect.certified.certificate)}`;
     case "evidence":
       return `evidence: ${effect.kind} of validator ${effect.validatorIndex}`;
     case "note": {

@@ -10,7 +10,6 @@ import type {
   Block,
   Certificate,
   CertifiedBlock,
-  HashHex,
   Height,
   Round,
   UnixMs,
@@ -69,7 +68,6 @@ export type Input =
   | {
       readonly type: "proposal";
       readonly message: ProposalMessage;
-      readonly blockHash: HashHex;
       readonly valid: boolean;
     }
   | { readonly type: "vote"; readonly vote: Vote }
@@ -81,14 +79,14 @@ export type Input =
   | {
       readonly type: "certifiedBlock";
       readonly certified: CertifiedBlock;
-      readonly blockHash: HashHex;
+      readonly blockHash: Uint8Array;
     }
   /** The answer to buildBlock: the driver's new block for this round. */
   | {
       readonly type: "blockBuilt";
       readonly round: Round;
       readonly block: Block;
-      readonly blockHash: HashHex;
+      readonly blockHash: Uint8Array;
     }
   | {
       readonly type: "timeout";
@@ -119,7 +117,7 @@ export type Effect =
       readonly round: Round;
       readonly validRound: number;
       readonly block: Block;
-      readonly blockHash: HashHex;
+      readonly blockHash: Uint8Array;
       readonly polc: Certificate | undefined;
     }
   /** Sign and broadcast a vote, then feed it back as an input. Nil where blockHash is undefined. */
@@ -128,7 +126,7 @@ export type Effect =
       readonly voteType: VoteType;
       readonly height: Height;
       readonly round: Round;
-      readonly blockHash: HashHex | undefined;
+      readonly blockHash: Uint8Array | undefined;
     }
   | {
       readonly type: "startTimeout";
@@ -160,7 +158,7 @@ export type Effect =
    */
   | { readonly type: "standsStill"; readonly height: Height; readonly round: Round }
   /** A commit certificate is held but not its block. */
-  | { readonly type: "fetchBlock"; readonly height: Height; readonly blockHash: HashHex }
+  | { readonly type: "fetchBlock"; readonly height: Height; readonly blockHash: Uint8Array }
   /**
    * A polka of `round` is known, but its block is not held: ask validators that signed it for a proposal
    * of the block. The answer comes back as a proposal.
@@ -169,10 +167,10 @@ export type Effect =
       readonly type: "fetchProposal";
       readonly height: Height;
       readonly round: Round;
-      readonly blockHash: HashHex;
+      readonly blockHash: Uint8Array;
     }
   /** Final: persist, apply, then enterHeight(height + 1). */
-  | { readonly type: "decide"; readonly certified: CertifiedBlock; readonly blockHash: HashHex }
+  | { readonly type: "decide"; readonly certified: CertifiedBlock; readonly blockHash: Uint8Array }
   | {
       readonly type: "evidence";
       readonly validatorIndex: number;

@@ -2,7 +2,6 @@
 // to all at once, as links relay nothing and a peer may never see these votes (docs/protocol.md#locks).
 // A block that is missing is asked for; after the decision the core is silent until enterHeight.
 
-import { toHex } from "../codec/hex.ts";
 import type { Certificate, CertifiedBlock } from "../types/chain.ts";
 import { invariant } from "../types/errors.ts";
 import type { Effect, Input } from "./api.ts";
@@ -25,7 +24,7 @@ export function tryDecide(state: ConsensusState, out: Effect[]): void {
   }
   const certificate = commitCertificate(state, commit);
   out.push({ type: "broadcastCertificate", certificate });
-  decide(state, { block: candidate.block, certificate }, candidate.hex, out);
+  decide(state, { block: candidate.block, certificate }, candidate.hash, out);
 }
 
 /** Asks the driver for the block of the commit, where one is known. */
@@ -33,7 +32,7 @@ export function askForBlock(state: ConsensusState, out: Effect[]): void {
   if (state.commit === undefined) return;
   state.fetchAsked = true;
   const { height } = state.context;
-  out.push({ type: "fetchBlock", height, blockHash: toHex(state.commit.hash) });
+  out.push({ type: "fetchBlock", height, blockHash: state.commit.hash });
 }
 
 /** All precommits held for the block, or the certificate received where those are no quorum. */
@@ -64,7 +63,7 @@ export function receiveCertifiedBlock(
 function decide(
   state: ConsensusState,
   certified: CertifiedBlock,
-  blockHash: string,
+  blockHash: Uint8Array,
   out: Effect[],
 ): void {
   state.changed = true;

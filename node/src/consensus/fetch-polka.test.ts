@@ -9,7 +9,6 @@ import { type ConsensusState, initialState, roundOf } from "./state.ts";
 
 const A = new Uint8Array(32).fill(0xaa);
 const B = new Uint8Array(32).fill(0xbb);
-const HEX_A = "aa".repeat(32);
 
 /** Validator 0 at height 3 in step prevote of `round`, with a polka for A in round 2. */
 function stateIn(round: number, changed: Partial<ConsensusState> = {}): ConsensusState {
@@ -29,7 +28,7 @@ function stateIn(round: number, changed: Partial<ConsensusState> = {}): Consensu
 }
 
 function hold(state: ConsensusState, hash: Uint8Array, valid: boolean): void {
-  state.candidates.push({ hash, hex: "", block: BLOCK, valid, round: 2 });
+  state.candidates.push({ hash, block: BLOCK, valid, round: 2 });
 }
 
 function asked(state: ConsensusState): readonly Effect[] {
@@ -38,7 +37,7 @@ function asked(state: ConsensusState): readonly Effect[] {
   return out;
 }
 
-const EFFECT = { type: "fetchProposal", height: 3, round: 2, blockHash: HEX_A };
+const EFFECT = { type: "fetchProposal", height: 3, round: 2, blockHash: A };
 
 describe("a polka whose block is not held", () => {
   it("is asked for once, and again after a rebroadcast", () => {

@@ -4,7 +4,6 @@
 // The answer is an ordinary proposal. Called by settle, after all other rules.
 
 import { equalBytes } from "../codec/bytes.ts";
-import { toHex } from "../codec/hex.ts";
 import type { Effect } from "./api.ts";
 import { type ConsensusState, candidateOf } from "./state.ts";
 
@@ -26,7 +25,7 @@ export function fetchPolka(state: ConsensusState, out: Effect[]): boolean {
   if (hash === undefined) return false;
   state.polkaAskedRound = polkaRound;
   const { height } = context;
-  out.push({ type: "fetchProposal", height, round: polkaRound, blockHash: toHex(hash) });
+  out.push({ type: "fetchProposal", height, round: polkaRound, blockHash: hash });
   return true;
 }
 

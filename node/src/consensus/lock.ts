@@ -3,6 +3,7 @@
 // highest known PoLC: what this node proposes when it leads. Both need the block held and valid.
 
 import { equalBytes } from "../codec/bytes.ts";
+import { toHex } from "../codec/hex.ts";
 import type { Certificate, Round } from "../types/chain.ts";
 import { invariant } from "../types/errors.ts";
 import type { Effect } from "./api.ts";
@@ -65,7 +66,7 @@ export function lockOnPolka(
   adoptPolka(state, round);
   state.lock = { round: round.round, hash: block.hash };
   const { height } = state.context;
-  out.push({ type: "note", name: "lock", height, round: round.round, reason: block.hex });
+  out.push({ type: "note", name: "lock", height, round: round.round, reason: toHex(block.hash) });
   return block;
 }
 

@@ -52,7 +52,7 @@ function proposeValid(state: ConsensusState, out: Effect[]): boolean {
     round,
     validRound,
     block: valid.block,
-    blockHash: valid.hex,
+    blockHash: valid.hash,
     polc: polcOf(state),
   });
   return true;

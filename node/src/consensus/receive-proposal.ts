@@ -122,7 +122,7 @@ function isOriginal(state: ConsensusState, proposal: Proposal, header: BlockHead
 }
 
 /** Keeps the block under its hash; a polka or a commit may have been waiting for it. */
-function holdBlock(state: ConsensusState, { message, blockHash, valid }: ProposalInput): void {
+function holdBlock(state: ConsensusState, { message, valid }: ProposalInput): void {
   const { proposal, block } = message;
   const known = candidateOf(state, proposal.blockHash);
   if (known !== undefined) {
@@ -131,7 +131,7 @@ function holdBlock(state: ConsensusState, { message, blockHash, valid }: Proposa
   }
   state.changed = true;
   const { blockHash: hash, round } = proposal;
-  state.candidates.push({ hash, hex: blockHash, block, valid, round });
+  state.candidates.push({ hash, block, valid, round });
   adoptWaitingPolka(state);
 }
 

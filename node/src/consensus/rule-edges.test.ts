@@ -4,7 +4,6 @@
 import { describe, expect, it } from "vitest";
 import { checkInvariants } from "../../test/consensus-invariants.ts";
 import { TEST_PARAMS } from "../../test/consensus-params.ts";
-import { toHex } from "../codec/hex.ts";
 import type { Block, Certificate, VoteType } from "../types/chain.ts";
 import { PRECOMMIT, PREVOTE } from "../types/chain.ts";
 import type { Vote } from "../types/consensus.ts";
@@ -73,7 +72,7 @@ function proposalOf(context: HeightContext, round: number, value: number): Input
   const blockHash = bytes(value);
   const header = { height: 1, round, validRound: -1, blockHash, proposerIndex: leader };
   const message = { proposal: { ...header, signature: SIGNATURE }, block, polc: undefined };
-  return { type: "proposal", message, blockHash: toHex(blockHash), valid: true };
+  return { type: "proposal", message, valid: true };
 }
 
 interface Played {
@@ -100,14 +99,14 @@ function play(context: HeightContext, inputs: readonly Input[], nowMs = NOW): Pl
 const voteInput = (vote: Vote): Input => ({ type: "vote", vote });
 
 describe("a block stamped ahead of a clock that was set back by an hour", () => {
-  const voted = (parentTimestampMs: number): readonly (string | undefined)[] => {
+  const voted = (parentTimestampMs: number): readonly (Uint8Array | undefined)[] => {
     const context = { ...contextOf(1, 1, 1, 1), parentTimestampMs };
     const { effects } = play(context, [proposalOf(context, 0, 9)], NOW - 3_600_000);
     return effects.flatMap((effect) => (effect.type === "signVote" ? [effect.blockHash] : []));
   };
 
   it("is prevoted where no leader could have stamped less", () => {
-    expect(voted(NOW - 1)).toEqual([toHex(bytes(9))]);
+    expect(voted(NOW - 1)).toEqual([bytes(9)]);
     expect(voted(NOW - 2)).toEqual([undefined]);
   });
 });

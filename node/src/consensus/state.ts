@@ -4,7 +4,7 @@
 
 import { equalBytes } from "../codec/bytes.ts";
 import { quorumPower, totalPowerOf } from "../crypto/certificate.ts";
-import type { Block, Certificate, HashHex, Round } from "../types/chain.ts";
+import type { Block, Certificate, Round } from "../types/chain.ts";
 import { PRECOMMIT, PREVOTE } from "../types/chain.ts";
 import type { ProposalMessage, RoundCertificate, Vote } from "../types/consensus.ts";
 import type { ConsensusParams, HeightContext, Step } from "./api.ts";
@@ -19,7 +19,6 @@ export const FUTURE_ROUNDS = 2;
 export interface Candidate {
   /** 32 bytes. */
   readonly hash: Uint8Array;
-  readonly hex: HashHex;
   readonly block: Block;
   readonly valid: boolean;
   /** The latest round that proposed it; decides how long it is kept. */

@@ -5,7 +5,6 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { checkInvariants } from "../../test/consensus-invariants.ts";
 import { TEST_PARAMS } from "../../test/consensus-params.ts";
-import { toHex } from "../codec/hex.ts";
 import type { Block, Certificate, VoteType } from "../types/chain.ts";
 import type { Vote } from "../types/consensus.ts";
 import type { Effect, HeightContext, Input, TimedInput } from "./api.ts";
@@ -87,7 +86,7 @@ function proposal(round: number, value: number, by = leaderOf(context(0), round)
     block: blockOf(round),
     polc: undefined,
   };
-  return { type: "proposal", message, blockHash: toHex(blockHash), valid: true };
+  return { type: "proposal", message, valid: true };
 }
 
 const timeout = (name: "newHeight" | "propose" | "prevote" | "precommit", round = 0): Input => ({
@@ -121,7 +120,7 @@ const inputs: fc.Arbitrary<Input> = fc.oneof(
     ),
   rounds.map((round): Input => {
     const block = blockOf(round);
-    return { type: "blockBuilt", round, block, blockHash: toHex(hashOf(1 + (round % 3))) };
+    return { type: "blockBuilt", round, block, blockHash: hashOf(1 + (round % 3)) };
   }),
 );
 
@@ -180,7 +179,7 @@ describe("step", () => {
   it("decides once and is silent until the next height", () => {
     const commit = certificate({ type: 2, blockHash: hashOf(5) });
     const certified = { block: blockOf(0), certificate: commit };
-    const blockHash = toHex(hashOf(5));
+    const blockHash = hashOf(5);
     const sync: Input = { type: "certifiedBlock", certified, blockHash };
     const effects = play([sync, sync, timeout("newHeight"), proposal(0, 1)]);
     expect(effects.map(({ type }) => type)).toEqual(["startTimeout", "decide"]);
@@ -208,7 +207,7 @@ describe("step", () => {
           block: blockOf(0),
           certificate: certificate({ type: 2, height: 2, blockHash: hashOf(1) }),
         },
-        blockHash: "",
+        blockHash: hashOf(1),
       },
     ];
     expect(play(strangers)).toHaveLength(1);
@@ -284,7 +283,7 @@ describe("step", () => {
         {
           type: "certifiedBlock",
           certified: { block: blockOf(0), certificate: certificate({ type: 2 }) },
-          blockHash: "",
+          blockHash: hashOf(1),
         },
       ],
     ],

@@ -33,12 +33,9 @@ export interface Tally {
   accused: Set<number> | undefined;
 }
 
-/** One slot for each validator. By pushes: packed arrays are read faster, and made faster while small. */
-export function slots<T>(count: number, value: T): T[] {
-  const made: T[] = [];
-  for (let i = 0; i < count; i++) made.push(value);
-  return made;
-}
+/** One slot for each validator. */
+export const slots = <T>(count: number, value: T): T[] =>
+  Array.from({ length: count }, () => value);
 
 export function newTally(type: VoteType, validatorCount: number): Tally {
   return {

@@ -42,7 +42,7 @@ function cast(
 ): void {
   const { height, self } = state.context;
   if (self === undefined || ownVote(state, voteType, self) !== undefined) return;
-  out.push({ type: "signVote", voteType, height, round: state.round, blockHash: block?.hex });
+  out.push({ type: "signVote", voteType, height, round: state.round, blockHash: block?.hash });
 }
 
 /**

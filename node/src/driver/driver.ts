@@ -6,10 +6,11 @@
 // A broken invariant or a disk error ends in onFatal: the process must stop; the WAL and the sign state
 // make the next start safe.
 
+import { toHex } from "../codec/hex.ts";
 import type { HeightContext } from "../consensus/api.ts";
 import type { CoreView } from "../consensus/core-view.ts";
 import type { Peer, Timer } from "../ports.ts";
-import type { CertifiedBlock, HashHex, Transaction } from "../types/chain.ts";
+import type { CertifiedBlock, Transaction } from "../types/chain.ts";
 import type { Result } from "../types/errors.ts";
 import type { DecidedBlock } from "./chain/block-run.ts";
 import { CommitMeter } from "./chain/measure-commit.ts";
@@ -221,7 +222,7 @@ export class Driver {
     this.#loop.feed({ type: "timeout", ...timeout });
   }
 
-  #decide(certified: CertifiedBlock, blockHash: HashHex): void {
+  #decide(certified: CertifiedBlock, blockHash: Uint8Array): void {
     const { chain, hold, clock, metrics, log } = this.#options;
     const { height } = certified.block.header;
     const startedAtMs = clock.monotonicMs();
@@ -232,7 +233,7 @@ export class Driver {
     this.#course.exchange.decided(certified, this.core.counted());
     this.#intake.compact.clear();
     const isBrought = this.#catchUp.brought(height);
-    const blocks = this.#catchUp.withFollowers(chain.decided(certified, blockHash));
+    const blocks = this.#catchUp.withFollowers(chain.decided(certified, toHex(blockHash)));
     // What this node's key signed is looked for before the blocks are here for good: a start looks no more.
     for (const block of blocks) this.#watches.past.decided(block);
     this.#course.pace.decided(blocks.length > 1);

@@ -5,7 +5,7 @@ import { decodeFrame } from "../codec/frames.ts";
 import type { Input } from "../consensus/api.ts";
 import type { CoreView } from "../consensus/core-view.ts";
 import type { Clock } from "../ports.ts";
-import type { CertifiedBlock, HashHex } from "../types/chain.ts";
+import type { CertifiedBlock } from "../types/chain.ts";
 import type { Divergence } from "../types/divergence.ts";
 import type { ForkFound } from "../types/fork.ts";
 import { CoreLoop } from "./core/core-loop.ts";
@@ -60,7 +60,7 @@ export interface DriverCalls {
   readonly guard: (work: () => void) => void;
   readonly timeout: (fired: FiredTimeout) => void;
   readonly written: Written;
-  readonly decide: (certified: CertifiedBlock, blockHash: HashHex) => void;
+  readonly decide: (certified: CertifiedBlock, blockHash: Uint8Array) => void;
   /** A peer has said where it is. */
   readonly compared: () => void;
 }

@@ -75,7 +75,7 @@ export const VOTING_BUGS: readonly PlantedBug[] = [
       "  if (block === undefined) return false;\n  castPrecommit(state, block, out);",
       `  const polka = round.prevotes.quorum;
   if (block === undefined && (polka === undefined || polka.nil)) return false;
-  castPrecommit(state, block ?? { hex: Buffer.from(polka.hash).toString("hex") }, out);`,
+  castPrecommit(state, block ?? { hash: polka.hash }, out);`,
     ),
   ),
   bug(

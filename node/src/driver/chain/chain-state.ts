@@ -203,7 +203,7 @@ export class ChainState {
     round: Round,
     nowMs: UnixMs,
     offered: Pick<BlockDraft, "candidates" | "evidence">,
-  ): { block: Block; blockHash: HashHex; refused: readonly Uint8Array[] } {
+  ): { block: Block; blockHash: Uint8Array; refused: readonly Uint8Array[] } {
     const proposer = this.#options.self;
     invariant(proposer !== undefined, "only a validator builds a block");
     const built = buildBlock(
@@ -218,8 +218,8 @@ export class ChainState {
       },
       this.#options.rules,
     );
-    const blockHash = toHex(built.applied.blockHash);
-    this.#judged.set(blockHash, built.applied);
+    const { blockHash } = built.applied;
+    this.#judged.set(toHex(blockHash), built.applied);
     return { block: built.block, blockHash, refused: built.refused };
   }
 

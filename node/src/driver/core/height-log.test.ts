@@ -7,7 +7,6 @@ import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
 import { BLOCK, CERTIFICATE, PROPOSAL, VOTE } from "../../../test/sample-messages.ts";
 import { encodeBlock } from "../../codec/chain.ts";
-import { toHex } from "../../codec/hex.ts";
 import type { Effect, Input, TimedInput } from "../../consensus/api.ts";
 import { blockHashOf } from "../../crypto/ids.ts";
 import type { Block } from "../../types/chain.ts";
@@ -27,10 +26,10 @@ const proposal = fc
     const body = { ...PROPOSAL, height: HEIGHT, round, blockHash: hash };
     const polc = hasPolc ? CERTIFICATE : undefined;
     const message = { proposal: body, block: proposed, polc };
-    return { type: "proposal", message, blockHash: toHex(hash), valid };
+    return { type: "proposal", message, valid };
   });
 const built = fc.record({ block, round: fc.nat(9) }).map(({ block: made, round }): Input => {
-  return { type: "blockBuilt", round, block: made, blockHash: toHex(blockHashOf(made.header)) };
+  return { type: "blockBuilt", round, block: made, blockHash: blockHashOf(made.header) };
 });
 const other = fc.constantFrom<Input>(
   { type: "vote", vote: VOTE },
@@ -112,12 +111,11 @@ describe("the log of a height", () => {
     const large = { ...BLOCK, header: { ...BLOCK.header, height: HEIGHT }, transactions };
     const blockBytes = encodeBlock(large).length;
     const hash = blockHashOf(large.header);
-    const blockHash = toHex(hash);
-    log.append(timed({ type: "blockBuilt", round: 0, block: large, blockHash }));
+    log.append(timed({ type: "blockBuilt", round: 0, block: large, blockHash: hash }));
     for (let round = 0; round < 100; round++) {
       const body = { ...PROPOSAL, height: HEIGHT, round, blockHash: hash };
       const message = { proposal: body, block: large, polc: undefined };
-      log.append(timed({ type: "proposal", message, blockHash, valid: true }));
+      log.append(timed({ type: "proposal", message, valid: true }));
     }
     const records = wal.replay(HEIGHT);
     expect(records.length).toBe(101);
@@ -233,7 +231,7 @@ describe("a validator whose log of the height is full", () => {
     const hash = blockHashOf(first.header);
     const certificate = { ...CERTIFICATE, height: HEIGHT, blockHash: hash };
     const certified = { block: first, certificate };
-    loop.feed({ type: "certifiedBlock", certified, blockHash: toHex(hash) });
+    loop.feed({ type: "certifiedBlock", certified, blockHash: hash });
     expect(typesOf(performed).at(-1)).toBe("decide");
     enter(HEIGHT + 1);
     expect(loop.refusal).toBeUndefined();

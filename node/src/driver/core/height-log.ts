@@ -7,6 +7,7 @@
 // It has signed nothing that the log does not cover, so it forgets no lock; after a restart it is where the
 // log ends, and full again with the next input that does not fit. The next height is logged as ever.
 
+import { toHex } from "../../codec/hex.ts";
 import type { Input, TimedInput } from "../../consensus/api.ts";
 import type { Log, Wal } from "../../ports.ts";
 import type { Block, HashHex } from "../../types/chain.ts";
@@ -80,7 +81,8 @@ export class HeightLog {
 
   #note(input: Input, record: Uint8Array): void {
     this.#sizeBytes += record.length;
-    if (input.type === "proposal") this.#blocks.set(input.blockHash, input.message.block);
-    if (input.type === "blockBuilt") this.#blocks.set(input.blockHash, input.block);
+    if (input.type === "proposal")
+      this.#blocks.set(toHex(input.message.proposal.blockHash), input.message.block);
+    if (input.type === "blockBuilt") this.#blocks.set(toHex(input.blockHash), input.block);
   }
 }

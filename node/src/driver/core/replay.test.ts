@@ -5,7 +5,7 @@ import { PREVOTE } from "../../types/chain.ts";
 import { Outstanding } from "./replay.ts";
 
 const SELF = 3;
-const blockHash = "ab".repeat(32);
+const blockHash = new Uint8Array(32).fill(0xab);
 const signVote: Effect = { type: "signVote", voteType: PREVOTE, height: 7, round: 1, blockHash };
 const signProposal: Effect = {
   type: "signProposal",
@@ -41,7 +41,6 @@ const proposal = (proposerIndex: number): Input => ({
     block: BLOCK,
     polc: undefined,
   },
-  blockHash,
   valid: true,
 });
 const other: Input = { type: "certificate", certificate: CERTIFICATE };

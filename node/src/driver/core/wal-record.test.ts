@@ -7,7 +7,6 @@ import {
   ROUND_CERTIFICATE,
   VOTE,
 } from "../../../test/sample-messages.ts";
-import { toHex } from "../../codec/hex.ts";
 import type { Input, TimedInput } from "../../consensus/api.ts";
 import { blockHashOf } from "../../crypto/ids.ts";
 import type { Block } from "../../types/chain.ts";
@@ -16,7 +15,7 @@ import { decodeWalRecord, encodeWalRecord } from "./wal-record.ts";
 const safe = fc.maxSafeNat();
 const round = fc.nat(2 ** 31);
 const sized = (size: number) => fc.uint8Array({ minLength: size, maxLength: size });
-const hashOf = (block: Block): string => toHex(blockHashOf(block.header));
+const hashOf = (block: Block): Uint8Array => blockHashOf(block.header);
 
 const block: fc.Arbitrary<Block> = fc
   .record({ height: safe, timestampMs: safe, stateRoot: sized(32), proposer: sized(32) })
@@ -40,7 +39,6 @@ const input: fc.Arbitrary<Input> = fc.oneof(
     .map(({ block: made, polc, valid }) => ({
       type: "proposal" as const,
       message: { proposal: PROPOSAL, block: made, polc },
-      blockHash: hashOf(made),
       valid,
     })),
   fc.record({ block, certificate }).map((certified) => ({

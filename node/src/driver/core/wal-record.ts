@@ -47,8 +47,8 @@ export function encodeWalRecord(
     case "roundCertificate":
       return record(KIND.message, nowMs, encodeFrame(input));
     case "proposal": {
-      const { message, valid, blockHash } = input;
-      const isAgain = blocks.has(blockHash);
+      const { message, valid } = input;
+      const isAgain = blocks.has(toHex(message.proposal.blockHash));
       const proposal = isAgain ? { ...message, block: headerOnly(message.block) } : message;
       const kind = isAgain
         ? [KIND.invalidProposalAgain, KIND.proposalAgain]
@@ -90,7 +90,7 @@ const headerOnly = ({ header }: Block): Block => ({
 
 function withBlock(input: Input, blocks: LoggedBlocks): Input {
   if (input.type !== "proposal") return input;
-  const block = blocks.get(input.blockHash) ?? input.message.block;
+  const block = blocks.get(toHex(input.message.proposal.blockHash)) ?? input.message.block;
   return { ...input, message: { ...input.message, block } };
 }
 
@@ -107,7 +107,7 @@ function decodeBody(kind: number, body: Uint8Array): Input {
       return {
         type: "certifiedBlock",
         certified,
-        blockHash: toHex(blockHashOf(certified.block.header)),
+        blockHash: blockHashOf(certified.block.header),
       };
     }
     case KIND.blockBuilt: {
@@ -116,7 +116,7 @@ function decodeBody(kind: number, body: Uint8Array): Input {
         type: "blockBuilt",
         round: numberAt(body, 0),
         block,
-        blockHash: toHex(blockHashOf(block.header)),
+        blockHash: blockHashOf(block.header),
       };
     }
     case KIND.timeout: {
@@ -136,10 +136,8 @@ function messageInput(message: Message, valid: boolean): Input {
     case "certificate":
     case "roundCertificate":
       return message;
-    case "proposal": {
-      const blockHash = toHex(blockHashOf(message.proposal.block.header));
-      return { type: "proposal", message: message.proposal, blockHash, valid };
-    }
+    case "proposal":
+      return { type: "proposal", message: message.proposal, valid };
     default:
       throw new InvariantError(`WAL record holds a ${message.type} message`);
   }

@@ -6,7 +6,7 @@ import { toHex } from "../../codec/hex.ts";
 import type { Input } from "../../consensus/api.ts";
 import { blockHashOf } from "../../crypto/ids.ts";
 import type { Peer } from "../../ports.ts";
-import type { CertifiedBlock, HashHex, Height } from "../../types/chain.ts";
+import type { CertifiedBlock, Height } from "../../types/chain.ts";
 import type { Divergence } from "../../types/divergence.ts";
 import { type DecidedBlock, refuseCommit } from "../chain/block-run.ts";
 import type { ChainState } from "../chain/chain-state.ts";
@@ -88,9 +88,9 @@ export class CatchUp {
     // Its parent may be another block than ours, and certified: then it is not the sender who is wrong.
     if (sender !== undefined && block.lastCommit !== undefined)
       forks.past(sender, block.lastCommit);
-    const blockHash: HashHex = toHex(blockHashOf(block.header));
+    const blockHash = blockHashOf(block.header);
     const unproved = refuseCommit(waiting.certified, chain.verifyContext);
-    const refusal = unproved ?? chain.judge(block, blockHash);
+    const refusal = unproved ?? chain.judge(block, toHex(blockHash));
     if (refusal === undefined) {
       this.#deliveredHeight = height;
       feed({ type: "certifiedBlock", certified: waiting.certified, blockHash });

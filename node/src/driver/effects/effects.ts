@@ -3,7 +3,7 @@
 
 import type { Effect, Input } from "../../consensus/api.ts";
 import type { Clock, Log, Metrics } from "../../ports.ts";
-import type { CertifiedBlock, HashHex } from "../../types/chain.ts";
+import type { CertifiedBlock } from "../../types/chain.ts";
 import type { ProposalMessage } from "../../types/consensus.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { ConsensusTimers } from "../core/timers.ts";
@@ -44,7 +44,7 @@ export interface EffectsParts {
   readonly reach: Pick<Reach, "stoodStill" | "isLinking">;
   readonly forwarding: Pick<Forwarding, "stoodStill">;
   readonly feed: (input: Input) => void;
-  readonly decide: (certified: CertifiedBlock, blockHash: HashHex) => void;
+  readonly decide: (certified: CertifiedBlock, blockHash: Uint8Array) => void;
 }
 
 export class Effects {
@@ -123,7 +123,7 @@ export class Effects {
     const message = this.#parts.signing.proposal(effect);
     if (message === undefined) return;
     this.#sendProposal(message);
-    this.#parts.feed({ type: "proposal", message, blockHash: effect.blockHash, valid: true });
+    this.#parts.feed({ type: "proposal", message, valid: true });
   }
 
   #sendProposal(message: ProposalMessage): void {

@@ -4,7 +4,6 @@
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { Message } from "../../codec/frames.ts";
-import { toHex } from "../../codec/hex.ts";
 import { CoreView } from "../../consensus/core-view.ts";
 import { leaderOf } from "../../consensus/proposer.ts";
 import { initialState, roundOf } from "../../consensus/state.ts";
@@ -136,7 +135,7 @@ describe("a request for a proposal", () => {
       metrics: network.at(0).metrics,
       core: new CoreView(() => state),
     });
-    const effect = { type: "fetchProposal", height: 1, round: 0, blockHash: toHex(hash) } as const;
+    const effect = { type: "fetchProposal", height: 1, round: 0, blockHash: hash } as const;
     for (let i = 0; i < 3; i++) {
       fetch.ask(effect);
       asked.push("-");

@@ -6,7 +6,7 @@
 // Bounds: one request at a time is open, for one block; answers within a validator's budget
 // (answer-quota.ts), none to others. Called by the effects and the peer messages.
 
-import { fromHex } from "../../codec/hex.ts";
+import { equalBytes, ZERO_HASH } from "../../codec/bytes.ts";
 import type { Effect } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Metrics, Peer } from "../../ports.ts";
@@ -28,7 +28,7 @@ export interface ProposalFetchParts {
 export class ProposalFetch {
   readonly #parts: ProposalFetchParts;
   /** The block asked for last, and who was asked since everybody had been asked. */
-  #wanted = "";
+  #wanted: Uint8Array = ZERO_HASH;
   readonly #asked = new Set<string>();
 
   constructor(parts: ProposalFetchParts) {
@@ -38,10 +38,9 @@ export class ProposalFetch {
   /** Asks the next validators that signed the polka; any, where none of those is linked. */
   ask({ height, round, blockHash }: Extract<Effect, { type: "fetchProposal" }>): void {
     const { peers, outbound, core } = this.#parts;
-    if (this.#wanted !== blockHash) this.#asked.clear();
+    if (!equalBytes(this.#wanted, blockHash)) this.#asked.clear();
     this.#wanted = blockHash;
-    const hash = fromHex(blockHash);
-    const prevoters = new Set<number | undefined>(core.prevotersFor(round, hash));
+    const prevoters = new Set<number | undefined>(core.prevotersFor(round, blockHash));
     const linked = peers.validators();
     const voters = linked.filter(({ validatorIndex }) => prevoters.has(validatorIndex));
     const signers = voters.length > 0 ? voters : linked;
@@ -49,7 +48,7 @@ export class ProposalFetch {
     const next = signers.filter(({ peer }) => !this.#asked.has(peer.id)).slice(0, ASKED);
     for (const { peer } of next) {
       this.#asked.add(peer.id);
-      outbound.to(peer.id, { type: "getProposal", height, blockHash: hash });
+      outbound.to(peer.id, { type: "getProposal", height, blockHash });
     }
   }
 

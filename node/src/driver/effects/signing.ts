@@ -4,7 +4,6 @@
 // (sign-queue.ts).
 
 import { ZERO_HASH } from "../../codec/bytes.ts";
-import { fromHex } from "../../codec/hex.ts";
 import { proposalSignBytes, voteSignBytes } from "../../codec/sign-bytes.ts";
 import type { Log, Metrics, Signer, SignPlace } from "../../ports.ts";
 import type { ProposalMessage, Vote } from "../../types/consensus.ts";
@@ -30,7 +29,7 @@ export class Signing {
   vote(effect: SignVote): Vote | undefined {
     const { chain } = this.#parts;
     const { height, round, voteType: type } = effect;
-    const blockHash = effect.blockHash === undefined ? ZERO_HASH : fromHex(effect.blockHash, 32);
+    const blockHash = effect.blockHash ?? ZERO_HASH;
     const body = { type, height, round, blockHash };
     const signBytes = voteSignBytes(chain.verifyContext.genesisHash, body);
     const signature = this.#sign(signPlaceOf(effect), signBytes);
@@ -44,7 +43,7 @@ export class Signing {
   proposal(effect: SignProposal): ProposalMessage | undefined {
     const { chain } = this.#parts;
     const { height, round, validRound, block, polc } = effect;
-    const body = { height, round, validRound, blockHash: fromHex(effect.blockHash, 32) };
+    const body = { height, round, validRound, blockHash: effect.blockHash };
     const signBytes = proposalSignBytes(chain.verifyContext.genesisHash, body);
     const signature = this.#sign(signPlaceOf(effect), signBytes);
     if (signature === undefined) return undefined;

@@ -110,7 +110,7 @@ describe("a commit certificate in a mesh", () => {
     expect(shownBeside(2)).toBe(6);
   });
 
-  it("goes to everybody at once where a second block was prevoted, and not for a nil prevote", () => {
+  it("does not wait where a second block was prevoted, and does after a nil prevote", () => {
     // Any prevote that differs makes a node show its polka to the six others, too.
     expect(shownBeside(1, new Uint8Array(32))).toBe(6 + 1);
     expect(shownBeside(1, new Uint8Array(32).fill(1))).toBeGreaterThanOrEqual(6 + 5);

@@ -106,7 +106,7 @@ export class ProposalIntake {
       const fields = { height, round, proposerIndex, fault };
       warnings.warn(`validator ${proposerIndex}`, fields, "proposal of an invalid block");
     }
-    feed({ type: "proposal", message, blockHash, valid: fault === undefined });
+    feed({ type: "proposal", message, valid: fault === undefined });
   }
 
   /** It is given up: it took at least so long. */
