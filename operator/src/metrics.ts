@@ -7,7 +7,7 @@ import type { ControllerMetrics, ReconcileSample } from "./kube/controller.ts";
 import type { RequestSample } from "./kube/http-caller.ts";
 import { quorumFigures } from "./plan/health.ts";
 import type { Decision } from "./plan/plan.ts";
-import type { NetworkObserver } from "./reconcile/services.ts";
+import type { NetworkObserver } from "./reconcile/parts.ts";
 
 /** What is read at the time of a scrape. */
 export interface ScrapeSources {

@@ -20,7 +20,7 @@ import { keyOf } from "./kube/store.ts";
 import { OperatorMetrics } from "./metrics.ts";
 import { httpProbe, NodeCollector, type NodeProbe } from "./reconcile/gather/collector.ts";
 import { networkReconcile } from "./reconcile/network.ts";
-import { makeServices, type ReconcileServices } from "./reconcile/services.ts";
+import { makeParts, type ReconcileParts } from "./reconcile/parts.ts";
 import { makeReflectors, type Reflectors, sourcesOf } from "./reconcile/stores.ts";
 
 export interface OperatorParts {
@@ -70,7 +70,7 @@ export function buildOperator(parts: OperatorParts): Operator {
     probe: parts.probe ?? httpProbe(),
     onNews: (key) => controller.enqueue(key),
   });
-  const services = makeServices(
+  const reconcileParts = makeParts(
     {
       http,
       events,
@@ -85,7 +85,7 @@ export function buildOperator(parts: OperatorParts): Operator {
     { logger, pauses: clock, memory: clock },
   );
   const shared = { clock, random, logger, metrics, workers: config.workers };
-  const controller: Controller = networkController(services, shared);
+  const controller: Controller = networkController(reconcileParts, shared);
   const running = {
     config,
     http,
@@ -93,7 +93,7 @@ export function buildOperator(parts: OperatorParts): Operator {
     reflectors,
     collector,
     events,
-    controllers: [controller, ...chaosControllers(services, shared)],
+    controllers: [controller, ...chaosControllers(reconcileParts, shared)],
     elector,
     leading,
   };
@@ -106,29 +106,29 @@ export function buildOperator(parts: OperatorParts): Operator {
 
 type Shared = Omit<ControllerOptions, "name" | "sources" | "reconcile">;
 
-const chaosControllers = (services: ReconcileServices, shared: Shared): Controller[] => [
+const chaosControllers = (reconcileParts: ReconcileParts, shared: Shared): Controller[] => [
   new Controller({
     ...shared,
     name: "experiment",
-    sources: experimentSources(services.reflectors),
-    reconcile: experimentReconcile({ ...services, askRunner }),
+    sources: experimentSources(reconcileParts.reflectors),
+    reconcile: experimentReconcile({ ...reconcileParts, askRunner }),
   }),
   new Controller({
     ...shared,
     name: "latency",
     sources: [
-      { reflector: services.reflectors.TimeCoinNetwork, keysOf: (object) => [keyOf(object)] },
+      { reflector: reconcileParts.reflectors.TimeCoinNetwork, keysOf: (object) => [keyOf(object)] },
     ],
-    reconcile: latencyReconcile(services),
+    reconcile: latencyReconcile(reconcileParts),
   }),
 ];
 
-const networkController = (services: ReconcileServices, shared: Shared): Controller =>
+const networkController = (reconcileParts: ReconcileParts, shared: Shared): Controller =>
   new Controller({
     ...shared,
     name: "network",
-    sources: sourcesOf(services.reflectors),
-    reconcile: networkReconcile(services),
+    sources: sourcesOf(reconcileParts.reflectors),
+    reconcile: networkReconcile(reconcileParts),
   });
 
 const leaseOf = (config: OperatorConfig) => ({

@@ -18,7 +18,7 @@ import { keyOf } from "../src/kube/store.ts";
 import type { JsonObject, KubeObject, ObjectRef } from "../src/kube/types.ts";
 import { NodeCollector } from "../src/reconcile/gather/collector.ts";
 import { networkReconcile } from "../src/reconcile/network.ts";
-import { makeServices, type ReconcileServices } from "../src/reconcile/services.ts";
+import { makeParts, type ReconcileParts } from "../src/reconcile/parts.ts";
 import { isChildKind, makeReflectors, type Reflectors, WATCHED } from "../src/reconcile/stores.ts";
 import { type NetworkFields, networkObject } from "./facts-fixture.ts";
 import type { Verb } from "./fake-apiserver/faults.ts";
@@ -79,12 +79,12 @@ export class OperatorBench {
   #aheadMs = 0;
   #stop = new AbortController();
   #reflectors: Reflectors;
-  #services: ReconcileServices;
+  #parts: ReconcileParts;
 
   private constructor(fake: FakeApiServer) {
     this.fake = fake;
     this.cluster = new PretendedCluster(fake);
-    [this.#reflectors, this.#services] = this.#operator();
+    [this.#reflectors, this.#parts] = this.#operator();
   }
 
   static async start(): Promise<OperatorBench> {
@@ -100,7 +100,7 @@ export class OperatorBench {
   restart(): void {
     this.#stop.abort();
     this.#stop = new AbortController();
-    [this.#reflectors, this.#services] = this.#operator();
+    [this.#reflectors, this.#parts] = this.#operator();
   }
 
   /** Puts a network in, or changes its spec. */
@@ -216,17 +216,17 @@ export class OperatorBench {
     await this.#caughtUp();
     this.#passedMs += PASS_MS;
     const before = this.writes;
-    const reconcile = networkReconcile(this.#services);
+    const reconcile = networkReconcile(this.#parts);
     const signal = this.#stop.signal;
     await reconcile(`${NAMESPACE}/${name}`, { signal, logger: silent });
-    await this.#services.collector.askRound(`${NAMESPACE}/${name}`);
+    await this.#parts.collector.askRound(`${NAMESPACE}/${name}`);
     return this.writes - before;
   }
 
   /** One pass of another controller of this operator. */
-  async passOf(build: (services: ReconcileServices) => Reconcile, name: string): Promise<void> {
+  async passOf(build: (parts: ReconcileParts) => Reconcile, name: string): Promise<void> {
     await this.#caughtUp();
-    await build(this.#services)(`${NAMESPACE}/${name}`, {
+    await build(this.#parts)(`${NAMESPACE}/${name}`, {
       signal: this.#stop.signal,
       logger: silent,
     });
@@ -280,7 +280,7 @@ export class OperatorBench {
     }
   }
 
-  #operator(): [Reflectors, ReconcileServices] {
+  #operator(): [Reflectors, ReconcileParts] {
     const options = { clock: hurried, ratePerSecond: 10_000, burst: 10_000 };
     const http = this.#counted(clientOf(this.fake, options));
     const base = { clock: systemClock, random: Math.random, logger: silent };
@@ -289,7 +289,7 @@ export class OperatorBench {
     const clock: Clock = { ...systemClock, monotonicMs: () => this.#passedMs };
     const monotonicMs = () => this.#passedMs + this.#aheadMs;
     const memory: Clock = { ...systemClock, monotonicMs };
-    const services = makeServices(
+    const parts = makeParts(
       {
         http,
         reflectors,
@@ -307,7 +307,7 @@ export class OperatorBench {
       },
       { logger: this.logger, pauses: this.pauses, memory },
     );
-    return [reflectors, services];
+    return [reflectors, parts];
   }
 
   /** Counts writes, and ends the operator right after the one that `crashAt` names. */

@@ -81,9 +81,9 @@ function askRunner(_address: string, { order }: RunnerRequest) {
 async function beats(count = 5): Promise<void> {
   for (let i = 0; i < count; i++) {
     for (const name of bench.names("TimeCoinChaos")) {
-      await bench.passOf((services) => {
-        const clock = { ...services.clock, epochMs: () => Date.now() + aheadMs };
-        return experimentReconcile({ ...services, clock, askRunner });
+      await bench.passOf((parts) => {
+        const clock = { ...parts.clock, epochMs: () => Date.now() + aheadMs };
+        return experimentReconcile({ ...parts, clock, askRunner });
       }, name);
     }
     await bench.pass();

@@ -50,7 +50,7 @@ async function beats(count: number, eachMs = 0): Promise<void> {
   for (let i = 0; i < count; i++) {
     await bench.pauses.advance(eachMs);
     await Promise.allSettled([
-      bench.passOf((services) => experimentReconcile({ ...services, askRunner }), "a"),
+      bench.passOf((parts) => experimentReconcile({ ...parts, askRunner }), "a"),
     ]);
     await Promise.allSettled([bench.pass()]);
     bench.cluster.turn();

@@ -17,7 +17,7 @@ import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { eachLimited } from "../reconcile/each-limited.ts";
 import type { NodeAnswer } from "../reconcile/gather/node-probe.ts";
-import type { ReconcileServices } from "../reconcile/services.ts";
+import type { ReconcileParts } from "../reconcile/parts.ts";
 import { memberPods } from "./member-pods.ts";
 import { hostOf } from "./runner.ts";
 import { validatorsOf } from "./validators.ts";
@@ -52,7 +52,7 @@ export function latencyCalls(
 
 /** The validators that answer and do not have their rules. */
 function workOf(
-  { reflectors, collector, clock }: ReconcileServices,
+  { reflectors, collector, clock }: ReconcileParts,
   key: string,
   network: TimeCoinNetwork,
 ) {
@@ -72,15 +72,15 @@ function workOf(
   });
 }
 
-export function latencyReconcile(services: ReconcileServices): Reconcile {
+export function latencyReconcile(parts: ReconcileParts): Reconcile {
   return async (key) => {
     try {
-      const result = await keepLatency(services, key);
-      services.latencyFailures.forget(key);
+      const result = await keepLatency(parts, key);
+      parts.latencyFailures.forget(key);
       return result;
     } catch (error) {
       if (!(error instanceof TerminalError)) throw error;
-      services.latencyFailures.note(key, error.message);
+      parts.latencyFailures.note(key, error.message);
       // The other members keep their pace.
       return { requeueAfterMs: LOOK_MS };
     }
@@ -88,13 +88,13 @@ export function latencyReconcile(services: ReconcileServices): Reconcile {
 }
 
 /** @throws TerminalError of the first member that did not take its rules. */
-async function keepLatency(services: ReconcileServices, key: string): Promise<ReconcileResult> {
-  const regarding = services.reflectors.TimeCoinNetwork.store.get(key);
+async function keepLatency(parts: ReconcileParts, key: string): Promise<ReconcileResult> {
+  const regarding = parts.reflectors.TimeCoinNetwork.store.get(key);
   const parsed = parseNetwork(regarding);
   if (regarding === undefined || !parsed.ok || !hasFaultInjection(parsed.network)) return {};
   const { network } = parsed;
-  if (network.spec.operatorClass !== services.operatorClass || network.spec.paused) return {};
-  const work = workOf(services, key, network);
+  if (network.spec.operatorClass !== parts.operatorClass || network.spec.paused) return {};
+  const work = workOf(parts, key, network);
   if (work.length === 0) return { requeueAfterMs: LOOK_MS };
   const secret = {
     kind: KINDS.Secret,
@@ -104,14 +104,14 @@ async function keepLatency(services: ReconcileServices, key: string): Promise<Re
   let read: Promise<KubeObject> | undefined;
   const setLatency = async ({ name, nodeId, region, url, calls }: (typeof work)[number]) => {
     try {
-      read ??= services.http.get(secret);
+      read ??= parts.http.get(secret);
       const token = atob((await read).data?.[RUNNER_FILES.token] ?? "");
       for (const one of calls) await callAdmin({ url, nodeId, token }, one);
       const reason = region === undefined ? "the spec has no latency" : `it stands in ${region}`;
-      services.journal.did("set the latency of a member", { network: key, member: name, reason });
+      parts.journal.did("set the latency of a member", { network: key, member: name, reason });
     } catch (error) {
       const note = `${name} did not take spec.latency: ${reasonOf(error)}; tried again later`;
-      services.events.record({
+      parts.events.record({
         regarding,
         type: "Warning",
         reason: "LatencyNotSet",
@@ -124,7 +124,7 @@ async function keepLatency(services: ReconcileServices, key: string): Promise<Re
   await eachLimited(work, PARALLEL, (member) => {
     const what = `set the latency of ${member.name} of network ${key}`;
     const intent = `${member.uid}/${network.generation}`;
-    return services.attempts.run({ what, intent }, () => setLatency(member));
+    return parts.attempts.run({ what, intent }, () => setLatency(member));
   });
   return { requeueAfterMs: LOOK_MS };
 }

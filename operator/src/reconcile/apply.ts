@@ -35,9 +35,9 @@ import { withoutRivals } from "./drift/rival-fields.ts";
 import { eachLimited } from "./each-limited.ts";
 import { wouldComeBack } from "./evict.ts";
 import { contextOf, type Gathered } from "./gather/gather.ts";
+import type { NetworkObject, ReconcileParts } from "./parts.ts";
 import { readIfThere } from "./read-if-there.ts";
 import type { Refusals } from "./refusals.ts";
-import type { NetworkObject, ReconcileServices } from "./services.ts";
 import { type ChildKind, childrenOf } from "./stores.ts";
 
 const PARALLEL_WRITES = 8;
@@ -50,18 +50,18 @@ export interface Work {
 
 /** Writes what the network has once. False where something was refused that the stop of a member relies on. */
 export async function applyShared(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   gathered: Gathered,
   { decision, object, refusals }: Work,
 ): Promise<boolean> {
   const { facts } = gathered;
   const members = membersToWrite(facts).map(({ member }) => member);
-  const shared = networkManifests(contextOf(services, gathered), members, decision.budget);
+  const shared = networkManifests(contextOf(parts, gathered), members, decision.budget);
   const isAccess = ({ kind, metadata }: Manifest) =>
     kind === "NetworkPolicy" || metadata.name === rpcServiceName(facts.network.name);
   const apply = (manifests: readonly Manifest[]) =>
     refusals.isDone(
-      eachLimited(manifests, PARALLEL_WRITES, (each) => applyOne(services, object, each)),
+      eachLimited(manifests, PARALLEL_WRITES, (each) => applyOne(parts, object, each)),
     );
   const mayStop = await apply(shared.filter((each) => !isAccess(each)));
   await apply(shared.filter(isAccess));
@@ -70,17 +70,17 @@ export async function applyShared(
 
 /** Writes what the decision allows of each member. Returns the members whose workload could not be written. */
 export async function applyMembers(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   gathered: Gathered,
   { decision, object, refusals }: Work,
 ): Promise<ReadonlySet<string>> {
-  const context = contextOf(services, gathered);
+  const context = contextOf(parts, gathered);
   const { facts, live } = gathered;
   const genesisHash = facts.genesis.state === "Present" ? facts.genesis.genesis.hash : "";
-  const apply = (manifest: Manifest) => applyOne(services, object, manifest);
+  const apply = (manifest: Manifest) => applyOne(parts, object, manifest);
   const unwritten = new Set<string>();
   const members = membersToWrite(facts);
-  const parts = eachLimited(members, PARALLEL_WRITES, async ({ member, claim: known }) => {
+  const writes = eachLimited(members, PARALLEL_WRITES, async ({ member, claim: known }) => {
     const isBegun = decision.markClaims.includes(member.name);
     const signsFor = isBegun ? genesisHash : (known?.signsFor ?? "");
     const { node, claim } = memberManifests(context, member, signsFor);
@@ -94,7 +94,7 @@ export async function applyMembers(
       throw error;
     }
   });
-  await refusals.isDone(parts);
+  await refusals.isDone(writes);
   const due = decision.applyWorkloads.filter((name) => !unwritten.has(name));
   const workloads = eachLimited(due, PARALLEL_WRITES, async (name) => {
     unwritten.add(name);
@@ -102,7 +102,7 @@ export async function applyMembers(
       ({ member, pod }) => member.name === name && pod !== undefined,
     );
     const stopsPod = facts.network.spec.suspend && hasPod;
-    if (stopsPod && !(await wouldComeBack(services, gathered, name))) return;
+    if (stopsPod && !(await wouldComeBack(parts, gathered, name))) return;
     const workload = gathered.workloads.get(name);
     if (workload !== undefined) await apply(workload.statefulSet);
     unwritten.delete(name);
@@ -132,12 +132,12 @@ function whyApplied(live: KubeObject | undefined, hasDrifted: boolean): string {
 }
 
 async function applyOne(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   network: NetworkObject,
   manifest: Manifest,
 ): Promise<void> {
   const kind = manifest.kind as ChildKind;
-  const { http, reflectors, attempts, pace, journal } = services;
+  const { http, reflectors, attempts, pace, journal } = parts;
   const { name = "", namespace = "", uid = "" } = network.metadata;
   const known = childrenOf(reflectors, kind, { name, namespace }).get(manifest.metadata.name);
   const what = `apply ${kind} ${namespace}/${manifest.metadata.name}`;
@@ -146,7 +146,7 @@ async function applyOne(
   // What may not be made now is not looked for either.
   if (known === undefined) attempts.refuseIfPaused(act);
   const live = known ?? (await refuseStranger(http, manifest));
-  if (live?.metadata.deletionTimestamp !== undefined) return refuseHeld(services, live);
+  if (live?.metadata.deletionTimestamp !== undefined) return refuseHeld(parts, live);
   if (live !== undefined) refuseForeign(live, uid);
   const isClaim = kind === "PersistentVolumeClaim";
   const lost =
@@ -179,14 +179,14 @@ async function applyOne(
     object: `${kind} ${manifest.metadata.name}`,
     reason: whyApplied(live, hasDrifted),
   });
-  if (live === undefined) return tellLoss(services, network, manifest);
+  if (live === undefined) return tellLoss(parts, network, manifest);
   if (!hasDrifted) return;
   pace.note(live.metadata.uid ?? "");
-  tellRepair(services, network, { live, drift });
+  tellRepair(parts, network, { live, drift });
 }
 
 function tellLoss(
-  { events, losses }: ReconcileServices,
+  { events, losses }: ReconcileParts,
   network: NetworkObject,
   { apiVersion, kind, metadata: { name, namespace } }: Manifest,
 ): void {
@@ -258,7 +258,7 @@ const ClaimSpecSchema = z.object({
 });
 
 export function tellRepair(
-  { events }: ReconcileServices,
+  { events }: ReconcileParts,
   network: NetworkObject,
   { live, drift }: { readonly live: KubeObject; readonly drift: readonly Drift[] },
 ): void {
@@ -277,7 +277,7 @@ const MAX_NAMED = 5;
 
 const DELETION_MS = 60_000;
 
-function refuseHeld({ clock }: ReconcileServices, { kind, metadata }: KubeObject): void {
+function refuseHeld({ clock }: ReconcileParts, { kind, metadata }: KubeObject): void {
   const { name = "", deletionTimestamp = "", finalizers = [] } = metadata;
   if (clock.epochMs() - Date.parse(deletionTimestamp) < DELETION_MS) return;
   throw new TerminalError(

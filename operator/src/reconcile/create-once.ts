@@ -28,15 +28,15 @@ import { contextOf, type Gathered } from "./gather/gather.ts";
 import { runsAnything } from "./gather/read.ts";
 import { keepGenesisMetadata, restoreGenesis } from "./genesis-care.ts";
 import { wipe } from "./key-custody.ts";
+import type { NetworkObject, ReconcileParts } from "./parts.ts";
 import { readIfThere } from "./read-if-there.ts";
 import { makeTreasury, openTreasury } from "./scaling/treasury.ts";
-import type { NetworkObject, ReconcileServices } from "./services.ts";
 
 const PARALLEL = 8;
 
 /** Makes the keys that the decision names. */
 export async function createKeys(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   gathered: Gathered,
   decision: Decision,
 ): Promise<void> {
@@ -44,16 +44,16 @@ export async function createKeys(
     decision.createKeys.includes(member.name),
   );
   const forValidators = wanted.some(isValidator);
-  if (forValidators && (await genesisExists(services, gathered))) return;
-  const context = contextOf(services, gathered);
+  if (forValidators && (await genesisExists(parts, gathered))) return;
+  const context = contextOf(parts, gathered);
   await eachLimited(wanted, PARALLEL, async ({ member }) => {
-    if (!(await services.custody.create(context, member))) return;
+    if (!(await parts.custody.create(context, member))) return;
     const reason = "it had none, and no genesis names one";
-    services.journal.did("made keys", { network: gathered.key, member: member.name, reason });
+    parts.journal.did("made keys", { network: gathered.key, member: member.name, reason });
   });
 }
 
-async function genesisExists({ http }: ReconcileServices, { facts }: Gathered): Promise<boolean> {
+async function genesisExists({ http }: ReconcileParts, { facts }: Gathered): Promise<boolean> {
   const { name, namespace } = facts.network;
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(name) };
   return (await readIfThere(http, ref)) !== undefined;
@@ -61,33 +61,31 @@ async function genesisExists({ http }: ReconcileServices, { facts }: Gathered): 
 
 /** Makes, restores or replaces the genesis where the decision says so. */
 export async function settleGenesis(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   gathered: Gathered,
   work: { readonly decision: Decision; readonly object: NetworkObject },
 ): Promise<void> {
-  await keepGenesisMetadata(services, gathered, work.object);
-  if (work.decision.genesis.kind === "Create") await createGenesis(services, gathered, work.object);
-  if (work.decision.genesis.kind === "Restore")
-    await restoreGenesis(services, gathered, work.object);
-  if (work.decision.genesis.kind === "Replace")
-    await removeGenesis(services, gathered, work.object);
+  await keepGenesisMetadata(parts, gathered, work.object);
+  if (work.decision.genesis.kind === "Create") await createGenesis(parts, gathered, work.object);
+  if (work.decision.genesis.kind === "Restore") await restoreGenesis(parts, gathered, work.object);
+  if (work.decision.genesis.kind === "Replace") await removeGenesis(parts, gathered, work.object);
 }
 
 async function createGenesis(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   gathered: Gathered,
   object: NetworkObject,
 ): Promise<void> {
-  const context = contextOf(services, gathered);
-  const validators = await genesisValidators(services, gathered);
+  const context = contextOf(parts, gathered);
+  const validators = await genesisValidators(parts, gathered);
   if (validators === undefined) return;
-  await makeTreasury(services, context);
+  await makeTreasury(parts, context);
   const file = genesisFileOf(context, {
-    nonce: toHex(services.randomBytes(32)),
-    timeMs: services.clock.epochMs(),
+    nonce: toHex(parts.randomBytes(32)),
+    timeMs: parts.clock.epochMs(),
     validators,
-    treasury: await fundedTreasury(services, context),
-    load: await loadAddress(services, gathered),
+    treasury: await fundedTreasury(parts, context),
+    load: await loadAddress(parts, gathered),
   });
   const parsed = parseGenesis(file);
   if (!parsed.ok) throw new TerminalError(`the genesis of this spec is invalid: ${parsed.reason}`);
@@ -96,12 +94,12 @@ async function createGenesis(
   try {
     const firstClaims = claimUidsOf(gathered.facts);
     const configMap = genesisConfigMap(context, { text, hash, firstClaims });
-    await services.http.create(KINDS.ConfigMap, configMap);
+    await parts.http.create(KINDS.ConfigMap, configMap);
   } catch (error) {
     if (isAlreadyExists(error)) return; // another leader was first: its genesis counts
     throw error;
   }
-  services.events.record({
+  parts.events.record({
     regarding: object,
     type: "Normal",
     reason: "GenesisCreated",
@@ -112,11 +110,11 @@ async function createGenesis(
 
 /** Its address, where a new genesis has coins for it. */
 async function fundedTreasury(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   context: BuildContext,
 ): Promise<string | undefined> {
   if (!isTreasuryFunded(context.network)) return undefined;
-  const { key, address } = await openTreasury(services, context);
+  const { key, address } = await openTreasury(parts, context);
   key.seed.fill(0);
   return address;
 }
@@ -129,7 +127,7 @@ function claimUidsOf({ members }: Facts): GenesisFacts["firstClaims"] {
 
 /** The validators' entries with their proofs; undefined where a key is not there yet. */
 async function genesisValidators(
-  { custody }: ReconcileServices,
+  { custody }: ReconcileParts,
   { facts }: Gathered,
 ): Promise<GenesisFile["validators"] | undefined> {
   const entries: GenesisFile["validators"] = [];
@@ -149,24 +147,24 @@ async function genesisValidators(
  * a fresh nonce. Only after fresh reads found no claim and no running pod.
  */
 async function removeGenesis(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   gathered: Gathered,
   object: NetworkObject,
 ): Promise<void> {
   const { network, genesis } = gathered.facts;
-  if (genesis.state !== "Present" || (await anythingLeft(services, gathered))) return;
+  if (genesis.state !== "Present" || (await anythingLeft(parts, gathered))) return;
   const { namespace } = network;
   for (const { member } of gathered.facts.members.filter(isValidator)) {
     const name = workloadName(network.name, member.name);
     const uid = gathered.live.statefulSets.get(name)?.metadata.uid;
     if (uid === undefined) continue;
     const ref = { kind: KINDS.StatefulSet, namespace, name };
-    services.losses.mean(uid);
-    await ignoreMissing(services.http.delete(ref, { uid, propagation: "Background" }));
+    parts.losses.mean(uid);
+    await ignoreMissing(parts.http.delete(ref, { uid, propagation: "Background" }));
   }
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(network.name) };
-  await ignoreMissing(services.http.delete(ref, { uid: genesis.genesis.uid }));
-  services.events.record({
+  await ignoreMissing(parts.http.delete(ref, { uid: genesis.genesis.uid }));
+  parts.events.record({
     regarding: object,
     type: "Warning",
     reason: "GenesisReplaced",
@@ -176,7 +174,7 @@ async function removeGenesis(
 }
 
 /** By name: an object that has lost its label is there all the same. */
-async function anythingLeft({ http }: ReconcileServices, { facts }: Gathered): Promise<boolean> {
+async function anythingLeft({ http }: ReconcileParts, { facts }: Gathered): Promise<boolean> {
   const { name: network, namespace } = facts.network;
   let isLeft = false;
   await eachLimited(facts.members.filter(isValidator), PARALLEL, async ({ member }) => {

@@ -9,15 +9,15 @@ import { KINDS } from "../kube/kinds.ts";
 import type { Decision } from "../plan/plan.ts";
 import type { Gathered } from "./gather/gather.ts";
 import { podFactsOf } from "./gather/read.ts";
+import type { NetworkObject, ReconcileParts } from "./parts.ts";
 import { readIfThere } from "./read-if-there.ts";
 import type { Refusals } from "./refusals.ts";
-import type { NetworkObject, ReconcileServices } from "./services.ts";
 
 /** How long the acts of a pass may take before it stops a pod or changes the set. Another validator may have failed meanwhile. */
 const RULING_MS = 10_000;
 
 export async function evictAsDecided(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   gathered: Gathered,
   work: {
     readonly decision: Decision;
@@ -32,28 +32,28 @@ export async function evictAsDecided(
   const refused = `eviction of ${evict.podUID}`;
   const budgetWords = `a disruption budget does not let ${evict.member} go now; tried again later`;
   // A budget lags behind every rollout for some seconds. One that keeps refusing is asked every half minute.
-  if (services.streaks.lasts(refused) && !services.pace.isDue(refused)) {
+  if (parts.streaks.lasts(refused) && !parts.pace.isDue(refused)) {
     work.refusals.noteBudget(budgetWords);
     return;
   }
-  const pod = await readIfThere(services.http, { kind: KINDS.Pod, namespace, name });
+  const pod = await readIfThere(parts.http, { kind: KINDS.Pod, namespace, name });
   const believed = gathered.facts.members.find(({ member }) => member.name === evict.member)?.pod;
   if (pod?.metadata.uid !== evict.podUID) return;
   // A pod that was to be replaced because it does not run, and meanwhile does, needs a ruling first.
   if (believed?.running === false && podFactsOf(pod).running) return;
-  if (!(await wouldComeBack(services, gathered, evict.member))) return;
-  if (believed?.running === true) refuseOldRuling(services, gathered, name);
+  if (!(await wouldComeBack(parts, gathered, evict.member))) return;
+  if (believed?.running === true) refuseOldRuling(parts, gathered, name);
   const event = { regarding: work.object, related: pod, action: "EvictPod" } as const;
   try {
-    await services.http.evict({ namespace, name }, { uid: evict.podUID });
+    await parts.http.evict({ namespace, name }, { uid: evict.podUID });
   } catch (error) {
     if (isNotFound(error) || isConflict(error)) return; // that pod is gone already
     if (!isBudgetRefusal(error)) throw error;
     work.refusals.noteBudget(budgetWords);
-    services.streaks.failed(refused);
-    if (!services.pace.isDue(refused)) return;
-    services.pace.note(refused);
-    services.events.record({
+    parts.streaks.failed(refused);
+    if (!parts.pace.isDue(refused)) return;
+    parts.pace.note(refused);
+    parts.events.record({
       ...event,
       type: "Warning",
       reason: "EvictionRefused",
@@ -62,12 +62,12 @@ export async function evictAsDecided(
     return;
   }
   const note = `stopped pod ${name} so that a current one takes its place`;
-  services.events.record({ ...event, type: "Normal", reason: "PodEvicted", note });
+  parts.events.record({ ...event, type: "Normal", reason: "PodEvicted", note });
 }
 
 /** Ends a pass whose answers are too old for an act that may cost a vote. */
 export function refuseOldRuling(
-  { clock }: ReconcileServices,
+  { clock }: ReconcileParts,
   { readAtMs }: Gathered,
   subject: string,
 ): void {
@@ -77,19 +77,19 @@ export function refuseOldRuling(
 
 /** Whether claim, key and genesis are there to stay. Where not, the next pass says so (plan/at-risk.ts). */
 export async function wouldComeBack(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   { facts }: Gathered,
   member: string,
 ): Promise<boolean> {
   const { name: network, namespace } = facts.network;
   const needed = await Promise.all([
-    readIfThere(services.http, {
+    readIfThere(parts.http, {
       kind: KINDS.PersistentVolumeClaim,
       namespace,
       name: claimName(network, member),
     }),
-    readIfThere(services.http, { kind: KINDS.Secret, namespace, name: keysName(network, member) }),
-    readIfThere(services.http, { kind: KINDS.ConfigMap, namespace, name: genesisName(network) }),
+    readIfThere(parts.http, { kind: KINDS.Secret, namespace, name: keysName(network, member) }),
+    readIfThere(parts.http, { kind: KINDS.ConfigMap, namespace, name: genesisName(network) }),
   ]);
   return needed.every(
     (object) => object !== undefined && object.metadata.deletionTimestamp === undefined,
@@ -98,7 +98,7 @@ export async function wouldComeBack(
 
 /** Whether the member's claim is being deleted and only waits for its pod to stop, by fresh reads. */
 export async function wouldLoseClaim(
-  { http }: ReconcileServices,
+  { http }: ReconcileParts,
   { facts }: Gathered,
   member: string,
 ): Promise<boolean> {

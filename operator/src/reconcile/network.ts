@@ -21,74 +21,74 @@ import { wordsOfFailedPass } from "./failures/failed-pass.ts";
 import type { Attention } from "./gather/collector.ts";
 import { type Gathered, gather, targetsOf } from "./gather/gather.ts";
 import { keepOwners } from "./owners.ts";
+import type { NetworkObject, ReconcileParts } from "./parts.ts";
 import { prune } from "./prune.ts";
 import { Refusals } from "./refusals.ts";
 import { writeNetworkStatus, writeNodeStatuses, writeUnjudged } from "./report.ts";
 import { takeScaleStep } from "./scaling/scale.ts";
-import type { NetworkObject, ReconcileServices } from "./services.ts";
 
 /** The reconcile function of the controller. */
-export function networkReconcile(services: ReconcileServices): Reconcile {
+export function networkReconcile(parts: ReconcileParts): Reconcile {
   return async (key) => {
-    const object = services.reflectors.TimeCoinNetwork.store.get(key);
+    const object = parts.reflectors.TimeCoinNetwork.store.get(key);
     const parsed = parseNetwork(object);
     const { network } = parsed;
     const isOurs =
-      network?.deleting === false && network.spec.operatorClass === services.operatorClass;
+      network?.deleting === false && network.spec.operatorClass === parts.operatorClass;
     if (isOurs && object !== undefined && parsed.ok)
-      return reconcileNetwork(services, withLastingSuspension(parsed.network), object);
-    services.collector.forget(key);
-    services.patience.forget(key);
-    services.observer.forgotten(key);
+      return reconcileNetwork(parts, withLastingSuspension(parsed.network), object);
+    parts.collector.forget(key);
+    parts.patience.forget(key);
+    parts.observer.forgotten(key);
     if (isOurs && object !== undefined && !parsed.ok)
-      await tellUnreadable(services, { network, object }, parsed.reason);
+      await tellUnreadable(parts, { network, object }, parsed.reason);
     return {};
   };
 }
 
 async function reconcileNetwork(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   network: TimeCoinNetwork,
   object: NetworkObject,
 ): Promise<ReconcileResult> {
   const unjudged = async (error: unknown): Promise<never> => {
-    const message = await wordsOfFailedPass(services, network, error);
+    const message = await wordsOfFailedPass(parts, network, error);
     if (message !== undefined)
-      await writeUnjudged(services, { network, object }, { reason: "Refused", message });
+      await writeUnjudged(parts, { network, object }, { reason: "Refused", message });
     throw error;
   };
-  const judged = await judge(services, network).catch(unjudged);
+  const judged = await judge(parts, network).catch(unjudged);
   if (judged === undefined) return { requeueAfterMs: FIRST_ROUND_MS };
   const { gathered, decision } = judged;
   const refusals = new Refusals();
   const work = { decision, object, refusals };
-  if (await hasExpired(services, gathered, work).catch(unjudged)) return {};
-  services.collector.attend(gathered.key, attentionFor(decision), decision.upgrade.witness);
-  services.observer.planned(gathered.key, decision);
+  if (await hasExpired(parts, gathered, work).catch(unjudged)) return {};
+  parts.collector.attend(gathered.key, attentionFor(decision), decision.upgrade.witness);
+  parts.observer.planned(gathered.key, decision);
   // A failure does not keep the status from being written.
   const failures: unknown[] = [];
   const note = (error: unknown) => failures.push(error);
-  await refusals.isDone(act(services, gathered, work)).catch(note);
-  await refusals.isDone(writeNodeStatuses(services, gathered, decision)).catch(note);
-  await refusals.isDone(checkCaches(services, gathered)).catch(note);
-  if (failures.length === 0) services.streaks.end(network.uid);
-  else refusals.noteFailure(await wordsOfFailedPass(services, network, failures[0]));
-  const outcome = services.latencyFailures.told(gathered.key, refusals.outcomeOf(decision));
-  const told = services.patience.told(gathered.key, outcome, services.clock.monotonicMs());
-  await writeNetworkStatus(services, gathered, { decision: told, object });
+  await refusals.isDone(act(parts, gathered, work)).catch(note);
+  await refusals.isDone(writeNodeStatuses(parts, gathered, decision)).catch(note);
+  await refusals.isDone(checkCaches(parts, gathered)).catch(note);
+  if (failures.length === 0) parts.streaks.end(network.uid);
+  else refusals.noteFailure(await wordsOfFailedPass(parts, network, failures[0]));
+  const outcome = parts.latencyFailures.told(gathered.key, refusals.outcomeOf(decision));
+  const told = parts.patience.told(gathered.key, outcome, parts.clock.monotonicMs());
+  await writeNetworkStatus(parts, gathered, { decision: told, object });
   if (failures.length > 0) throw failures[0];
   return { requeueAfterMs: decision.requeueAfterMs };
 }
 
 /** The owners first: they say what goes with the network. */
 async function hasExpired(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   gathered: Gathered,
   { decision, object, refusals }: Work,
 ): Promise<boolean> {
-  const hasOwners = await refusals.isDone(keepOwners(services, gathered));
-  const isOver = decision.isExpired && hasOwners && (await losesNothing(services, gathered));
-  return isOver && (await refusals.isDone(expire(services, gathered, object)));
+  const hasOwners = await refusals.isDone(keepOwners(parts, gathered));
+  const isOver = decision.isExpired && hasOwners && (await losesNothing(parts, gathered));
+  return isOver && (await refusals.isDone(expire(parts, gathered, object)));
 }
 
 const FIRST_ROUND_MS = 500;
@@ -99,65 +99,62 @@ interface Judged {
 }
 
 /** A spec that was refused may stay so for days: until it may begin, its keys and genesis are not asked for. */
-async function judge(
-  services: ReconcileServices,
-  network: TimeCoinNetwork,
-): Promise<Judged | undefined> {
+async function judge(parts: ReconcileParts, network: TimeCoinNetwork): Promise<Judged | undefined> {
   if (isToldRefused(network)) {
-    const known = await judgeBy(services, await gather(services, network, "Stores"));
+    const known = await judgeBy(parts, await gather(parts, network, "Stores"));
     if (known?.decision.isHeld === true) return known;
   }
-  return await judgeBy(services, await gather(services, network, "Everything"));
+  return await judgeBy(parts, await gather(parts, network, "Everything"));
 }
 
-async function judgeBy(services: ReconcileServices, seen: Gathered): Promise<Judged | undefined> {
-  services.collector.track(seen.key, targetsOf(seen));
+async function judgeBy(parts: ReconcileParts, seen: Gathered): Promise<Judged | undefined> {
+  parts.collector.track(seen.key, targetsOf(seen));
   // A new operator asks before it judges: until then silence would look like an outage.
-  if (!services.collector.hasAsked(seen.key)) return undefined;
-  const refusal = await services.specTrial.refusalOf(services, seen);
+  if (!parts.collector.hasAsked(seen.key)) return undefined;
+  const refusal = await parts.specTrial.refusalOf(parts, seen);
   const gathered = { ...seen, facts: { ...seen.facts, refusal } };
   return { gathered, decision: plan(gathered.facts) };
 }
 
 /** The acts in their order. A refusal holds up those that depend on it, and any other failure ends them. */
-async function act(services: ReconcileServices, gathered: Gathered, work: Work): Promise<void> {
+async function act(parts: ReconcileParts, gathered: Gathered, work: Work): Promise<void> {
   const { decision, object, refusals } = work;
   const { key, facts } = gathered;
   const { uid, generation, spec } = facts.network;
   const intent = `${uid}/${generation}`;
   const attempt = (what: string, step: () => Promise<void>) =>
-    refusals.isDone(services.attempts.run({ what: `${what} of network ${key}`, intent }, step));
+    refusals.isDone(parts.attempts.run({ what: `${what} of network ${key}`, intent }, step));
   if (spec.paused || decision.verdicts.Accepted.status !== "True")
-    await refusals.isDone(letGo(services, facts.network));
+    await refusals.isDone(letGo(parts, facts.network));
   if (decision.isHeld || spec.paused || facts.leftovers.length > 0) return;
-  const hasKeys = await attempt("make keys", () => createKeys(services, gathered, decision));
+  const hasKeys = await attempt("make keys", () => createKeys(parts, gathered, decision));
   if (!hasKeys && isUnbegun(facts)) return;
   if (isChainFixed(gathered, decision)) {
-    await attempt("make the genesis", () => settleGenesis(services, gathered, work));
+    await attempt("make the genesis", () => settleGenesis(parts, gathered, work));
   }
-  const hasToken = await attempt("make the admin token", () => keepChaosSecret(services, gathered));
-  const mayStop = (await applyShared(services, gathered, work)) && hasToken;
+  const hasToken = await attempt("make the admin token", () => keepChaosSecret(parts, gathered));
+  const mayStop = (await applyShared(parts, gathered, work)) && hasToken;
   // A member that an experiment could not evict keeps its replica.
-  const isDown = mayStop && (await refusals.isDone(takeDown(services, gathered, decision)));
+  const isDown = mayStop && (await refusals.isDone(takeDown(parts, gathered, decision)));
   // So does one that only the status holds down: anybody may have written that.
   const goesDown = (name: string) =>
     isDown && decision.experiment?.down.some(({ member }) => member === name) === true;
   const applyWorkloads = decision.applyWorkloads.filter(
     (name) => goesDown(name) || !heldDown(facts.network).includes(name),
   );
-  const unwritten = await applyMembers(services, gathered, {
+  const unwritten = await applyMembers(parts, gathered, {
     ...work,
     decision: { ...decision, applyWorkloads },
   });
-  await attempt("put labels of a pod back", () => keepPodLabels(services, gathered, object));
+  await attempt("put labels of a pod back", () => keepPodLabels(parts, gathered, object));
   if (!mayStop) return;
   if (!unwritten.has(decision.evict?.member ?? ""))
-    await attempt("evict a pod", () => evictAsDecided(services, gathered, work));
-  await attempt("prune", () => prune(services, gathered, object));
-  await attempt("check the image", () => keepCheckPods(services, gathered, decision));
-  await services.attempts.run(
+    await attempt("evict a pod", () => evictAsDecided(parts, gathered, work));
+  await attempt("prune", () => prune(parts, gathered, object));
+  await attempt("check the image", () => keepCheckPods(parts, gathered, decision));
+  await parts.attempts.run(
     { what: `${scaleText(decision)} of network ${key}`, intent, maxPauseMs: PAY_MS },
-    () => takeScaleStep(services, gathered, work),
+    () => takeScaleStep(parts, gathered, work),
   );
 }
 
@@ -180,11 +177,11 @@ function attentionFor(decision: Decision): Attention {
 
 /** Nothing is repaired or changed for a spec that cannot be read. No member stays down for an experiment. */
 async function tellUnreadable(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   subject: { readonly network: NetworkHead; readonly object: NetworkObject },
   faults: string,
 ): Promise<void> {
   const message = `this operator cannot read ${faults}. Correct it, or install the operator and the CRDs of one version. The members keep running, and nothing looks after them`;
-  await writeUnjudged(services, subject, { reason: "InvalidSpec", message });
-  await letGo(services, subject.network);
+  await writeUnjudged(parts, subject, { reason: "InvalidSpec", message });
+  await letGo(parts, subject.network);
 }

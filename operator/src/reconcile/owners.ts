@@ -9,7 +9,7 @@ import type { KubeObject, ResourceKind } from "../kube/types.ts";
 import { isApplied } from "./drift/drift.ts";
 import { eachLimited } from "./each-limited.ts";
 import type { Gathered } from "./gather/gather.ts";
-import type { ReconcileServices } from "./services.ts";
+import type { ReconcileParts } from "./parts.ts";
 
 const PARALLEL_WRITES = 8;
 
@@ -21,7 +21,7 @@ interface Subject {
 }
 
 export async function keepOwners(
-  { http, attempts, journal }: ReconcileServices,
+  { http, attempts, journal }: ReconcileParts,
   gathered: Gathered,
 ): Promise<void> {
   const { network } = gathered.facts;

@@ -14,31 +14,31 @@ import { isAtRisk } from "../plan/at-risk.ts";
 import { isVoter } from "../plan/facts.ts";
 import { wouldLoseClaim } from "./evict.ts";
 import type { Gathered } from "./gather/gather.ts";
-import type { NetworkObject, ReconcileServices } from "./services.ts";
+import type { NetworkObject, ReconcileParts } from "./parts.ts";
 import { childrenOf, type WatchedKind } from "./stores.ts";
 
 const PRUNED = ["StatefulSet", "TimeCoinNode", "PersistentVolumeClaim"] as const;
 
 export async function prune(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   gathered: Gathered,
   object: NetworkObject,
 ): Promise<void> {
   const names = new Set(gathered.facts.members.map(({ member }) => member.name));
   for (const kind of PRUNED) {
-    for (const child of childrenOf(services.reflectors, kind, gathered.facts.network).values()) {
+    for (const child of childrenOf(parts.reflectors, kind, gathered.facts.network).values()) {
       if (!isLeftOver(kind, child, names) || !mayGo(gathered, kind, child)) continue;
       const member = child.metadata.labels?.[MEMBER_LABEL] ?? "";
-      if (kind === "StatefulSet" && (await wouldLoseClaim(services, gathered, member))) continue;
-      await remove(services, kind, { child, object });
+      if (kind === "StatefulSet" && (await wouldLoseClaim(parts, gathered, member))) continue;
+      await remove(parts, kind, { child, object });
     }
   }
-  await pruneShared(services, gathered, object);
+  await pruneShared(parts, gathered, object);
 }
 
 /** What a network has at most once, and only while its spec asks for it. */
 async function pruneShared(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   { facts }: Gathered,
   object: NetworkObject,
 ): Promise<void> {
@@ -55,8 +55,8 @@ async function pruneShared(
       : []),
   ];
   for (const [kind, name] of unwanted) {
-    const child = childrenOf(services.reflectors, kind, network).get(name);
-    if (child !== undefined) await remove(services, kind, { child, object });
+    const child = childrenOf(parts.reflectors, kind, network).get(name);
+    if (child !== undefined) await remove(parts, kind, { child, object });
   }
 }
 
@@ -83,7 +83,7 @@ function mayGo(
 
 /** Deletes the very version that was looked at: a change in between is a conflict, not a deletion. */
 async function remove(
-  { http, events, losses }: ReconcileServices,
+  { http, events, losses }: ReconcileParts,
   kind: WatchedKind,
   { child, object }: { readonly child: KubeObject; readonly object: NetworkObject },
 ): Promise<void> {

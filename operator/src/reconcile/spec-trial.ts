@@ -19,7 +19,7 @@ import { isUnbegun, isUnmade } from "../plan/spec-checks.ts";
 import { refuseStranger } from "./apply.ts";
 import { type Attempts, isRefusal, wordsOf } from "./attempts.ts";
 import { driftOf, FIELD_MANAGER, hasEditor } from "./drift/drift.ts";
-import { contextOf, type Gathered, type GatherServices } from "./gather/gather.ts";
+import { contextOf, type Gathered, type GatherParts } from "./gather/gather.ts";
 import { QuotaTrial } from "./gather/quota-trial.ts";
 import type { WatchedKind } from "./stores.ts";
 
@@ -47,10 +47,10 @@ export class SpecTrial {
 
   /** The server's words against the spec; undefined where it would take it, or nothing is to change. */
   async refusalOf(
-    services: Pick<GatherServices, "operator">,
+    parts: Pick<GatherParts, "operator">,
     gathered: Gathered,
   ): Promise<string | undefined> {
-    const manifests = manifestsToTry(services, gathered);
+    const manifests = manifestsToTry(parts, gathered);
     const { facts } = gathered;
     const { uid, generation } = facts.network;
     // The first members do not show all that a quota is asked for.
@@ -159,13 +159,13 @@ const placeOf = (question: Question): string =>
  * that a workload should have and has not: the server's words say why.
  */
 function manifestsToTry(
-  services: Pick<GatherServices, "operator">,
+  parts: Pick<GatherParts, "operator">,
   gathered: Gathered,
 ): readonly Manifest[] {
   const { facts, workloads } = gathered;
   if (isUnbegun(facts)) {
     const members = facts.members.map(({ member }) => member);
-    return specimensOf(contextOf(services, gathered), members);
+    return specimensOf(contextOf(parts, gathered), members);
   }
   // No pod is made, so no rule about pods may keep the members from stopping.
   if (facts.network.spec.suspend) return [];

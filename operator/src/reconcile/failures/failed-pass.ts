@@ -7,11 +7,11 @@ import type { TimeCoinNetwork } from "../../api/network.ts";
 import { isConflict, KubeError } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { isRefusal, wordsOf } from "../attempts.ts";
-import type { ReconcileServices } from "../services.ts";
+import type { ReconcileParts } from "../parts.ts";
 
 /** Undefined while the failure may still pass. */
 export async function wordsOfFailedPass(
-  { http, streaks }: ReconcileServices,
+  { http, streaks }: ReconcileParts,
   network: TimeCoinNetwork,
   error: unknown,
 ): Promise<string | undefined> {

@@ -58,7 +58,7 @@ import {
 
 const PARALLEL_READS = 8;
 
-export interface GatherServices {
+export interface GatherParts {
   readonly http: KubeHttp;
   readonly reflectors: Reflectors;
   readonly custody: KeyCustody;
@@ -91,33 +91,33 @@ export interface Gathered {
 
 /** With "Stores" no request is sent: what they do not have is not there, and no key is known. */
 export async function gather(
-  services: GatherServices,
+  parts: GatherParts,
   network: TimeCoinNetwork,
   from: "Stores" | "Everything",
 ): Promise<Gathered> {
-  const stored = liveObjects(services.reflectors, network);
+  const stored = liveObjects(parts.reflectors, network);
   const genesisObject =
     from === "Stores"
       ? stored.configMaps.get(genesisName(network.name))
-      : await genesisObjectOf(services.http, network, stored.configMaps);
-  const genesis = await readGenesis(services, network, { object: genesisObject, live: stored });
+      : await genesisObjectOf(parts.http, network, stored.configMaps);
+  const genesis = await readGenesis(parts, network, { object: genesisObject, live: stored });
   const members = membersNow(network, genesis, stored);
-  const claims = await claimsOf(services.http, network, { members, known: stored.claims });
+  const claims = await claimsOf(parts.http, network, { members, known: stored.claims });
   const live = { ...stored, claims };
   const identities =
     from === "Stores"
       ? new Map<string, IdentityFacts>()
-      : await identitiesOf(services, network, members);
-  const leftovers = leftoversOf(services.reflectors, network);
-  const experiments = experimentsOn(services.reflectors, `${network.namespace}/${network.name}`);
+      : await identitiesOf(parts, network, members);
+  const leftovers = leftoversOf(parts.reflectors, network);
+  const experiments = experimentsOn(parts.reflectors, `${network.namespace}/${network.name}`);
   return {
     genesisObject,
-    ...factsFrom(services, { network, genesis, live, identities, leftovers, experiments }),
+    ...factsFrom(parts, { network, genesis, live, identities, leftovers, experiments }),
   };
 }
 
 async function readGenesis(
-  { genesisReader, custody }: GatherServices,
+  { genesisReader, custody }: GatherParts,
   network: TimeCoinNetwork,
   { object, live }: { readonly object: KubeObject | undefined; readonly live: LiveObjects },
 ): Promise<GenesisState> {
@@ -132,7 +132,7 @@ async function readGenesis(
   return { state: "Invalid", uid: state.genesis.uid, reason };
 }
 
-interface FactSources extends Pick<GatherServices, "clock" | "operator"> {
+interface FactSources extends Pick<GatherParts, "clock" | "operator"> {
   readonly collector: Pick<NodeCollector, "answerOf" | "listOf" | "signedRecently">;
 }
 
@@ -141,31 +141,31 @@ type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
   Pick<ReadContext, "live" | "identities">;
 
 /** What follows from the objects that were read. The plugin calls it, too. */
-export function factsFrom(services: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
+export function factsFrom(parts: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
   const { network, genesis, live, identities, leftovers, experiments = [] } = found;
   const key = `${network.namespace}/${network.name}`;
   const members = membersNow(network, genesis, live);
   const workloads = wantedWorkloads(
-    { network, operator: services.operator },
+    { network, operator: parts.operator },
     { members, identities, genesis, live },
   );
   for (const [name, wanted] of workloads)
     if (heldDown(network).includes(name)) workloads.set(name, withoutPod(wanted));
-  const list = services.collector.listOf(key);
+  const list = parts.collector.listOf(key);
   const standings = standingsOf(genesis, list);
-  const read = { services, network, key, live, identities, workloads, standings };
+  const read = { parts, network, key, live, identities, workloads, standings };
   const facts: Facts = {
-    nowMs: services.clock.epochMs(),
+    nowMs: parts.clock.epochMs(),
     network,
     genesis,
-    chain: chainFactsOf(genesis, list, services.collector.signedRecently(key)),
+    chain: chainFactsOf(genesis, list, parts.collector.signedRecently(key)),
     refusal: undefined,
     members: members.map((member) => memberFacts(read, member)),
     checks: checkFactsOf(live.pods.values()),
     leftovers,
     experiments,
   };
-  return { key, readAtMs: services.clock.monotonicMs(), facts, live, workloads };
+  return { key, readAtMs: parts.clock.monotonicMs(), facts, live, workloads };
 }
 
 function leftoversOf(reflectors: Reflectors, network: TimeCoinNetwork): readonly string[] {
@@ -177,7 +177,7 @@ function leftoversOf(reflectors: Reflectors, network: TimeCoinNetwork): readonly
 }
 
 async function identitiesOf(
-  { custody }: GatherServices,
+  { custody }: GatherParts,
   network: TimeCoinNetwork,
   members: readonly Member[],
 ): Promise<ReadonlyMap<string, IdentityFacts>> {
@@ -191,7 +191,7 @@ async function identitiesOf(
 
 /** What the builders of desired/ build from. */
 export const contextOf = (
-  { operator }: Pick<GatherServices, "operator">,
+  { operator }: Pick<GatherParts, "operator">,
   { facts }: Gathered,
 ): BuildContext => ({ network: facts.network, operator });
 
@@ -261,7 +261,7 @@ export function targetsOf({ facts: { network, members }, live }: Gathered): Coll
 }
 
 interface ReadContext {
-  readonly services: FactSources;
+  readonly parts: FactSources;
   readonly network: TimeCoinNetwork;
   readonly key: string;
   readonly live: LiveObjects;
@@ -291,8 +291,8 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
           },
     pod: pod === undefined ? undefined : podFacts(pod, statefulSet, wanted),
     ...answerFactsOf(
-      read.services.collector.answerOf(read.key, member.name, pod?.metadata.uid ?? ""),
-      read.services.clock.monotonicMs(),
+      read.parts.collector.answerOf(read.key, member.name, pod?.metadata.uid ?? ""),
+      read.parts.clock.monotonicMs(),
     ),
     node:
       node === undefined

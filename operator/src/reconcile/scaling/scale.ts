@@ -10,8 +10,8 @@ import { refuseOldRuling } from "../evict.ts";
 import { contextOf, type Gathered } from "../gather/gather.ts";
 import { answerOrNothing } from "../gather/validator-list.ts";
 import { wipe } from "../key-custody.ts";
+import type { NetworkObject, ReconcileParts } from "../parts.ts";
 import { readIfThere } from "../read-if-there.ts";
-import type { NetworkObject, ReconcileServices } from "../services.ts";
 import { isWithoutVote, sendRequest } from "./member-requests.ts";
 import { addValidator, removeValidator } from "./roster-steps.ts";
 import { findTreasury, openTreasury } from "./treasury.ts";
@@ -22,28 +22,28 @@ interface Work {
 }
 
 export async function takeScaleStep(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   gathered: Gathered,
   { decision: { scale }, object }: Work,
 ): Promise<void> {
   const { genesis } = gathered.facts;
   if (scale === undefined || genesis.state !== "Present") return;
-  if (!(await isStillWanted(services, gathered))) return;
+  if (!(await isStillWanted(parts, gathered))) return;
   const tell = (reason: string, note: string) =>
-    services.events.record({ regarding: object, type: "Normal", reason, action: "Scale", note });
+    parts.events.record({ regarding: object, type: "Normal", reason, action: "Scale", note });
   if (scale.kind === "Add") {
-    const name = await addValidator(services, gathered, genesis.genesis);
+    const name = await addValidator(parts, gathered, genesis.genesis);
     tell("ValidatorAdded", `${name} has its key: it starts, and joins once it has caught up`);
     return;
   }
   const { kind, member: name } = scale;
   if (kind === "Remove") {
-    if (!(await mayRemove(services, gathered, { genesis: genesis.genesis, name }))) return;
-    const done = await removeValidator(services, gathered, { genesis: genesis.genesis, name });
+    if (!(await mayRemove(parts, gathered, { genesis: genesis.genesis, name }))) return;
+    const done = await removeValidator(parts, gathered, { genesis: genesis.genesis, name });
     if (done === "Removed") tell("ValidatorRemoved", `${name} has left, and is removed`);
     return;
   }
-  const txid = await request(services, gathered, { kind, name, genesis: genesis.genesis });
+  const txid = await request(parts, gathered, { kind, name, genesis: genesis.genesis });
   if (txid !== undefined) tell(REASON[kind], `${name} ${WORDS[kind]}: transaction ${txid}`);
 }
 
@@ -60,7 +60,7 @@ const WORDS = {
 } as const satisfies Record<RequestKind, string>;
 
 /** The caches may be behind the last pass: it may have given a permit to stop a member. */
-async function isStillWanted({ http }: ReconcileServices, { facts }: Gathered): Promise<boolean> {
+async function isStillWanted({ http }: ReconcileParts, { facts }: Gathered): Promise<boolean> {
   const { namespace, name, generation } = facts.network;
   const live = await readIfThere(http, { kind: KINDS.TimeCoinNetwork, namespace, name });
   const permits = live?.status?.["disruptions"];
@@ -71,35 +71,35 @@ async function isStillWanted({ http }: ReconcileServices, { facts }: Gathered): 
 }
 
 async function mayRemove(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   gathered: Gathered,
   { genesis, name }: { readonly genesis: GenesisFacts; readonly name: string },
 ): Promise<boolean> {
-  const client = services.collector.clientOf(gathered.key);
+  const client = parts.collector.clientOf(gathered.key);
   const entry = genesis.roster.validators.find((each) => each.name === name);
   if (client === undefined || entry === undefined) return false;
-  const treasury = await findTreasury(services, contextOf(services, gathered));
+  const treasury = await findTreasury(parts, contextOf(parts, gathered));
   const { publicKey } = entry;
   const question = isWithoutVote(client, { publicKey, genesis, treasury });
   return (await answerOrNothing(question)) ?? false;
 }
 
 async function request(
-  services: ReconcileServices,
+  parts: ReconcileParts,
   gathered: Gathered,
   what: { readonly kind: RequestKind; readonly name: string; readonly genesis: GenesisFacts },
 ): Promise<string | undefined> {
   const { kind, name, genesis } = what;
   const { network, members } = gathered.facts;
-  const client = services.collector.clientOf(gathered.key);
+  const client = parts.collector.clientOf(gathered.key);
   const subject = members.find(({ member }) => member.name === name);
   const entry = genesis.roster.validators.find((each) => each.name === name);
   if (client === undefined || subject === undefined || entry === undefined) return undefined;
-  const seeds = await services.custody.seedsOf(network, subject.member);
+  const seeds = await parts.custody.seedsOf(network, subject.member);
   if (seeds?.validatorSeed === undefined) return undefined;
-  const treasury = await openTreasury(services, contextOf(services, gathered));
+  const treasury = await openTreasury(parts, contextOf(parts, gathered));
   try {
-    if (kind !== "Register") refuseOldRuling(services, gathered, name);
+    if (kind !== "Register") refuseOldRuling(parts, gathered, name);
     const { validatorSeed, nodeSeed } = seeds;
     const { publicKey } = entry;
     return await sendRequest(client, {

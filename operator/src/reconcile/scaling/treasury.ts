@@ -13,8 +13,8 @@ import { isAlreadyExists } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { isLeftover } from "../gather/read.ts";
 import { fileIn } from "../key-custody.ts";
+import type { ReconcileParts } from "../parts.ts";
 import { readIfThere } from "../read-if-there.ts";
-import type { ReconcileServices } from "../services.ts";
 import { ScaleRefusal } from "./scale-refusal.ts";
 
 export interface Treasury {
@@ -23,7 +23,7 @@ export interface Treasury {
   readonly address: string;
 }
 
-type Services = Pick<ReconcileServices, "http" | "randomBytes" | "journal">;
+type TreasuryParts = Pick<ReconcileParts, "http" | "randomBytes" | "journal">;
 
 const networkOf = ({ spec }: BuildContext["network"]): AddressNetwork =>
   addressNetworkOf(spec.chain.profile);
@@ -32,8 +32,8 @@ const networkOf = ({ spec }: BuildContext["network"]): AddressNetwork =>
  * The key of the treasury.
  * @throws ScaleRefusal where its Secret is missing, or holds no key.
  */
-export async function openTreasury(services: Services, context: BuildContext): Promise<Treasury> {
-  const found = await readTreasury(services, context);
+export async function openTreasury(parts: TreasuryParts, context: BuildContext): Promise<Treasury> {
+  const found = await readTreasury(parts, context);
   if (found.ok) return found;
   const name = secretNameOf(context);
   const words = `Secret ${name} ${found.reason}. It must hold the key of the treasury: kubectl create secret generic ${name} --from-file=${TREASURY_KEY_FILE}`;
@@ -42,10 +42,10 @@ export async function openTreasury(services: Services, context: BuildContext): P
 
 /** Its address; undefined where there is no key. */
 export async function findTreasury(
-  services: Pick<Services, "http">,
+  parts: Pick<TreasuryParts, "http">,
   context: BuildContext,
 ): Promise<string | undefined> {
-  const found = await readTreasury(services, context);
+  const found = await readTreasury(parts, context);
   if (!found.ok) return undefined;
   found.key.seed.fill(0);
   return found.address;
@@ -57,7 +57,7 @@ const secretNameOf = ({ network }: BuildContext): string =>
 type Found = (Treasury & { readonly ok: true }) | { readonly ok: false; readonly reason: string };
 
 async function readTreasury(
-  { http }: Pick<Services, "http">,
+  { http }: Pick<TreasuryParts, "http">,
   context: BuildContext,
 ): Promise<Found> {
   const { network } = context;
@@ -73,20 +73,20 @@ async function readTreasury(
 }
 
 /** Only for a new genesis: later a new key would hide that the money of the old one is lost. */
-export async function makeTreasury(services: Services, context: BuildContext): Promise<void> {
+export async function makeTreasury(parts: TreasuryParts, context: BuildContext): Promise<void> {
   const { network } = context;
   if (network.spec.validators.membership.treasurySecretRef !== undefined) return;
-  if ((await findTreasury(services, context)) !== undefined) return;
-  const seed = services.randomBytes(32);
+  if ((await findTreasury(parts, context)) !== undefined) return;
+  const seed = parts.randomBytes(32);
   try {
-    await services.http.create(KINDS.Secret, treasurySecret(context, formatSeed(seed)));
+    await parts.http.create(KINDS.Secret, treasurySecret(context, formatSeed(seed)));
   } catch (error) {
     if (isAlreadyExists(error)) return; // another leader was first
     throw error;
   } finally {
     seed.fill(0);
   }
-  services.journal.did("made the key of the treasury", {
+  parts.journal.did("made the key of the treasury", {
     network: `${network.namespace}/${network.name}`,
     object: `Secret ${treasuryName(network.name)}`,
     reason: "the spec names none",

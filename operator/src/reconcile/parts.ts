@@ -7,7 +7,7 @@ import type { Decision } from "../plan/plan.ts";
 import { Attempts } from "./attempts.ts";
 import { RepairPace } from "./drift/repair-pace.ts";
 import { Streaks } from "./failures/streaks.ts";
-import type { GatherServices } from "./gather/gather.ts";
+import type { GatherParts } from "./gather/gather.ts";
 import { GenesisReader } from "./gather/genesis-reader.ts";
 import { Losses } from "./gather/losses.ts";
 import { Journal } from "./journal.ts";
@@ -23,7 +23,7 @@ export interface NetworkObserver {
 }
 
 /** What differs between a process and a test. */
-export interface ServiceParts extends Omit<GatherServices, "custody" | "genesisReader"> {
+export interface GivenParts extends Omit<GatherParts, "custody" | "genesisReader"> {
   readonly events: { record(event: EventInput): void };
   readonly observer: NetworkObserver;
   readonly operatorClass: string;
@@ -31,7 +31,7 @@ export interface ServiceParts extends Omit<GatherServices, "custody" | "genesisR
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
 }
 
-export interface ReconcileServices extends ServiceParts, GatherServices {
+export interface ReconcileParts extends GivenParts, GatherParts {
   readonly journal: Journal;
   readonly attempts: Attempts;
   readonly streaks: Streaks;
@@ -42,23 +42,23 @@ export interface ReconcileServices extends ServiceParts, GatherServices {
   readonly losses: Losses;
 }
 
-export interface ServiceClocks {
+export interface ReconcileClocks {
   /** By which refused acts are tried again. */
   readonly pauses: Clock;
   /** By which identities are read again, and repairs follow each other. */
   readonly memory: Clock;
 }
 
-export function makeServices(
-  parts: ServiceParts,
-  { logger, pauses, memory }: ServiceClocks & { readonly logger: Logger },
-): ReconcileServices {
-  const { http, randomBytes } = parts;
+export function makeParts(
+  given: GivenParts,
+  { logger, pauses, memory }: ReconcileClocks & { readonly logger: Logger },
+): ReconcileParts {
+  const { http, randomBytes } = given;
   const attempts = new Attempts({ clock: pauses, logger });
   const journal = new Journal(logger);
   return {
-    ...parts,
-    events: journal.alsoLogging(parts.events),
+    ...given,
+    events: journal.alsoLogging(given.events),
     journal,
     attempts,
     streaks: new Streaks(pauses),
@@ -68,7 +68,7 @@ export function makeServices(
     patience: new Patience(),
     latencyFailures: new LatencyFailures(pauses),
     pace: new RepairPace(memory),
-    losses: new Losses(parts.reflectors),
+    losses: new Losses(given.reflectors),
   };
 }
 
