@@ -47,12 +47,12 @@ export interface Stall {
   readonly toMs: number;
 }
 
-export interface Moment {
+export interface MachineAt {
   readonly machine: number;
   readonly atMs: number;
 }
 
-export interface Death extends Moment {
+export interface Death extends MachineAt {
   /** Points of its gate that it still passes. */
   readonly afterPoints: number;
   /** It dies at the next point of this kind then; sync: what it has written may be there in part. */
@@ -61,7 +61,7 @@ export interface Death extends Moment {
   readonly againAfterPoints?: number;
 }
 
-export interface Payment extends Moment {
+export interface Payment extends MachineAt {
   readonly from: number;
   readonly to: number;
   /** Outputs it is cut into: what makes it large. */
@@ -114,7 +114,7 @@ export interface FaultPlan {
   /** Peers that are no validators. */
   readonly strangers: readonly StrangerKind[];
   /** The nodes that start later than the others. */
-  readonly lateStarts: readonly Moment[];
+  readonly lateStarts: readonly MachineAt[];
   readonly deaths: readonly Death[];
   readonly powerLossesAtMs: readonly number[];
   readonly troubles: readonly {
@@ -124,12 +124,12 @@ export interface FaultPlan {
     readonly trouble: DiskTrouble;
   }[];
   /** Honest machines that lose all of their disk, or get an older copy of it: that of the beginning. */
-  readonly wipes: readonly (Moment & { readonly isOld?: boolean })[];
+  readonly wipes: readonly (MachineAt & { readonly isOld?: boolean })[];
   /** When an amnesiac loses log and sign state, and its process with them. */
-  readonly forgets: readonly Moment[];
+  readonly forgets: readonly MachineAt[];
   /** By machine; twins have their own. */
   readonly clocks: readonly MachineError[];
-  readonly jumps: readonly (Moment & { readonly byMs: number })[];
+  readonly jumps: readonly (MachineAt & { readonly byMs: number })[];
   readonly payments: readonly Payment[];
   /** Blocks that stand when the run begins. */
   readonly startHeight: number;

@@ -287,7 +287,9 @@ describe("a validator whose clock is off", () => {
     const from = network.signed.length;
     network.untilHeight(network.at(3).height + 5);
     expect(network.signed.slice(from).some((place) => place.startsWith("v3/"))).toBe(true);
-    expect(said(network)).toEqual(["the clock is near the limit: set it right"]);
+    expect(said(network)).toEqual([
+      "the clock is almost too far off to sign: check this machine's time service",
+    ]);
     network.checkSafety();
   });
 

@@ -188,7 +188,11 @@ export class ClockGuard {
         : undefined,
     );
     if (verdict === "off") log.error(fields, "the clock is off: not signing until it is corrected");
-    else if (verdict === "warn") log.warn(fields, "the clock is near the limit: set it right");
+    else if (verdict === "warn")
+      log.warn(
+        fields,
+        "the clock is almost too far off to sign: check this machine's time service",
+      );
     else log.info(fields, "the clock is good again");
   }
 }
