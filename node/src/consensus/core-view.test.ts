@@ -91,8 +91,6 @@ describe("the view on the core", () => {
           );
           const prevotes = counted.filter((vote) => vote.type === PREVOTE && vote.round === round);
           expect(core.nilPower(round)).toBe(prevotes.filter((v) => isNil(v.blockHash)).length);
-          const blocks = prevotes.map((v) => v.blockHash).filter((hash) => !isNil(hash));
-          expect(core.isSplit(round)).toBe(new Set(blocks.map((hash) => toHex(hash))).size > 1);
           expect(new Set(core.prevotersFor(round, blockHash))).toEqual(
             new Set(prevotes.filter(isFor).map(({ validatorIndex }) => validatorIndex)),
           );
@@ -102,6 +100,11 @@ describe("the view on the core", () => {
             expect(signersPower(polka, validators)).toBeGreaterThanOrEqual(3);
           }
         }
+        const forBlocks = counted.filter((v) => v.type === PREVOTE && !isNil(v.blockHash));
+        const isSplit = forBlocks.some((a) =>
+          forBlocks.some((b) => a.round === b.round && toHex(a.blockHash) !== toHex(b.blockHash)),
+        );
+        expect(core.hasSplitRound).toBe(isSplit);
         for (const found of core.quorumsOfPrecommits()) {
           expect(found.type).toBe(PRECOMMIT);
           expect(signersPower(found, validators)).toBeGreaterThanOrEqual(3);

@@ -126,10 +126,11 @@ export class CoreView {
     return prevotes?.values.find(({ nil }) => nil)?.power ?? 0;
   }
 
-  /** Whether more than one block was prevoted in this round. Then its leader or a voter is faulty. */
-  isSplit(round: Round): boolean {
-    const values = this.#state().rounds.get(round)?.prevotes.values ?? [];
-    return values.filter(({ nil, power }) => !nil && power > 0).length > 1;
+  /** Whether more than one block was prevoted in one round of this height. Then a leader or a voter is faulty. */
+  get hasSplitRound(): boolean {
+    return [...this.#state().rounds.values()].some(
+      ({ prevotes }) => prevotes.values.filter(({ nil, power }) => !nil && power > 0).length > 1,
+    );
   }
 
   /** The quorum of prevotes for a block in this round, where there is one. */

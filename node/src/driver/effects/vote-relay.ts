@@ -10,7 +10,7 @@
 //
 // A commit certificate goes to validators that are not known to have decided. In a full mesh they decide from the votes
 // and say so in their next status, so this node waits for that first. It does not wait where only a bare quorum votes,
-// or where two blocks were prevoted.
+// or where two blocks were prevoted in one round.
 // While votes are relayed, a node that received the commit certificate does not pass it on: that would be n² messages
 // again. A validator that the leader left out learns our height from our status and fetches the block.
 
@@ -21,7 +21,7 @@ import { leaderOf } from "../../consensus/proposer.ts";
 import { isNil } from "../../consensus/tally.ts";
 import { quorumPower, totalPowerOf } from "../../crypto/certificate.ts";
 import type { Clock, Metrics, Timer } from "../../ports.ts";
-import { type Certificate, type Height, PREVOTE, type Round } from "../../types/chain.ts";
+import { type Certificate, type Height, PREVOTE } from "../../types/chain.ts";
 import type { Vote } from "../../types/consensus.ts";
 import { allToAllMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
@@ -51,7 +51,7 @@ export interface VoteRelayParts {
     | "nilPower"
     | "othersPower"
     | "faultyPower"
-    | "isSplit"
+    | "hasSplitRound"
     | "polkaOf"
   >;
 }
@@ -159,7 +159,7 @@ export class VoteRelay {
     const waitMs = Math.max(OWN_DECISION_MS, allToAllMs(core.context.validators));
     const timer = clock.startTimer(waitMs, () => this.#showWaiting());
     this.#waiting = { certificate, timer };
-    if (isRelayed || !this.#isWholeMesh() || this.#mayLeaveBehind(round)) this.#showWaiting();
+    if (isRelayed || !this.#isWholeMesh() || this.#mayLeaveBehind()) this.#showWaiting();
   }
 
   #showWaiting(): void {
@@ -182,14 +182,15 @@ export class VoteRelay {
 
   /**
    * Whether a validator may be kept in this height, although all links work. Where the others that voted are no quorum
-   * without this node, one late precommit keeps it. Where two blocks were prevoted, faulty validators may have shown
-   * it other precommits. A large set waits all the same: it may be overloaded (docs/adr/0045).
+   * without this node, one late precommit keeps it. Where two blocks were prevoted in a round, faulty validators are
+   * at work, and may have shown it other precommits. A large set waits all the same: it may be overloaded
+   * (docs/adr/0045).
    */
-  #mayLeaveBehind(round: Round): boolean {
+  #mayLeaveBehind(): boolean {
     const { core } = this.#parts;
     const { validators } = core.context;
     if (core.faultyPower === 0 || validators.length > MESH_VALIDATORS) return false;
-    return core.othersPower < quorumPower(totalPowerOf(validators)) || core.isSplit(round);
+    return core.othersPower < quorumPower(totalPowerOf(validators)) || core.hasSplitRound;
   }
 
   #isOn({ validators }: HeightContext): boolean {
