@@ -17,6 +17,8 @@ describe("formatFailure", () => {
     expect(ofNode).toMatch(/^error DISK_FULL: ENOSPC.*\nnext: Free some space/);
     const logTail = ["npm error nospc ENOSPC: no space left on device, write"];
     expect(formatFailure(new ToolingError({ ...failure, logTail }))).toContain("next: Free some");
+    const ofDownload = new ToolingError({ ...failure, reason: "ENOSPC: no space left on device" });
+    expect(formatFailure(ofDownload)).toMatch(/^error DISK_FULL: dockerd.*\nnext: Free some/);
   });
 
   it("shows code, thing, place, reason and next step", () => {

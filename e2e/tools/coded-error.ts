@@ -46,18 +46,23 @@ export function reasonOf(error: unknown): string {
 /** The text that a terminal shows for a failure; an unknown error is shown with its stack. */
 export function formatFailure(error: unknown): string {
   if (!(error instanceof ToolingError)) {
-    if (isDiskFull(reasonOf(error))) {
+    if (isDiskFull(error)) {
       return `error DISK_FULL: ${reasonOf(error)}\nnext: ${TOOLING_ERRORS.DISK_FULL.action}`;
     }
     const detail = error instanceof Error ? (error.stack ?? error.message) : String(error);
     return `error TOOLING_UNEXPECTED: ${detail}\nnext: ${TOOLING_ERRORS.TOOLING_UNEXPECTED.action}`;
   }
-  const { code, thing, place, reason, logTail } = error.failure;
+  const { thing, place, reason, logTail } = error.failure;
   const tail = (logTail ?? []).map((line) => `  | ${line}`);
   // Whatever failed, the disk is what to mend.
-  const { action } = isDiskFull(tail.join("\n")) ? TOOLING_ERRORS.DISK_FULL : error;
+  const { code, action } = isDiskFull(error)
+    ? { code: "DISK_FULL", ...TOOLING_ERRORS.DISK_FULL }
+    : error;
   return [`error ${code}: ${thing} at ${place}: ${reason}`, ...tail, `next: ${action}`].join("\n");
 }
 
-/** By the words of Node, and of every other program. */
-const isDiskFull = (text: string): boolean => /ENOSPC|no space left on device/i.test(text);
+/** By the words of Node, and of every other program. No other way to the same goal is tried then. */
+export function isDiskFull(error: unknown): boolean {
+  const tail = error instanceof ToolingError ? (error.failure.logTail ?? []) : [];
+  return /ENOSPC|no space left on device/i.test([reasonOf(error), ...tail].join("\n"));
+}

@@ -2,7 +2,7 @@
 // needed, because only it knows its proxies, mirrors and authorities. What was once made from packages stays
 // so, so that a cluster does not change under its user. TIMECOIN_IMAGES=registry|packages overrides.
 // Called by cluster.ts before anything is built, so that a build's bases are there when its key is made.
-import { ToolingError } from "../coded-error.ts";
+import { isDiskFull, ToolingError } from "../coded-error.ts";
 import type { Progress } from "../progress.ts";
 import { docker, imageId, imageKey } from "./docker.ts";
 import { canInstallPackages } from "./packages/apt-packages.ts";
@@ -69,7 +69,7 @@ async function pullReason(progress: Progress, image: string): Promise<string | u
     });
     return undefined;
   } catch (error) {
-    if (!(error instanceof ToolingError)) throw error;
+    if (!(error instanceof ToolingError) || isDiskFull(error)) throw error;
     return error.failure.logTail?.at(-1) ?? error.failure.reason;
   }
 }

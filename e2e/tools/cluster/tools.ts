@@ -2,7 +2,7 @@
 // official release binary, a build with Go. Only the tools that are asked for. Called by cluster.ts.
 import { chmodSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { ToolingError } from "../coded-error.ts";
+import { isDiskFull, ToolingError } from "../coded-error.ts";
 import type { Progress } from "../progress.ts";
 import { run } from "../run-command.ts";
 import { cachedFolder, logPath } from "./cache.ts";
@@ -53,7 +53,7 @@ export async function findTool(progress: Progress, tool: ToolName): Promise<Foun
   try {
     return { path: await fetchTool(progress, tool) };
   } catch (error) {
-    if (!(error instanceof ToolingError)) throw error;
+    if (!(error instanceof ToolingError) || isDiskFull(error)) throw error;
     progress.say("tools", `${tool} is built from source: ${error.failure.reason}`);
     const first = onPath === undefined ? "it is not on PATH" : `on PATH is ${onPath}`;
     return { path: undefined, reasons: [first, error.message] };

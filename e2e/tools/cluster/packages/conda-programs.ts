@@ -3,7 +3,7 @@
 // Called by from-packages.ts; tools.ts takes what was fetched.
 import { copyFileSync, existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { ToolingError } from "../../coded-error.ts";
+import { isDiskFull, ToolingError } from "../../coded-error.ts";
 import type { Progress } from "../../progress.ts";
 import { run } from "../../run-command.ts";
 import { cachedFolder, cachePath, logPath, scratchFolder } from "../cache.ts";
@@ -43,7 +43,7 @@ export async function fetchCondaPrograms(progress: Progress): Promise<boolean> {
     });
     return true;
   } catch (error) {
-    if (!(error instanceof ToolingError) || error.code === "DISK_FULL") throw error;
+    if (!(error instanceof ToolingError) || isDiskFull(error)) throw error;
     const reason =
       error.code === "RUN_NOT_FOUND"
         ? "micromamba is not on PATH; with it, a first start is minutes shorter"
