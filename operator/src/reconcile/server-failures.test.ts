@@ -37,8 +37,8 @@ const own = () =>
   bench.applyNetwork({ spec: { template: { storage: { deletionPolicy: "Delete" } } } });
 
 it.each<[string, Verb, RegExp, () => void]>([
-  ["the apply of a child", "apply", /parts/, loseService],
-  ["the read before it", "get", /parts/, loseService],
+  ["the apply of a child", "apply", /services/, loseService],
+  ["the read before it", "get", /services/, loseService],
   ["the read of a key", "get", /secrets/, () => undefined],
   ["a dry run", "create", /pods/, roll],
   ["an eviction", "evict", /pods/, roll],
@@ -71,7 +71,7 @@ it("an API server that was away as a whole turns no condition when it is back", 
 });
 
 it("what keeps failing is tried seldom, holds up nothing else, and stays told by a new operator", async () => {
-  bench.fake.faults.inject({ verb: "apply", path: /parts/, times }, BROKEN);
+  bench.fake.faults.inject({ verb: "apply", path: /services/, times }, BROKEN);
   loseService();
   await passes(4);
   bench.remove("StatefulSet", "demo-val-1");
@@ -85,7 +85,7 @@ it("what keeps failing is tried seldom, holds up nothing else, and stays told by
 });
 
 it("a webhook that is away costs fewer than 20 requests and 20 log lines in ten minutes", async () => {
-  bench.fake.faults.inject({ verb: "apply", path: /parts/, times }, WEBHOOK);
+  bench.fake.faults.inject({ verb: "apply", path: /services/, times }, WEBHOOK);
   loseService();
   const before = { requests: bench.fake.seen.length, lines: bench.lines.length };
   let failed = 0;
@@ -107,11 +107,11 @@ it("a webhook that is away costs fewer than 20 requests and 20 log lines in ten 
 });
 
 it("a cache that cannot be filled again is told", async () => {
-  const path = /\/parts$/;
+  const path = /\/services$/;
   bench.fake.faults.inject({ path, times }, { type: "status", status: 403, reason: "Forbidden" });
   for (const watch of bench.fake.watches) watch.reset();
   await expect.poll(() => passes(1)).toEqual(["False"]);
-  expect(bench.condition("Ready").message).toMatch(/list .*parts: 403/);
+  expect(bench.condition("Ready").message).toMatch(/list .*services: 403/);
 });
 
 it("an eviction that a budget keeps refusing is sent every half minute", async () => {
