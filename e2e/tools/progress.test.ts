@@ -27,6 +27,12 @@ describe("progress", () => {
     expect(progress.timings).toEqual([{ step: "engine: starting dockerd", elapsedMs: 4_200 }]);
   });
 
+  it("begins a failure on a line of its own, while another step runs", async () => {
+    const progress = new Progress(port);
+    await progress.step("images", "building", () => Promise.resolve(progress.fail("error X")));
+    expect(text.split("\n").slice(0, 2)).toEqual(["==> images: building ...", "error X"]);
+  });
+
   it("says every ten seconds that a long step still runs", async () => {
     await new Progress(port).step("images", "building", taking(25_000));
     expect(text.split("\n")).toEqual([

@@ -57,6 +57,12 @@ export class Progress {
     this.#port.write(`==> ${room}: ${text}\n`);
   }
 
+  /** The text of a failure, from the beginning of a line: another step may still have its line open. */
+  fail(text: string): void {
+    this.#closeLine();
+    this.#port.write(`${text}\n`);
+  }
+
   /**
    * Runs `body` under a progress line. The line ends with the time, or with `failed`.
    * `share` tells how much of it is done, from 0 to 1.

@@ -8,6 +8,7 @@ import { nodeImage, operatorImage } from "./network/product-images.ts";
 import { startNetwork } from "./network/start-network.ts";
 import { Progress } from "./progress.ts";
 
+const progress = new Progress();
 try {
   const { values } = parseOptions(
     {
@@ -20,14 +21,13 @@ try {
     "npm start -- [--name NAME] [--workers N] [--yes]",
   );
   const { name, yes } = values;
-  const progress = new Progress();
   const workers = Number(values.workers);
   const images = [nodeImage().spec, operatorImage().spec];
   const cluster = await ensureCluster({ name, yes, workers, progress, images });
   // A user who starts a second time meanwhile finds a network that works, not a half one.
   await withCacheLock(progress, async () => await startNetwork(cluster, progress));
 } catch (error) {
-  console.error(formatFailure(error));
+  progress.fail(formatFailure(error));
   // What still runs beside the step that failed ends here, too.
   process.exit(1);
 }
