@@ -116,7 +116,8 @@ describe("a network that loses parts of itself", () => {
   });
 
   it("gets back a genesis that only its pods have", async () => {
-    const genesisOf = async () => (await fixture().kube.find("configmap", "demo-genesis"))?.data;
+    const genesisOf = async () =>
+      (await fixture().kube.find("configmap", "demo-genesis"))?.data?.["genesis.json"];
     const pause = async (paused: boolean) => {
       await kubectl("patch", "tcn", "demo", "--type=merge", "-p", `{"spec":{"paused":${paused}}}`);
       await waitFor("the operator has seen it", WAIT_MS, async () => {
