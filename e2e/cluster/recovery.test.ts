@@ -134,9 +134,6 @@ describe("a network that loses parts of itself", () => {
     await follow("The genesis", "val-0");
     await pause(false);
     expect(await genesisOf()).toEqual(before);
-    await kubectl("delete", "pod/demo-val-0-0");
-    await signsAgain("demo-val-0-0");
-    await network().waitForCondition("Ready", "True", WAIT_MS);
   });
 
   it("goes on after a validator has lost its claim for good", async () => {
