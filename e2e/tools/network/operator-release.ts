@@ -41,9 +41,9 @@ export async function installOperator(
 }
 
 /**
- * As `installOperator`, but Helm is not called where this very operator runs already: that takes 4 s of a second
- * start. The key of charts and image stands on Helm's newest record of each release. Any later upgrade makes a
- * record without it, also one that fails.
+ * As `installOperator`, but it skips Helm where this operator runs already. That saves 4 s of a second start.
+ * A hash of the charts and the image is kept on Helm's newest record of each release. Any later upgrade makes a
+ * record without that hash, even an upgrade that fails.
  */
 export async function ensureOperator(
   cluster: Cluster,

@@ -53,9 +53,9 @@ export async function keepPodLabels(
 }
 
 /**
- * The pod that the stores do not have, as they know pods by their labels. It is asked for by name, once in half a
- * minute. Where the member is stopped on purpose, it is asked for at the stop and then seldom. A pod of that name
- * which does not mount the member's claim is a stranger's.
+ * The stores know pods by their labels, so a pod without them is read by name. That happens every 30 s while the
+ * member should have a pod. For a member that is stopped on purpose, it happens at the stop and then every 10 minutes.
+ * A pod of that name that does not mount the member's claim is not ours.
  */
 async function unlistedPod(
   { http, pace }: ReconcileParts,
