@@ -157,8 +157,7 @@ export class TwoLedgers {
   }
 
   #transactions(plans: readonly TxPlan[]): Transaction[] {
-    // The marks of used keys are worth nothing, and nobody's.
-    const pool = [...this.#coins.values()].filter(({ value }) => value > 0n);
+    const pool = [...this.#coins.values()].filter(isSpendable);
     const context = {
       spentBefore: this.#spentBefore,
       hashes: this.#naive.validators.hashes,
@@ -171,8 +170,8 @@ export class TwoLedgers {
       // "again" leaves its inputs there, for a later transaction of the block to spend once more.
       if (plan.fault !== "again") for (const utxo of picked) pool.splice(pool.indexOf(utxo), 1);
       // Later transactions of the block may spend what this one makes.
-      for (const index of tx.body.outputs.keys())
-        pool.push(outputOf(tx, index, this.#head.height + 1));
+      const made = tx.body.outputs.map((_, index) => outputOf(tx, index, this.#head.height + 1));
+      pool.push(...made.filter(isSpendable));
       transactions.push(tx);
       if (pool.length === 0) break;
     }
@@ -206,6 +205,12 @@ export class TwoLedgers {
     return spoil({ header, lastCommit, evidence, transactions }, plan.fault, this.#head);
   }
 }
+
+/**
+ * Whether the coin alone pays the largest planned fee and three outputs above the dust limit. A plan without a fault
+ * must give a valid transaction, and a reward may be as small as 1 satoshi.
+ */
+const isSpendable = ({ value }: Utxo): boolean => value >= 10_000n;
 
 /** The liar's root; where it has invented coins beyond 64 bits, any root will do. */
 function honestRoot(liar: NaiveLedger, block: RootlessBlock): Uint8Array {

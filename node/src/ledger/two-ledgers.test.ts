@@ -28,6 +28,7 @@ describe("two ledgers", () => {
   });
 
   it("agree that what buildBlock makes is valid, whatever the candidates", () => {
+    let convicted = 0;
     fc.assert(
       fc.property(fc.array(blockPlan, { minLength: 1, maxLength: 4 }), (plans) => {
         const ledgers = new TwoLedgers();
@@ -35,15 +36,17 @@ describe("two ledgers", () => {
           ledgers.build(plan);
           const txs = plan.txs.slice(0, 4).map((tx) => ({ ...tx, fault: "none" as const }));
           const evidence = plan.evidence
+            .filter(({ age }) => ledgers.convicted === 0 && age <= ledgers.accepted)
             .slice(0, 1)
             .map((piece) => ({ ...piece, fault: "none" as const }));
-          const sane = ledgers.convicted === 0 && ledgers.accepted > 3 ? evidence : [];
-          ledgers.play({ ...plan, fault: "none", txs, evidence: sane });
+          ledgers.play({ ...plan, fault: "none", txs, evidence });
         }
         expect(ledgers.accepted).toBe(plans.length);
+        convicted += ledgers.convicted;
       }),
       { numRuns: 60 },
     );
+    expect(convicted).toBeGreaterThan(0);
   });
 
   it("agree over three epochs of failed slots and ejections", () => {
