@@ -25,6 +25,8 @@ export class PretendedCluster implements NodeProbe {
   readonly brokenTags = new Set<string>();
   /** Images that pass their check and crash as members. */
   readonly crashingTags = new Set<string>();
+  /** Pods that answer nothing. */
+  readonly mute = new Set<string>();
   /** Pods of members evicted so far, in order. */
   readonly evicted: string[] = [];
   /** Beats in which too few voting members ran for a block, by network. */
@@ -114,6 +116,7 @@ export class PretendedCluster implements NodeProbe {
     const pod = this.#podAt(target.address);
     const chain = this.chainOf(pod?.metadata.labels?.[NETWORK_LABEL] ?? "");
     if (pod === undefined || chain === undefined) return undefined;
+    if (this.mute.has(pod.metadata.name ?? "")) return undefined;
     const { height } = chain.head;
     const own = pod.metadata.labels?.[KEY_LABEL];
     const votes = chain.voters.some((key) => toHex(keyHashOf(fromHex(key))) === own);

@@ -9,6 +9,7 @@ const KINDS =
   "statefulsets,services,serviceaccounts,poddisruptionbudgets,networkpolicies,configmaps,persistentvolumeclaims,timecoinnodes,secrets,pods";
 
 const mine = { app: "mine" };
+const sleeping = { containers: [{ name: "timed", command: ["sleep", "1000"] }] };
 const strangers = { disruptions: [], quorum: { total: 0 } };
 const permit = {
   id: "mine",
@@ -42,6 +43,7 @@ export const EDITS: readonly (readonly string[])[] = [
   ["set", "env", "sts/demo-val-1", "NODE_OPTIONS=--inspect"],
   patch("sts/demo-val-2", { spec: { template: { spec: { serviceAccountName: "default" } } } }),
   patch("sts/demo-val-2", { metadata: { ownerReferences: null } }),
+  ["patch", "sts/demo-val-0", "-p", JSON.stringify({ spec: { template: { spec: sleeping } } })],
   label("sts/demo-val-3", `${NETWORK_LABEL}-`),
   patch("service/demo-rpc", { spec: { selector: mine } }),
   patch("service/demo-rpc", { spec: { ports: [{ name: "rpc", port: 1, targetPort: 1 }] } }),

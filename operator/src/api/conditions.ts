@@ -64,7 +64,8 @@ export const NETWORK_CONDITIONS = {
         "Objects of a deleted network of this name are still there. It begins once they are gone.",
       BeingDeleted:
         "A claim or key of a member that has never started is being deleted. The member begins once it is gone.",
-      GenesisMismatch: "The genesis is gone, unreadable, or of another chain. Restore it.",
+      GenesisMismatch:
+        "The genesis is gone or unreadable, or it or a claim is of another chain. The message says what to restore.",
       DuplicateKey: "Two members hold one key.",
       KeyMissing: "The key of a validator is gone or damaged. Restore its Secret.",
       StateLost: "The claim of a validator is gone, and with it what it has signed. Restore it.",

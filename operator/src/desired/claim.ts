@@ -8,7 +8,7 @@ import { memberLabels, SIGNS_FOR_ANNOTATION } from "./labels.ts";
 import { templateOf } from "./member-template.ts";
 import { claimName, type Member } from "./names.ts";
 
-/** @param signsFor hash of the genesis that the sign state on it is for; "" before there is one. */
+/** @param signsFor hash of the genesis of the data on it; "" before its node has run. */
 export function claim(context: BuildContext, member: Member, signsFor: string): Manifest {
   const { network } = context;
   const { size, className, deletionPolicy } = templateOf(network.spec, member).storage;

@@ -45,9 +45,8 @@ function keyRisk(
 function genesisRisk({ genesis, network }: Facts): readonly string[] {
   const text = `ConfigMap ${genesisName(network.name)}`;
   if (genesis.state === "Missing") return [`${text} is gone`];
-  return genesis.state === "Present" && genesis.deleting === true
-    ? [`${text} is being deleted`]
-    : [];
+  if (genesis.state === "Invalid") return [`${text} cannot serve as the genesis`];
+  return genesis.deleting === true ? [`${text} is being deleted`] : [];
 }
 
 export const isAtRisk = (facts: Facts, member: MemberFacts) => risksOf(facts, member).length > 0;

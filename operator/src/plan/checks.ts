@@ -9,6 +9,7 @@ import {
   claimsWithoutGenesis,
   isGenesisRestorable,
   lostMembers,
+  membersOfAnotherChain,
   orphanedWorkloads,
 } from "./custody.ts";
 import { type Facts, isValidator } from "./facts.ts";
@@ -101,7 +102,16 @@ function stateThere(facts: Facts): Verdict | undefined {
   if (lost.length === 0) return undefined;
   return refused(
     "StateLost",
-    `the claims of ${names(lost)} are gone, and with them what these validators have signed. Restore each claim under its name and labels; the operator makes no empty one beside a live key`,
+    `the claims of ${names(lost)} are gone, and with them what these validators have signed. Restore each claim under its name and labels; the operator makes no empty one beside a live key. To begin a new chain, delete the network and its claims, and apply it again`,
+  );
+}
+
+function claimsOfThisChain(facts: Facts): Verdict | undefined {
+  const strays = membersOfAnotherChain(facts);
+  if (strays.length === 0) return undefined;
+  return refused(
+    "GenesisMismatch",
+    `the claims of ${names(strays)} hold the data of chain ${strays[0]?.claim?.signsFor}, and this network runs another one. Delete those claims and their pods`,
   );
 }
 
@@ -137,6 +147,7 @@ const CHECKS: readonly Check[] = [
   keysThere,
   keysOfGenesis,
   stateThere,
+  claimsOfThisChain,
   specFault,
   nothingLingers,
 ];

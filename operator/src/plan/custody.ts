@@ -2,8 +2,8 @@
  * Custody of keys, claims and genesis. Four rules. Keys are made only while no genesis names them (those of
  * validators that join later are made in reconcile/scaling/roster-steps.ts).
  * Every validator's claim is made before the genesis, so once there is a genesis a missing claim is a
- * lost one and no empty one takes its place. A genesis is replaced only where all the claims of its
- * validators are gone: then nobody holds a vote of the old chain, and a fresh nonce makes sure that the
+ * lost one and no empty one takes its place. A genesis is replaced only for a network that was applied anew and finds
+ * no claim of a validator: then nobody holds a vote of the old chain, and a fresh nonce makes sure that the
  * old votes prove nothing in the new one. A sign state is begun only on the claim that the genesis names,
  * and only until it has been seen to be there (docs/adr/0015).
  */
@@ -31,7 +31,7 @@ export type GenesisDecision =
 
 /** Validators whose claim existed when the genesis was made, and does no longer. */
 export function lostMembers(facts: Facts): readonly MemberFacts[] {
-  if (facts.genesis.state !== "Present" || allClaimsGone(facts)) return [];
+  if (facts.genesis.state !== "Present" || hasEnded(facts)) return [];
   return facts.members.filter(isVoter).filter(({ claim }) => claim === undefined);
 }
 
@@ -47,6 +47,23 @@ export function claimsWithoutGenesis(facts: Facts): readonly MemberFacts[] {
 /** Whether a genesis existed and is lost: its data is there, or members that ran from it. */
 export const hasLostGenesis = (facts: Facts): boolean =>
   claimsWithoutGenesis(facts).length > 0 || orphanedWorkloads(facts).length > 0;
+
+/**
+ * Whether the claims may be another chain's: this network has never had a genesis, and theirs is lost or does not fit
+ * its spec. Such a network is often a mistake that somebody deletes again. So it writes, owns and removes no claim.
+ */
+export const mayHaveForeignClaims = (facts: Facts): boolean =>
+  facts.network.status.chain?.genesisHash === undefined &&
+  (facts.genesis.state === "Invalid" || hasLostGenesis(facts));
+
+/** Members whose claims hold the data of another chain than that of the genesis. Their nodes refuse to start. */
+export function membersOfAnotherChain(facts: Facts): readonly MemberFacts[] {
+  const { genesis } = facts;
+  if (genesis.state !== "Present") return [];
+  return facts.members
+    .filter(({ claim }) => !["", genesis.genesis.hash].includes(claim?.signsFor ?? ""))
+    .filter((member) => validAnswer(facts, member, STALE_MS) === undefined);
+}
 
 /** Whether the genesis that is lost is the one that this operator remembers. */
 export function isGenesisRestorable(facts: Facts): boolean {
@@ -73,6 +90,7 @@ export function keysToCreate(facts: Facts): readonly MemberFacts[] {
 
 /** Members whose claim may be created or kept as intended. */
 export function claimsToApply(facts: Facts): readonly MemberFacts[] {
+  if (mayHaveForeignClaims(facts)) return [];
   const { genesis } = facts;
   const mayCreate = genesis.state === "Missing" && !hasLostGenesis(facts);
   return facts.members.filter((member) => {
@@ -90,7 +108,7 @@ export function genesisDecision(facts: Facts): GenesisDecision {
   if (genesis.state === "Invalid") return { kind: "Keep" };
   const validators = facts.members.filter(isValidator);
   if (genesis.state === "Present") {
-    if (!allClaimsGone(facts)) return { kind: "Keep" };
+    if (!hasEnded(facts)) return { kind: "Keep" };
     const running = validators.filter(({ pod }) => pod?.running === true);
     if (running.length > 0) return { kind: "Wait", reason: "pods of the old chain still run" };
     return { kind: "Replace" };
@@ -118,16 +136,20 @@ export function isFirstClaim(
   return genesis.firstClaims[name] === claim.uid && claim.signsFor !== genesis.hash;
 }
 
-/** Members whose claim holds a sign state of this chain: a node answers only after it has begun or found one. */
+/** Members whose claim holds data of this chain. A validator answers only after it has begun or found its sign state. */
 export function claimsToMark(facts: Facts): readonly MemberFacts[] {
   const { genesis } = facts;
   if (genesis.state !== "Present") return [];
   return facts.members
-    .filter(isValidator)
     .filter(({ claim }) => claim !== undefined && claim.signsFor !== genesis.genesis.hash)
     .filter((member) => validAnswer(facts, member, STALE_MS) !== undefined);
 }
 
-function allClaimsGone({ members }: Facts): boolean {
+/**
+ * Whether the chain of the genesis is over. It never is for a network that has seen one of its blocks: the only
+ * validator's claim is gone for a moment while somebody moves its volume to a new claim.
+ */
+function hasEnded({ members, network }: Facts): boolean {
+  if ((network.status.chain?.height ?? 0) > 0) return false;
   return members.filter(isValidator).every(({ claim }) => claim === undefined);
 }

@@ -21,7 +21,7 @@ export type IdentityFacts =
 export interface ClaimFacts {
   readonly uid: string;
   readonly deleting: boolean;
-  /** Hash of the genesis that the sign state on it is for; "" before there is one. */
+  /** Hash of the genesis of the data on it, a validator's sign state included; "" before its node has run. */
   readonly signsFor: string;
 }
 

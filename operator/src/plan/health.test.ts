@@ -7,6 +7,7 @@ import {
   withStatus,
 } from "../../test/facts-fixture.ts";
 import { networkStatus } from "../status/network-status.ts";
+import { nodeStatus } from "../status/node-status.ts";
 import type { AnswerFacts, Facts } from "./facts.ts";
 import { plan } from "./plan.ts";
 import { canEverStopOne, neededBeside, quorumOf, reserveOf, toleratedFaults } from "./quorum.ts";
@@ -114,7 +115,7 @@ describe("Quorate", () => {
   });
 
   it("counts no validator in the margin whose pod is not ready and has been silent for half a minute", () => {
-    const marginOf = (ready: boolean) => {
+    const toldOf = (ready: boolean) => {
       const facts = withMembers(healthyFacts(), (member, index) =>
         index === 0 && member.pod !== undefined && member.answer !== undefined
           ? {
@@ -124,9 +125,13 @@ describe("Quorate", () => {
             }
           : member,
       );
-      return networkStatus(facts, plan(facts)).quorum?.margin;
+      const decision = plan(facts);
+      const [first] = facts.members.map((member) => nodeStatus(facts, member, decision.health));
+      const signing = first?.conditions?.find(({ type }) => type === "Signing");
+      return [networkStatus(facts, decision).quorum?.margin, signing?.reason];
     };
-    expect([marginOf(true), marginOf(false)]).toEqual([1, 0]);
+    expect(toldOf(true)).toEqual([1, "SignedRecently"]);
+    expect(toldOf(false)).toEqual([0, "Unanswered"]);
   });
 
   it("leaves no negative margin beside it", () => {

@@ -45,7 +45,7 @@ export interface Decision {
   /** Names of members, each list in member order. */
   readonly createKeys: readonly string[];
   readonly applyClaims: readonly string[];
-  /** Members whose claim is marked as one that holds a sign state of this chain. */
+  /** Members whose claim is marked as one that holds data of this chain. */
   readonly markClaims: readonly string[];
   /** Members whose workload is to be as wanted after this pass. */
   readonly applyWorkloads: readonly string[];

@@ -48,7 +48,8 @@ export function reportedFacts(
   const [first] = live.statefulSets.values();
   const [, clusterDomain = ""] =
     /\.svc\.([\w.-]+)\.:/.exec(JSON.stringify(first?.spec ?? {})) ?? [];
-  const genesis = new GenesisReader().read(network, live.configMaps.get(genesisName(network.name)));
+  const configMap = live.configMaps.get(genesisName(network.name));
+  const genesis = new GenesisReader().read(network, { configMap, claims: live.claims });
   const { facts } = factsFrom(
     {
       collector: NO_ANSWERS,

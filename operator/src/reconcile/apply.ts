@@ -29,6 +29,7 @@ import {
   hasEditor,
   hasLostIntent,
   isApplied,
+  withoutCommand,
   withoutEdit,
 } from "./drift/drift.ts";
 import { withoutRivals } from "./drift/rival-fields.ts";
@@ -161,9 +162,9 @@ async function applyOne(
   const options = { fieldManager: FIELD_MANAGER, force: live !== undefined };
   const hasDrifted = drift.length > 0;
   await attempts.run(act, async () => {
-    const patch = live && withoutRivals(sent, live);
+    const patches = live === undefined ? [] : [withoutCommand(live), withoutRivals(sent, live)];
     const ref = { kind: KINDS[kind], namespace, name: sent.metadata.name };
-    if (patch !== undefined) await http.mergePatch(ref, patch);
+    for (const patch of patches) if (patch !== undefined) await http.mergePatch(ref, patch);
     try {
       await http.apply(KINDS[kind], sent, options);
     } catch (error) {

@@ -327,6 +327,13 @@ describe("losses", () => {
     }
     bench.restart();
     await bench.converge();
+    // The network that ran the chain waits for its claims: somebody may be moving their volumes.
+    expect(bench.condition("Accepted").reason).toBe("StateLost");
+    expect(bench.object("ConfigMap", "demo-genesis")?.data).toEqual(genesis?.data);
+    const { uid = "" } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};
+    bench.reapplyNetwork();
+    await bench.collect(uid);
+    await bench.converge();
     const next = bench.object("ConfigMap", "demo-genesis");
     const hash = "timecoin.dev/genesis-hash";
     expect(next?.metadata.annotations?.[hash]).not.toBe(genesis?.metadata.annotations?.[hash]);

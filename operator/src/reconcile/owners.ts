@@ -6,6 +6,7 @@ import { ownerOf } from "../api/network.ts";
 import { claimName } from "../desired/names.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject, ResourceKind } from "../kube/types.ts";
+import { mayHaveForeignClaims } from "../plan/custody.ts";
 import { isApplied } from "./drift/drift.ts";
 import { eachLimited } from "./each-limited.ts";
 import type { Gathered } from "./gather/gather.ts";
@@ -16,7 +17,7 @@ const PARALLEL_WRITES = 8;
 interface Subject {
   readonly kind: ResourceKind;
   readonly object: KubeObject;
-  /** A claim that was retained when its member left gets no owner again. */
+  /** Only then does it get an owner. A claim that was retained when its member left is not in use. */
   readonly isInUse: boolean;
 }
 
@@ -49,7 +50,7 @@ function subjectsOf({ facts, live, genesisObject }: Gathered): readonly Subject[
   const claims = [...live.claims].map(([name, object]) => ({
     kind: KINDS.PersistentVolumeClaim,
     object,
-    isInUse: used.has(name) && isApplied(object),
+    isInUse: used.has(name) && isApplied(object) && !mayHaveForeignClaims(facts),
   }));
   if (genesisObject === undefined) return claims;
   const isInUse = facts.genesis.state === "Present";

@@ -11,6 +11,7 @@ import { isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { isAtRisk } from "../plan/at-risk.ts";
+import { mayHaveForeignClaims } from "../plan/custody.ts";
 import { isVoter } from "../plan/facts.ts";
 import { wouldLoseClaim } from "./evict.ts";
 import type { Gathered } from "./gather/gather.ts";
@@ -70,12 +71,10 @@ function isLeftOver(
   return !names.has(metadata.labels?.[MEMBER_LABEL] ?? "");
 }
 
-function mayGo(
-  { facts: { network }, live }: Gathered,
-  kind: WatchedKind,
-  child: KubeObject,
-): boolean {
+function mayGo({ facts, live }: Gathered, kind: WatchedKind, child: KubeObject): boolean {
   if (kind !== "PersistentVolumeClaim") return true;
+  if (mayHaveForeignClaims(facts)) return false;
+  const { network } = facts;
   if (network.spec.template.storage.deletionPolicy !== "Delete") return false;
   const member = child.metadata.labels?.[MEMBER_LABEL] ?? "";
   return !live.pods.has(podName(network.name, member));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../kube/types.ts";
-import { driftOf } from "./drift.ts";
+import { driftOf, withoutCommand } from "./drift.ts";
 
 const intent = {
   apiVersion: "apps/v1",
@@ -104,6 +104,22 @@ describe("drift", () => {
     expect(driftOf(intent, live(ours, entry("kubectl-edit", "Update", image)))).toEqual([
       { field: "spec.template.spec.containers[timed].image", manager: "kubectl-edit" },
     ]);
+  });
+
+  it("is a command that somebody adds to the node, and its removal keeps a sidecar", () => {
+    const containers = { 'k:{"name":"timed"}': { "f:command": {} } };
+    const added = { "f:spec": { "f:template": { "f:spec": { "f:containers": containers } } } };
+    const ours = entry("timecoin-operator", "Apply", owned());
+    const sidecar = { name: "mesh", command: ["proxy"] };
+    const specOf = (node: object) => ({ template: { spec: { containers: [node, sidecar] } } });
+    const spec = specOf({ name: "timed", command: ["sleep"] });
+    const edited = { ...live(ours, entry("kubectl-patch", "Update", added)), spec };
+    expect(driftOf(intent, edited)).toEqual([
+      { field: "spec.template.spec.containers[timed].command", manager: "kubectl-patch" },
+    ]);
+    expect(withoutCommand(edited)?.["spec"]).toEqual(specOf({ name: "timed" }));
+    // What a webhook adds has no manager, and would be back at once.
+    expect(withoutCommand({ ...live(ours), spec })).toBeUndefined();
   });
 
   it("is seen in a subresource, too", () => {

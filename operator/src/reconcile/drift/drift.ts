@@ -34,7 +34,42 @@ export function driftOf(intent: Manifest, live: KubeObject): readonly Drift[] {
   return [
     ...lost.map((path) => ({ field: fieldOf(path), manager: managerOf(path, others) })),
     ...rivalFields(intent, live).map((fields) => driftAt(live, fields)),
+    ...addedCommand(live),
   ];
+}
+
+const COMMAND = [
+  "f:spec",
+  "f:template",
+  "f:spec",
+  "f:containers",
+  'k:{"name":"timed"}',
+  "f:command",
+];
+
+/** The operator leaves the node's command to the image. One that somebody adds makes the pod run something else. */
+function addedCommand({ metadata }: KubeObject): readonly Drift[] {
+  const entries = (metadata.managedFields ?? []).filter(isJsonObject);
+  const manager = managerOf(
+    COMMAND,
+    entries.filter((entry) => entry["manager"] !== FIELD_MANAGER),
+  );
+  return manager === undefined ? [] : [{ field: fieldOf(COMMAND), manager }];
+}
+
+/**
+ * The merge patch that removes such a command from a StatefulSet; undefined where it has none. A merge patch replaces a
+ * list as a whole, so this one repeats the other containers, and holds only for the version that was read.
+ */
+export function withoutCommand(live: KubeObject): JsonObject | undefined {
+  if (addedCommand(live).length === 0) return undefined;
+  const pod = objectIn(objectIn(live.spec, "template"), "spec");
+  const containers = listIn(pod, "containers").map((container) => {
+    const { command: _, ...rest } = container;
+    return container["name"] === "timed" ? rest : container;
+  });
+  const { resourceVersion } = live.metadata;
+  return { metadata: { resourceVersion }, spec: { template: { spec: { containers } } } };
 }
 
 /** The drift of a field that is known to differ, in an object that is never applied. */

@@ -121,12 +121,14 @@ async function readGenesis(
   network: TimeCoinNetwork,
   { object, live }: { readonly object: KubeObject | undefined; readonly live: LiveObjects },
 ): Promise<GenesisState> {
-  const state = genesisReader.read(network, object);
+  const found = { configMap: object, claims: live.claims };
+  const state = genesisReader.read(network, found);
   if (state.state !== "Present" || genesisReader.lastOf(network)?.rosterText !== undefined)
     return state;
   const roster = await foundRoster(custody, network, { genesis: state.genesis, live });
   if (roster === undefined) return state;
-  if (!("keyless" in roster)) return genesisReader.read(network, object, formatRoster(roster));
+  if (!("keyless" in roster))
+    return genesisReader.read(network, { ...found, foundRoster: formatRoster(roster) });
   // With the first roster, scaling would give this member a new key and replace the pod that has the old one.
   const reason = `it has no roster, and Secret ${keysName(network.name, roster.keyless)} of a validator that has joined is gone or damaged. Restore that Secret`;
   return { state: "Invalid", uid: state.genesis.uid, reason };

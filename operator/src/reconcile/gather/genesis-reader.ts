@@ -14,9 +14,11 @@ import { durationMs } from "../../api/quantity.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import { FIRST_CLAIMS_KEY, GENESIS_KEY } from "../../desired/genesis-config-map.ts";
 import { ROSTER_ANNOTATION } from "../../desired/labels.ts";
+import { claimName } from "../../desired/names.ts";
 import { firstRoster, parseRoster } from "../../desired/roster.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import type { GenesisState } from "../../plan/facts.ts";
+import { claimFactsOf } from "./read.ts";
 
 const MAX_KEPT = 200;
 
@@ -61,6 +63,34 @@ function mismatchOf(
   return `it has ${field} ${terms[field]}, and spec.chain says ${wanted[field]}. ${mend}, or delete the genesis and the claims to begin a new chain`;
 }
 
+/**
+ * A chain that was begun anew has the id and the keys of the one before, so a backup of that one's genesis fits the
+ * spec, too. The claims tell them apart. Where one of them is of this chain, it is the others that are wrong (checks.ts).
+ */
+function otherChainOf(
+  { name: network, status }: Network,
+  { hash, validators }: GenesisFacts,
+  claims: Found["claims"],
+): string | undefined {
+  const chains = validators
+    .flatMap(({ name }) => claims.get(claimName(network, name)) ?? [])
+    .map((claim) => claimFactsOf(claim).signsFor)
+    .filter((chain) => chain !== "");
+  const [other] = chains;
+  if (other === undefined || [...chains, status.chain?.genesisHash].includes(hash))
+    return undefined;
+  return `it is that of chain ${hash}, and the validators' claims hold the data of chain ${other}. Delete it, and restore the genesis of the claims`;
+}
+
+/** What is there of a network. */
+interface Found {
+  readonly configMap: KubeObject | undefined;
+  /** By name. */
+  readonly claims: ReadonlyMap<string, KubeObject>;
+  /** Stands in for a roster that is lost. */
+  readonly foundRoster?: string;
+}
+
 const placeOf = ({ namespace, name }: Pick<Network, "namespace" | "name">) =>
   `${namespace}/${name}`;
 
@@ -69,8 +99,8 @@ export class GenesisReader {
 
   readonly #last = new LRUCache<string, SeenGenesis>({ max: MAX_KEPT });
 
-  /** The state of the network's genesis, given its ConfigMap or the lack of one. `foundRoster` stands in for a lost one. */
-  read(network: Network, configMap: KubeObject | undefined, foundRoster?: string): GenesisState {
+  /** The state of the network's genesis, given its ConfigMap or the lack of one. */
+  read(network: Network, { configMap, claims, foundRoster }: Found): GenesisState {
     if (configMap === undefined) {
       const remembered = this.lastOf(network)?.hash;
       return { state: "Missing", ...(remembered === undefined ? {} : { remembered }) };
@@ -83,7 +113,7 @@ export class GenesisReader {
     if (state.genesis.chainId !== network.spec.chain.id) {
       return { state: "Invalid", uid, reason: `it is of chain ${state.genesis.chainId}` };
     }
-    const reason = mismatchOf(network, state);
+    const reason = mismatchOf(network, state) ?? otherChainOf(network, state.genesis, claims);
     if (reason !== undefined) return { state: "Invalid", uid, reason };
     const { hash, firstClaims } = state.genesis;
     const text = configMap.data?.[GENESIS_KEY] ?? "";
