@@ -23,8 +23,8 @@ logLevel: info
 # Networks worked on at once.
 workers: 2
 
-# Refuse to delete treasuries, keys and claims in use, unless an annotation confirms it. It needs Kubernetes
-# 1.30, and the right to make admission policies at the installation.
+# Refuse to delete treasuries, keys and claims in use, unless an annotation confirms it. It needs
+# the right to make admission policies at the installation.
 deletionGuard: true
 
 resources:

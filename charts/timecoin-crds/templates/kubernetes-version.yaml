@@ -1,8 +1,8 @@
 {{- /*
-The rules in the CRDs need Kubernetes 1.29. This is no kubeVersion in Chart.yaml, because a helm that was built
+The admission policy that guards keys needs Kubernetes 1.30. This is no kubeVersion in Chart.yaml, because a helm that was built
 without its release flags takes 1.20.0 for the version wherever it has no cluster, as in `helm template`.
 */ -}}
 {{- $version := .Capabilities.KubeVersion.Version }}
-{{- if and (semverCompare "<1.29.0-0" $version) (ne $version "v1.20.0") }}
-{{- fail (printf "TimeCoin needs Kubernetes 1.29 or newer, and this cluster has %s" $version) }}
+{{- if and (semverCompare "<1.30.0-0" $version) (ne $version "v1.20.0") }}
+{{- fail (printf "TimeCoin needs Kubernetes 1.30 or newer, and this cluster has %s" $version) }}
 {{- end }}

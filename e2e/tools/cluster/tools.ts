@@ -28,7 +28,7 @@ const ranges: Readonly<Record<ToolName, Range>> = {
   kind: { ask: ["version", "-q"], from: [0, 30], below: 1 },
   // validates strictly on the server
   kubectl: { ask: ["version", "--client", "-o", "json"], from: [1, 28], below: 2 },
-  // reads charts for Kubernetes 1.29
+  // reads our charts
   helm: { ask: ["version", "--short"], from: [3, 12], below: 5 },
 };
 
