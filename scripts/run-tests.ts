@@ -108,14 +108,18 @@ function countsOf(outputFile: string, code: number): Counts {
 function failuresOf({ name, status, message, assertionResults }: FileReport): string[] {
   const file = relative(process.cwd(), name);
   const failed = assertionResults.filter((test) => test.status === "failed");
-  if (failed.length === 0 && status === "failed") return [`${file}: ${firstLine(message)}`];
+  if (failed.length === 0 && status === "failed") return [`${file}: ${reasonIn(message)}`];
   return failed.map(
     ({ fullName, failureMessages }) =>
-      `${file} > ${fullName}: ${firstLine(failureMessages?.[0] ?? "no reason given")}`,
+      `${file} > ${fullName}: ${reasonIn(failureMessages?.[0] ?? "no reason given")}`,
   );
 }
 
-const firstLine = (text: string): string => text.split("\n", 1)[0] ?? "";
+/** The first line of a failure. A failed property also gives its seed, without which nobody can repeat it. */
+function reasonIn(message: string): string {
+  const [first = "", second = ""] = message.split("\n", 2);
+  return second.startsWith("{ seed:") ? `${first} ${second}` : first;
+}
 
 /**
  * A minute of seeds that are new every day, at the lowest priority beside the other levels: it takes
@@ -177,6 +181,9 @@ const LEVELS: Readonly<Record<string, readonly Level[]>> = {
       name: "long simulation",
       run: () => tool("", "node", "node/sim/main.ts", "--runs", "100000", "--jobs", "all").run(),
     },
+    // The first start with official images: each takes about ten minutes.
+    tool("start.mishaps", "node", "e2e/bench/main.ts", "start.mishaps"),
+    tool("start.obstacles", "node", "e2e/bench/main.ts", "start.obstacles"),
   ],
 };
 
