@@ -3,6 +3,7 @@
 
 import { randomUUID } from "node:crypto";
 import { beforeAll, describe, expect, it } from "vitest";
+import { holdsKeys } from "../tools/cluster/kind-cluster.ts";
 import { followGuide } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { waitFor } from "../tools/wait-for.ts";
@@ -134,6 +135,8 @@ describe("a network that loses parts of itself", () => {
     await follow("The genesis", "val-0");
     await pause(false);
     expect(await genesisOf()).toEqual(before);
+    await kubectl("delete", "pod/demo-val-0-0");
+    await signsAgain("demo-val-0-0");
   });
 
   it("goes on after a validator has lost its claim for good", async () => {
@@ -145,5 +148,20 @@ describe("a network that loses parts of itself", () => {
     await follow("A claim that is gone", "val-3");
     await signsAgain("demo-val-3-0");
     await network().waitForCondition("Ready", "True", WAIT_MS);
+  });
+
+  it("gives a validator that finds no node an empty claim", async () => {
+    const claimUid = async () =>
+      (await fixture().kube.find("pvc", "demo-val-2-data"))?.metadata.uid;
+    const before = await claimUid();
+    await follow("A drain that does not end", "val-2");
+    await signsAgain("demo-val-2-0");
+    expect(await claimUid()).not.toBe(before);
+  });
+
+  it("keeps its cluster from being made anew, although no Secret has a label", async () => {
+    const { kube } = fixture();
+    await kube.run(["label", "secrets", "--all", "timecoin.dev/network-"]);
+    expect(await holdsKeys(kube.cluster)).toBe(true);
   });
 });

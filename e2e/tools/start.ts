@@ -1,9 +1,10 @@
 // `npm start`: a cluster, and a TimeCoin network on it. Leaves both running; `npm run down` removes
 // them. Options: --name, --workers, --yes (install packages unasked).
 import { withCacheLock } from "./cluster/cache-lock.ts";
-import { ensureCluster } from "./cluster/cluster.ts";
+import { type Cluster, ensureCluster } from "./cluster/cluster.ts";
 import { formatFailure } from "./coded-error.ts";
 import { parseOptions } from "./command-line.ts";
+import { ensureOperator } from "./network/operator-release.ts";
 import { nodeImage, operatorImage } from "./network/product-images.ts";
 import { startNetwork } from "./network/start-network.ts";
 import { Progress } from "./progress.ts";
@@ -23,7 +24,9 @@ try {
   const { name, yes } = values;
   const workers = Number(values.workers);
   const images = [nodeImage().spec, operatorImage().spec];
-  const cluster = await ensureCluster({ name, yes, workers, progress, images });
+  // The operator needs no DNS, which takes a new cluster 20 s or more.
+  const install = async (made: Cluster) => await ensureOperator(made, progress);
+  const cluster = await ensureCluster({ name, yes, workers, progress, images, install });
   // A user who starts a second time meanwhile finds a network that works, not a half one.
   await withCacheLock(progress, async () => await startNetwork(cluster, progress));
 } catch (error) {

@@ -11,7 +11,12 @@ import { logPath, removeOldScratch } from "./cache.ts";
 import { withCacheLock } from "./cache-lock.ts";
 import { docker } from "./docker.ts";
 import { ensureEngine, stopOwnEngine as stopEngine } from "./engine.ts";
-import { deleteKindCluster, ensureKindCluster, wasMadeHere } from "./kind-cluster.ts";
+import {
+  deleteKindCluster,
+  ensureKindCluster,
+  type KindCluster,
+  wasMadeHere,
+} from "./kind-cluster.ts";
 import { kubectl } from "./kubectl.ts";
 import { loadIntoNodes } from "./load-image.ts";
 import { ensureBaseImages } from "./packages/base-images.ts";
@@ -34,6 +39,8 @@ export interface ClusterRequest {
   readonly progress?: Progress | undefined;
   /** Images that will be loaded: they are built and loaded while the cluster is made. */
   readonly images?: readonly ImageSpec[] | undefined;
+  /** Runs on a new kind cluster once it has those images. Its DNS and storage may still be starting. */
+  readonly install?: ((cluster: Cluster) => Promise<unknown>) | undefined;
 }
 
 export interface Cluster {
@@ -130,24 +137,11 @@ async function makeKind(progress: Progress, plan: KindPlan): Promise<Cluster> {
   raiseWatchLimits(progress);
   const shape = { name, workers, tools, nodeImage, ownPodNetwork: fromPackages };
   const built = buildImages(progress, images);
-  const fill = async (newNodes: readonly string[]): Promise<void> => {
-    await built;
-    await loadIntoNodes(
-      progress,
-      images.map(({ image }) => image),
-      newNodes,
-    );
-  };
-  const [{ target, nodes, wasReused }, helmPath] = await Promise.all([
-    ensureKindCluster(progress, { ...shape, fill }),
-    ensureTool(progress, "helm"),
-    built,
-  ]);
-  progress.say("cluster", `${name} is ready${wasReused ? ", reused" : ""}`);
-  return {
+  const helm = ensureTool(progress, "helm");
+  const clusterOf = async ({ target, nodes }: KindCluster): Promise<Cluster> => ({
     ...target,
     name,
-    helmPath,
+    helmPath: await helm,
     isKind: true,
     imageSource,
     buildImage: async (spec) => await buildImage(progress, spec),
@@ -155,7 +149,16 @@ async function makeKind(progress: Progress, plan: KindPlan): Promise<Cluster> {
       await loadIntoNodes(progress, [image], nodes);
       return image;
     },
+  });
+  const fill = async (made: KindCluster): Promise<void> => {
+    await built;
+    const names = images.map(({ image }) => image);
+    await loadIntoNodes(progress, names, made.nodes);
+    await plan.install?.(await clusterOf(made));
   };
+  const [kind] = await Promise.all([ensureKindCluster(progress, { ...shape, fill }), helm, built]);
+  progress.say("cluster", `${name} is ready${kind.wasReused ? ", reused" : ""}`);
+  return await clusterOf(kind);
 }
 
 interface GivenCluster {

@@ -30,8 +30,8 @@ export interface KindRequest {
   readonly ownPodNetwork: boolean;
   /** How to call kind and kubectl. */
   readonly tools: { readonly kind: string; readonly kubectl: string };
-  /** Puts images into the nodes of a new cluster. It runs while DNS and storage come up. */
-  readonly fill: (nodes: readonly string[]) => Promise<void>;
+  /** Puts images and more into a new cluster. It runs while DNS and storage come up. */
+  readonly fill: (cluster: KindCluster) => Promise<void>;
 }
 
 export interface KindCluster {
@@ -90,8 +90,9 @@ export async function ensureKindCluster(
   writeFileSync(recordOf(request.name), key);
   await create(progress, request, { config, target });
   const nodes = (await nodeContainers(request.name)).map(({ name }) => name);
-  await Promise.all([settle(progress, request, target, false), request.fill(nodes)]);
-  return { target, nodes, wasReused: false };
+  const cluster = { target, nodes, wasReused: false };
+  await Promise.all([settle(progress, request, target, false), request.fill(cluster)]);
+  return cluster;
 }
 
 /** Whether this cache made the cluster and has not deleted it since. */
@@ -110,9 +111,13 @@ export async function deleteKindCluster(progress: Progress, name: string): Promi
   });
 }
 
-/** Whether keys of a network are there: they outlive the network. Throws where the cluster does not say. */
-async function holdsKeys(target: KubectlTarget): Promise<boolean> {
-  const args = ["get", "secrets", "--all-namespaces", "-l", "timecoin.dev/network", "-o", "name"];
+/**
+ * Whether keys of a network are there: they outlive the network. Throws where the cluster does not say.
+ * It asks by the type of the Secret, which nobody can change. Labels can be removed.
+ */
+export async function holdsKeys(target: KubectlTarget): Promise<boolean> {
+  const ofKeys = "--field-selector=type=timecoin.dev/keys";
+  const args = ["get", "secrets", "--all-namespaces", ofKeys, "-o", "name"];
   const { stdout } = await kubectl(target, args, { timeoutMs: 30_000 });
   return stdout.trim() !== "";
 }

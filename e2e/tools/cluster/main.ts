@@ -19,6 +19,8 @@ import { proveCluster } from "./prove-cluster.ts";
 const usage =
   "node e2e/tools/cluster/main.ts up | down | status | images | prove   [--name NAME] [--workers N] [--yes] [--stop-engine]";
 
+const progress = new Progress();
+
 interface Choice {
   readonly name: string;
   readonly workers: number;
@@ -29,22 +31,24 @@ interface Choice {
 
 const commands: Readonly<Record<string, (choice: Choice) => Promise<void>>> = {
   up: async (choice) => {
-    const { buildImage: _build, loadImage: _load, ...facts } = await ensureCluster(choice);
+    const {
+      buildImage: _build,
+      loadImage: _load,
+      ...facts
+    } = await ensureCluster({ ...choice, progress });
     console.log(JSON.stringify(facts, null, 2));
   },
   down: async ({ name, stopEngine }) => {
-    const progress = new Progress();
     const existed = await deleteCluster(name, progress);
     progress.say("cluster", existed ? `${name} is deleted` : `no cluster ${name} of this cache`);
-    if (stopEngine) await stopIdleEngine(progress);
+    if (stopEngine) await stopIdleEngine();
   },
   prove: async (choice) => {
-    const progress = new Progress();
     const proof = await proveCluster(progress, await ensureCluster({ ...choice, progress }));
     console.log(JSON.stringify(proof, null, 2));
   },
   images: async ({ yes }) => {
-    const { imageSource } = await ensureImageBuilder({ yes });
+    const { imageSource } = await ensureImageBuilder({ yes, progress });
     console.log(JSON.stringify({ imageSource }));
   },
   status: async ({ name }) => {
@@ -65,7 +69,7 @@ const commands: Readonly<Record<string, (choice: Choice) => Promise<void>>> = {
 };
 
 /** Stops the engine that was started here, unless something still runs on it. */
-async function stopIdleEngine(progress: Progress): Promise<void> {
+async function stopIdleEngine(): Promise<void> {
   try {
     if (!(await stopOwnEngine(progress))) progress.say("engine", "not started here; left alone");
   } catch (error) {
@@ -106,7 +110,7 @@ async function main(): Promise<void> {
 try {
   await main();
 } catch (error) {
-  console.error(formatFailure(error));
+  progress.fail(formatFailure(error));
   // What still runs beside the step that failed ends here, too.
   process.exit(1);
 }

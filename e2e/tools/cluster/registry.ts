@@ -45,8 +45,10 @@ export async function chooseImageSource(
     );
     return "packages";
   }
-  for (const image of needed) {
-    const reason = await pullReason(progress, image);
+  // Unpacking an image keeps one core busy, so two pulls at once take no longer than the larger one.
+  const reasons = await Promise.all(needed.map(async (image) => await pullReason(progress, image)));
+  for (const [index, image] of needed.entries()) {
+    const reason = reasons[index];
     if (reason === undefined) continue;
     if (setting === "registry" || !canInstallPackages()) throw pullFailure(image, reason);
     progress.say(

@@ -51,7 +51,7 @@ export async function ensureOperator(
 ): Promise<InstalledProduct> {
   const key = releaseKey();
   if (await runsRelease(cluster, key)) {
-    progress.say("helm", "the operator runs, and its charts and image have not changed");
+    progress.say("helm", "the operator of this checkout runs");
     return await provide(cluster, nodeImage());
   }
   const product = await installOperator(cluster, progress);

@@ -10,7 +10,7 @@ import { waitFor } from "../wait-for.ts";
 import { Faucet } from "./faucet.ts";
 import { KubeAccess } from "./kube-access.ts";
 import { NetworkHandle, RPC_PORT } from "./network-handle.ts";
-import { ensureOperator, type InstalledProduct } from "./operator-release.ts";
+import { ensureOperator, type InstalledProduct, OPERATOR_NAMESPACE } from "./operator-release.ts";
 import { fromRoot } from "./product-images.ts";
 
 export const QUICKSTART_NAMESPACE = "timecoin";
@@ -102,6 +102,18 @@ function nextSteps(cluster: Cluster, name: string): string {
     `  k port-forward svc/${name}-rpc ${RPC_PORT}       then: npm run -s time-cli -- get-blockchain-info`,
     `  k patch tcn ${name} --type=merge -p '{"spec":{"fullNodes":[{"name":"rpc","replicas":2}]}}'`,
     "  k apply -f e2e/scenarios/leader-crash.yaml   an experiment; `k get tcx -w` shows its verdict",
-    "  npm run down                                 removes all that npm start made",
+    ...(cluster.isKind
+      ? ["  npm run down                                 removes all that npm start made"]
+      : waysOut(cluster)),
   ].join("\n");
+}
+
+/** `npm run down` never touches a cluster of the user's. */
+function waysOut({ helmPath, kubeconfigPath, context }: Cluster): readonly string[] {
+  const flags = `--kubeconfig ${kubeconfigPath} --kube-context ${context} -n ${OPERATOR_NAMESPACE}`;
+  return [
+    "To remove the network with its keys, and then the operator, which serves all namespaces:",
+    `  k delete namespace ${QUICKSTART_NAMESPACE}`,
+    `  ${helmPath} ${flags} uninstall timecoin-operator timecoin-crds`,
+  ];
 }
