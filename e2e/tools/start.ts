@@ -4,9 +4,8 @@ import { withCacheLock } from "./cluster/cache-lock.ts";
 import { type Cluster, ensureCluster } from "./cluster/cluster.ts";
 import { formatFailure } from "./coded-error.ts";
 import { parseOptions } from "./command-line.ts";
-import { ensureOperator } from "./network/operator-release.ts";
 import { nodeImage, operatorImage } from "./network/product-images.ts";
-import { startNetwork } from "./network/start-network.ts";
+import { type AppliedNetwork, applyNetwork, showNetwork } from "./network/start-network.ts";
 import { Progress } from "./progress.ts";
 
 const progress = new Progress();
@@ -24,11 +23,16 @@ try {
   const { name, yes } = values;
   const workers = Number(values.workers);
   const images = [nodeImage().spec, operatorImage().spec];
-  // The operator needs no DNS, which takes a new cluster 20 s or more.
-  const install = async (made: Cluster) => await ensureOperator(made, progress);
+  // DNS takes a new cluster up to 45 s. The members need it only once they run.
+  let applied: AppliedNetwork | undefined;
+  const install = async (made: Cluster): Promise<void> => {
+    applied = await applyNetwork(made, progress);
+  };
   const cluster = await ensureCluster({ name, yes, workers, progress, images, install });
   // A user who starts a second time meanwhile finds a network that works, not a half one.
-  await withCacheLock(progress, async () => await startNetwork(cluster, progress));
+  await withCacheLock(progress, async () => {
+    await showNetwork(applied ?? (await applyNetwork(cluster, progress)), progress);
+  });
 } catch (error) {
   progress.fail(formatFailure(error));
   // What still runs beside the step that failed ends here, too.

@@ -40,7 +40,7 @@ export interface ClusterRequest {
   /** Images that will be loaded: they are built and loaded while the cluster is made. */
   readonly images?: readonly ImageSpec[] | undefined;
   /** Runs on a new kind cluster once it has those images. Its DNS and storage may still be starting. */
-  readonly install?: ((cluster: Cluster) => Promise<unknown>) | undefined;
+  readonly install?: ((cluster: Cluster) => Promise<void>) | undefined;
 }
 
 export interface Cluster {
@@ -125,8 +125,13 @@ async function makeKind(progress: Progress, plan: KindPlan): Promise<Cluster> {
   const { name, workers, yes = false, images = [] } = plan;
   await ensureEngine(progress, yes);
   const official = [baseImageNames.node, versions.kindNodeImage];
-  const imageSource = await chooseImageSource(progress, official);
+  // Our images are built while kind's is still pulled. A build that fails is tried again below, and told there.
+  let early: Promise<unknown> = Promise.resolve();
+  const imageSource = await chooseImageSource(progress, official, (image) => {
+    if (image === baseImageNames.node) early = Promise.allSettled([buildImages(progress, images)]);
+  });
   const fromPackages = imageSource === "packages";
+  if (fromPackages) await early;
   const nodeImage = fromPackages
     ? await makeFromPackages(progress, { yes, images })
     : versions.kindNodeImage;
@@ -136,7 +141,7 @@ async function makeKind(progress: Progress, plan: KindPlan): Promise<Cluster> {
   };
   raiseWatchLimits(progress);
   const shape = { name, workers, tools, nodeImage, ownPodNetwork: fromPackages };
-  const built = buildImages(progress, images);
+  const built = early.then(async () => await buildImages(progress, images));
   const helm = ensureTool(progress, "helm");
   const clusterOf = async ({ target, nodes }: KindCluster): Promise<Cluster> => ({
     ...target,
@@ -150,13 +155,17 @@ async function makeKind(progress: Progress, plan: KindPlan): Promise<Cluster> {
       return image;
     },
   });
-  const fill = async (made: KindCluster): Promise<void> => {
+  const prepare = async (made: KindCluster): Promise<void> => {
     await built;
     const names = images.map(({ image }) => image);
     await loadIntoNodes(progress, names, made.nodes);
     await plan.install?.(await clusterOf(made));
   };
-  const [kind] = await Promise.all([ensureKindCluster(progress, { ...shape, fill }), helm, built]);
+  const [kind] = await Promise.all([
+    ensureKindCluster(progress, { ...shape, prepare }),
+    helm,
+    built,
+  ]);
   progress.say("cluster", `${name} is ready${kind.wasReused ? ", reused" : ""}`);
   return await clusterOf(kind);
 }

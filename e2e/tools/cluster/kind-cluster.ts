@@ -31,7 +31,7 @@ export interface KindRequest {
   /** How to call kind and kubectl. */
   readonly tools: { readonly kind: string; readonly kubectl: string };
   /** Puts images and more into a new cluster. It runs while DNS and storage come up. */
-  readonly fill: (cluster: KindCluster) => Promise<void>;
+  readonly prepare: (cluster: KindCluster) => Promise<void>;
 }
 
 export interface KindCluster {
@@ -91,7 +91,7 @@ export async function ensureKindCluster(
   await create(progress, request, { config, target });
   const nodes = (await nodeContainers(request.name)).map(({ name }) => name);
   const cluster = { target, nodes, wasReused: false };
-  await Promise.all([settle(progress, request, target, false), request.fill(cluster)]);
+  await Promise.all([settle(progress, request, target, false), request.prepare(cluster)]);
   return cluster;
 }
 

@@ -27,11 +27,13 @@ export function imageSourceSetting(setting: string | undefined): ImageSource | u
 
 /**
  * Chooses, and says why. After "registry" all of `needed` is on the engine.
+ * `onPulled` hears of each image that was pulled, while others may still come or fail.
  * Errors: CLUSTER_IMAGE_PULL where a pull fails and packages are no way out.
  */
 export async function chooseImageSource(
   progress: Progress,
   needed: readonly string[],
+  onPulled: (image: string) => void = () => undefined,
 ): Promise<ImageSource> {
   const setting = imageSourceSetting(process.env["TIMECOIN_IMAGES"]);
   if (setting === "packages") {
@@ -46,7 +48,9 @@ export async function chooseImageSource(
     return "packages";
   }
   // Unpacking an image keeps one core busy, so two pulls at once take no longer than the larger one.
-  const reasons = await Promise.all(needed.map(async (image) => await pullReason(progress, image)));
+  const reasons = await Promise.all(
+    needed.map(async (image) => await pullReason(progress, image, onPulled)),
+  );
   for (const [index, image] of needed.entries()) {
     const reason = reasons[index];
     if (reason === undefined) continue;
@@ -62,13 +66,18 @@ export async function chooseImageSource(
 }
 
 /** Pulls an image that is not there. Returns why that failed, in the engine's words, or nothing. */
-async function pullReason(progress: Progress, image: string): Promise<string | undefined> {
+async function pullReason(
+  progress: Progress,
+  image: string,
+  onPulled: (image: string) => void,
+): Promise<string | undefined> {
   const isOfficial = (await imageId(image)) !== undefined && (await imageKey(image)) === undefined;
   if (isOfficial) return undefined;
   try {
     await progress.step("images", `pulling ${image.replace(/@.*/, "")}`, async () => {
       await docker(["pull", "--quiet", image], { timeoutMs: pullTimeoutMs });
     });
+    onPulled(image);
     return undefined;
   } catch (error) {
     if (!(error instanceof ToolingError) || isDiskFull(error)) throw error;

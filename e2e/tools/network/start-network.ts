@@ -39,8 +39,13 @@ export function quickstart(product: InstalledProduct, faucet: Faucet): Quickstar
   return object;
 }
 
-/** Starts the quickstart network, or finds it running, and shows that it works. */
-export async function startNetwork(cluster: Cluster, progress: Progress): Promise<void> {
+export interface AppliedNetwork {
+  readonly network: NetworkHandle;
+  readonly faucet: Faucet;
+}
+
+/** Installs the operator and applies the quickstart network, where they are not there already. */
+export async function applyNetwork(cluster: Cluster, progress: Progress): Promise<AppliedNetwork> {
   const kube = new KubeAccess(cluster, QUICKSTART_NAMESPACE);
   const [product] = await Promise.all([ensureOperator(cluster, progress), kube.ensureNamespace()]);
   const name = "quickstart";
@@ -54,6 +59,15 @@ export async function startNetwork(cluster: Cluster, progress: Progress): Promis
     const { chain = made.spec.chain } = before?.spec ?? {};
     await kube.apply({ ...made, spec: { ...made.spec, chain } });
   });
+  return { network, faucet };
+}
+
+/** Waits for the network, shows that a payment becomes final, and says what to do next. */
+export async function showNetwork(
+  { network, faucet }: AppliedNetwork,
+  progress: Progress,
+): Promise<void> {
+  const { kube, name } = network;
   await progress.step("network", "waiting until it is Quorate", async () => {
     await untilQuorate(network);
     await network.waitForCondition("Ready", "True", QUORATE_MS);
@@ -70,7 +84,7 @@ export async function startNetwork(cluster: Cluster, progress: Progress): Promis
   });
   const { stdout } = await kube.run(["get", "tcn"]);
   console.log(`\n${stdout.trimEnd()}\n`);
-  console.log(nextSteps(cluster, name));
+  console.log(nextSteps(kube.cluster, name));
 }
 
 /** Waits until blocks are decided. What the operator has against the spec is told at once, in its words. */
@@ -104,16 +118,18 @@ function nextSteps(cluster: Cluster, name: string): string {
     "  k apply -f e2e/scenarios/leader-crash.yaml   an experiment; `k get tcx -w` shows its verdict",
     ...(cluster.isKind
       ? ["  npm run down                                 removes all that npm start made"]
-      : waysOut(cluster)),
+      : waysOut(cluster, name)),
   ].join("\n");
 }
 
 /** `npm run down` never touches a cluster of the user's. */
-function waysOut({ helmPath, kubeconfigPath, context }: Cluster): readonly string[] {
+function waysOut({ helmPath, kubeconfigPath, context }: Cluster, name: string): readonly string[] {
   const flags = `--kubeconfig ${kubeconfigPath} --kube-context ${context} -n ${OPERATOR_NAMESPACE}`;
   return [
-    "To remove the network with its keys, and then the operator, which serves all namespaces:",
-    `  k delete namespace ${QUICKSTART_NAMESPACE}`,
+    "To remove the network, its data and keys, and the operator, which serves all namespaces (its CRDs stay):",
+    `  k delete tcn ${name}`,
+    `  k delete pvc,configmap,secret -l timecoin.dev/network=${name}`,
+    `  k delete secret ${name}-faucet`,
     `  ${helmPath} ${flags} uninstall timecoin-operator timecoin-crds`,
   ];
 }
