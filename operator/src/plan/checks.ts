@@ -23,6 +23,8 @@ const refused = (reason: Verdict["reason"], message: string): Verdict => ({
   message,
 });
 
+const BEGIN_ANEW = "To begin a new chain, delete the network and its claims, and apply it again";
+
 const names = (list: readonly { readonly member: { readonly name: string } }[]) =>
   list.map(({ member }) => member.name).join(", ");
 
@@ -44,14 +46,14 @@ function genesisThere(facts: Facts): Verdict | undefined {
     const hash = holders[0]?.claim?.signsFor;
     return refused(
       "GenesisMismatch",
-      `the claims of ${names(holders)} hold the data of chain ${hash}, and ConfigMap ${name} with its genesis is gone: restore it, or delete those claims to start a new chain`,
+      `the claims of ${names(holders)} hold the data of chain ${hash}, and ConfigMap ${name} with its genesis is gone: restore it. ${BEGIN_ANEW}`,
     );
   }
   const orphans = orphanedWorkloads(facts);
   if (orphans.length === 0) return undefined;
   return refused(
     "GenesisMismatch",
-    `ConfigMap ${name} is gone while ${names(orphans)} ran from it: restore it; the members keep running`,
+    `ConfigMap ${name} is gone while ${names(orphans)} ran from it: restore it; the members keep running. ${BEGIN_ANEW}`,
   );
 }
 
@@ -102,7 +104,7 @@ function stateThere(facts: Facts): Verdict | undefined {
   if (lost.length === 0) return undefined;
   return refused(
     "StateLost",
-    `the claims of ${names(lost)} are gone, and with them what these validators have signed. Restore each claim under its name and labels; the operator makes no empty one beside a live key. To begin a new chain, delete the network and its claims, and apply it again`,
+    `the claims of ${names(lost)} are gone, and with them what these validators have signed. Restore each claim under its name and labels; the operator makes no empty one beside a live key. ${BEGIN_ANEW}`,
   );
 }
 
@@ -111,7 +113,7 @@ function claimsOfThisChain(facts: Facts): Verdict | undefined {
   if (strays.length === 0) return undefined;
   return refused(
     "GenesisMismatch",
-    `the claims of ${names(strays)} hold the data of chain ${strays[0]?.claim?.signsFor}, and this network runs another one. Delete those claims and their pods`,
+    `the claims of ${names(strays)} hold the data of chain ${strays[0]?.claim?.signsFor}, and this network runs another one. Where nobody needs that data, delete those claims and their pods`,
   );
 }
 

@@ -146,10 +146,10 @@ export function claimsToMark(facts: Facts): readonly MemberFacts[] {
 }
 
 /**
- * Whether the chain of the genesis is over. It never is for a network that has seen one of its blocks: the only
- * validator's claim is gone for a moment while somebody moves its volume to a new claim.
+ * Whether a network that was applied anew finds no claim of a validator. Once it has had one, its status names the
+ * chain, and it waits for its claims: the only one is gone for a moment while somebody moves its volume.
  */
-function hasEnded({ members, network }: Facts): boolean {
-  if ((network.status.chain?.height ?? 0) > 0) return false;
+export function hasEnded({ members, network }: Facts): boolean {
+  if (network.status.chain !== undefined) return false;
   return members.filter(isValidator).every(({ claim }) => claim === undefined);
 }

@@ -164,6 +164,8 @@ async function removeGenesis(
   }
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(network.name) };
   await ignoreMissing(parts.http.delete(ref, { uid: genesis.genesis.uid }));
+  // Else the retained claim of a validator that has left would bring it back.
+  parts.genesisReader.forget(network);
   parts.events.record({
     regarding: object,
     type: "Warning",

@@ -50,6 +50,15 @@ describe("a network that is applied by mistake over retained claims", () => {
   });
 });
 
+it("a network that is applied again and does not run keeps its genesis while its claims move", async () => {
+  const genesis = genesisText();
+  await applyAnew({ spec: { suspend: true } });
+  for (const claim of claims()) bench.remove("PersistentVolumeClaim", claim);
+  await bench.converge();
+  expect(bench.condition("Accepted").reason).toBe("StateLost");
+  expect(genesisText()).toBe(genesis);
+});
+
 describe("a chain that is begun anew with the same keys", () => {
   it("does not take the genesis of the one before, and keeps its own", async () => {
     const data = { "genesis.json": genesisText() };
@@ -66,6 +75,19 @@ describe("a chain that is begun anew with the same keys", () => {
     await bench.converge();
     expect(genesisText()).toBe(own);
     expect(bench.condition("Ready").status).toBe("True");
+  });
+
+  it("names the claim of a validator that had left, and does not bring the old genesis back", async () => {
+    const five = { spec: { validators: { replicas: 5 } } };
+    await applyAnew(five, claims());
+    bench.applyNetwork();
+    await bench.settle();
+    expect(bench.names("StatefulSet")).not.toContain("demo-val-4");
+    await applyAnew(
+      five,
+      claims().filter((claim) => claim !== "demo-val-4-data"),
+    );
+    expect(bench.condition("Accepted").message).toContain("the claims of val-4 hold the data");
   });
 
   it("names a full node that still has the data of the one before", async () => {

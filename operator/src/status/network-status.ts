@@ -9,6 +9,7 @@ import { VALIDATOR_GROUP } from "../api/network-spec.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { endpointsOf } from "../desired/access/endpoints.ts";
+import { hasEnded } from "../plan/custody.ts";
 import { type Facts, isStopped, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { quorumFigures } from "../plan/health.ts";
 import { expiryMsOf } from "../plan/lifecycle.ts";
@@ -84,6 +85,7 @@ function chainStatus(facts: Facts, { health, genesis }: Decision): Pick<NetworkS
     if (before?.genesisHash !== undefined) return { chain: before };
     return genesis.kind === "Create" ? { chain: {} } : {};
   }
+  if (hasEnded(facts)) return {};
   const genesisHash = facts.genesis.genesis.hash;
   if (health.height === undefined) {
     return { chain: before?.genesisHash === genesisHash ? before : { genesisHash } };

@@ -60,15 +60,15 @@ function mismatchOf(
     status.chain === undefined
       ? "Correct the spec"
       : "spec.chain is fixed by now. Restore the genesis that belongs to it";
-  return `it has ${field} ${terms[field]}, and spec.chain says ${wanted[field]}. ${mend}, or delete the genesis and the claims to begin a new chain`;
+  return `it has ${field} ${terms[field]}, and spec.chain says ${wanted[field]}. ${mend}. To begin a new chain, delete the network, its genesis and its claims, and apply it again`;
 }
 
 /**
  * A chain that was begun anew has the id and the keys of the one before, so a backup of that one's genesis fits the
- * spec, too. The claims tell them apart. Where one of them is of this chain, it is the others that are wrong (checks.ts).
+ * spec, too. Most claims of its validators decide which one is right. Single wrong claims are told by plan/checks.ts.
  */
 function otherChainOf(
-  { name: network, status }: Network,
+  { name: network }: Network,
   { hash, validators }: GenesisFacts,
   claims: Found["claims"],
 ): string | undefined {
@@ -76,10 +76,9 @@ function otherChainOf(
     .flatMap(({ name }) => claims.get(claimName(network, name)) ?? [])
     .map((claim) => claimFactsOf(claim).signsFor)
     .filter((chain) => chain !== "");
-  const [other] = chains;
-  if (other === undefined || [...chains, status.chain?.genesisHash].includes(hash))
-    return undefined;
-  return `it is that of chain ${hash}, and the validators' claims hold the data of chain ${other}. Delete it, and restore the genesis of the claims`;
+  const others = chains.filter((chain) => chain !== hash);
+  if (2 * others.length <= chains.length) return undefined;
+  return `it is that of chain ${hash}, and most claims of its validators hold the data of chain ${others[0]}. Delete this ConfigMap, and restore the genesis of the claims`;
 }
 
 /** What is there of a network. */
@@ -130,6 +129,11 @@ export class GenesisReader {
     if (parseRoster(text) !== undefined) return text;
     const last = this.lastOf(network);
     return last?.hash === hash ? last.rosterText : undefined;
+  }
+
+  /** The network's genesis is not to be put back. */
+  forget(network: Pick<Network, "namespace" | "name">): void {
+    this.#last.delete(placeOf(network));
   }
 
   /** The genesis that a network of this name had when it was read last. */
