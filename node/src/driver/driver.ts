@@ -178,7 +178,7 @@ export class Driver {
     const waited = !hold.mayBegin(height);
     const powerUpTo = this.#watches.reports.powerUpTo(chain.head.height);
     hold.compared(powerUpTo);
-    if (!chain.hasVoted) hold.neverVoted(powerUpTo);
+    if (!chain.mayHaveVoted) hold.neverVoted(powerUpTo);
     if (waited && hold.mayBegin(height)) this.#begin();
     this.#effects.releaseSigns();
   }

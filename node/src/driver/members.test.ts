@@ -128,6 +128,23 @@ describe("a validator that joins", () => {
     network.checkSafety();
   });
 
+  it("does not sign its first height again after it has lost its disk in it", () => {
+    const world = networkWithJoiner();
+    const { network, joiner } = world;
+    network.start();
+    network.untilHeight(3);
+    network.at(3).crash();
+    const from = joined(world);
+    network.until("it has voted", () => heightsOf(network, "joiner").length > 0);
+    joiner.crash();
+    const before = heightsOf(network, "joiner");
+    joiner.wipe();
+    joiner.start();
+    network.run(20_000);
+    expect(joiner.height).toBe(from - 1);
+    expect(heightsOf(network, "joiner")).toEqual(before);
+  });
+
   it("does not stop the chain where its node never ran, and is refused where it is not registered", () => {
     const world = networkWithJoiner();
     const { network, joiner, key } = world;

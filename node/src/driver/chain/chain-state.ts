@@ -121,9 +121,13 @@ export class ChainState {
     return ejectedOf(this.#head.validatorState);
   }
 
-  /** Whether this node's key was in the set of any height up to the head, as far as the state remembers. */
-  get hasVoted(): boolean {
-    const { height, validatorState } = this.#head;
+  /**
+   * Whether this node's key is in the set of any height up to two above the head, as far as the state remembers.
+   * Before it lost its disk, the node may have been the only one that saw the next block decided, and voted above it.
+   */
+  get mayHaveVoted(): boolean {
+    const { validatorState } = this.#head;
+    const height = this.#head.height + 2;
     return validatorState.members.some(
       (member) =>
         member.from <= height &&

@@ -3,8 +3,8 @@
 //
 // - by a node whose sign state was lost, until `holdHeights` past the last block it had to learn. A block
 //   that its own consensus decided ends the learning only where q - 1 others say that they are no further:
-//   old votes can be replayed, by its own log too. It has lost nothing where its key has no vote yet while
-//   q - 1 others are no further: a key votes once in its life, from one height on;
+//   old votes can be replayed, by its own log too. It has lost nothing where no block has given its key a vote
+//   yet while a quorum of others is no further: a key votes once in its life, from one height on;
 // - by any node before f + 1 others have said that they are no further: all its disks may be old copies;
 // - at a height whose log does not hold the last signature: the node may have forgotten a lock;
 // - while its own signatures are found above its memory: an older copy, or a second process with the key;
@@ -72,7 +72,7 @@ export class SignHold {
     if (powerUpTo >= this.#comparedNeeded()) this.#isCompared = true;
   }
 
-  /** This node's key has had no vote up to the head. A node that is behind cannot tell: `powerUpTo` as above. */
+  /** No block up to the head gives this node's key a vote. A node that is behind cannot tell: `powerUpTo` as above. */
   neverVoted(powerUpTo: number): void {
     if (this.#elsewhereHeight === 0 && powerUpTo >= Math.max(1, this.#othersNeeded()))
       this.#isLost = false;
