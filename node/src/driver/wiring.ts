@@ -75,13 +75,13 @@ export function connectParts(options: DriverOptions, calls: DriverCalls) {
   const clock = guardedClock(options.clock, calls.guard);
   const loop: CoreLoop = new CoreLoop(options, options.consensus, {
     perform: (effect) => effects.perform(effect),
-    // An input that changed the core's state, after its effects.
     news: (input) => {
       intake.known.took(input);
       course.votes.news();
       course.pace.news();
       links.forwarding.news(input);
     },
+    replayed: (input) => intake.known.took(input),
   });
   const timers = new ConsensusTimers(clock, calls.timeout);
   const links = openLinks(options);

@@ -31,6 +31,7 @@ export class CoreLoop {
   readonly #metrics: Metrics;
   readonly #perform: (effect: Effect) => void;
   readonly #onNews: (input: Input) => void;
+  readonly #onReplayed: (input: Input) => void;
   readonly #queue: TimedInput[] = [];
   readonly #heightLog: HeightLog;
   readonly #voteBudget = new VoteBudget();
@@ -45,6 +46,8 @@ export class CoreLoop {
       readonly perform: (effect: Effect) => void;
       /** An input that changed the state, after its effects. */
       readonly news: (input: Input) => void;
+      /** An input of the log that changed the state. */
+      readonly replayed: (input: Input) => void;
     },
   ) {
     this.#clock = ports.clock;
@@ -53,6 +56,7 @@ export class CoreLoop {
     this.#heightLog = new HeightLog(ports);
     this.#perform = on.perform;
     this.#onNews = on.news;
+    this.#onReplayed = on.replayed;
     this.#state = initialState(params);
   }
 
@@ -77,7 +81,9 @@ export class CoreLoop {
 
   /** Steps through a logged input without logging it again; the effects are the caller's to judge. */
   replay(timed: TimedInput): readonly Effect[] {
-    return this.#step(timed).effects;
+    const { effects, changed } = this.#step(timed);
+    if (changed) this.#onReplayed(timed.input);
+    return effects;
   }
 
   #drain(): void {

@@ -193,6 +193,7 @@ describe("a validator whose log of the height is full", () => {
     const loop = new CoreLoop({ ...ports, maxLogBytes }, PARAMS, {
       perform: (effect) => performed.push(effect),
       news: quiet,
+      replayed: quiet,
     });
     const enter = (height: number): void => {
       wal.reset(height);

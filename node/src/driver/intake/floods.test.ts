@@ -223,6 +223,21 @@ describe("a leader that floods proposals", () => {
     expectUnharmed(world);
   });
 
+  it("of one round has two of them executed, also where the node restarts in between", () => {
+    const world = stalled();
+    const { network, node } = world;
+    const round = ledBy(world, node.node.driver.core.round);
+    costOf(world, () => propose(world, round, 0));
+    node.wal.sync();
+    node.crash();
+    node.start();
+    network.run(3_000);
+    const cost = costOf(world, () => {
+      for (let i = 1; i < 300; i++) propose(world, round, i);
+    });
+    expect(cost.executed).toBe(1);
+  });
+
   it("of rounds that it does not lead has none of them verified, and three lines in the log", () => {
     const world = stalled();
     const { node } = world;

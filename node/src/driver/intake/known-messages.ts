@@ -2,7 +2,7 @@
 // signature is verified or a block is executed. Copies are common, since validators pass on what others
 // cannot hear, and a flood is nothing else than copies, third proposals and rounds that do not matter.
 //
-// Fed with the inputs that changed the core's state (CoreLoop's news), and with the certificates that the
+// Fed with the inputs that changed the core's state (news, or replayed), and with the certificates that the
 // core was given. So nothing is dropped that the core lacks. Called by the intake of votes,
 // proposals and certificates.
 //
