@@ -38,9 +38,14 @@ const MAX_GENESIS_CHARACTERS = 4 * 1024 * 1024;
 /** Above this many validators a block a second is the pace. */
 export const FAST_VALIDATORS = 31;
 
-/** What a new genesis of so many validators says beyond the defaults: a large set's proposals may take longer. */
-export const parametersFor = (validators: number): { readonly messageDelayMs?: number } =>
-  validators > FAST_VALIDATORS ? { messageDelayMs: 10_000 } : {};
+/**
+ * What a new genesis of so many validators says beyond the defaults. A node waits up to 5 s for a proposal, so one
+ * that takes so long must still be timely. A large set's proposals may take longer.
+ */
+export const parametersFor = (validators: number): { readonly messageDelayMs: number } => ({
+  messageDelayMs: validators > FAST_VALIDATORS ? 10_000 : 5_000,
+});
+
 const MAX_REASONS = 5;
 
 /** Which addresses belong to a network of this profile. */

@@ -7,7 +7,13 @@ import { parse } from "yaml";
 import * as z from "zod";
 import { readText } from "../adapters/local-files.ts";
 import { toHex } from "../codec/hex.ts";
-import { formatGenesis, type Genesis, GenesisFileSchema, parseGenesis } from "../genesis.ts";
+import {
+  formatGenesis,
+  type Genesis,
+  GenesisFileSchema,
+  parametersFor,
+  parseGenesis,
+} from "../genesis.ts";
 import { CodedError, faultsOf, orThrow, reasonOf } from "../types/errors.ts";
 
 const Shape = GenesisFileSchema.shape;
@@ -59,6 +65,7 @@ export function createGenesis(
   const { members, ...fields } = source;
   const genesis = parseGenesis({
     ...fields,
+    parameters: { ...parametersFor(members.length), ...source.parameters },
     nonce: source.nonce ?? toHex(nonce),
     timeMs: source.timeMs ?? timeMs,
     validators: members.map(readMember),

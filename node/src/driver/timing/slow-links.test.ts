@@ -6,6 +6,7 @@ import { DriverNetwork } from "../../../test/driver-network.ts";
 import { walletOf } from "../../../test/ledger-fixtures.ts";
 import { txSignBytes } from "../../codec/sign-bytes.ts";
 import { txidOf } from "../../crypto/ids.ts";
+import { parametersFor } from "../../genesis.ts";
 import type { Transaction } from "../../types/chain.ts";
 import type { Utxo } from "../../types/ledger.ts";
 
@@ -41,7 +42,7 @@ describe("whole blocks of 256 KiB over links of 640 kbit/s", () => {
     const network = new DriverNetwork({
       coins: WALLETS * INPUTS,
       consensus: { compactFromBytes: 10_000_000 },
-      parameters: { maxBlockBytes: 256 * 1024, messageDelayMs: 10_000 },
+      parameters: { maxBlockBytes: 256 * 1024, ...parametersFor(4) },
       bytesPerMs: 80,
       delayMs: () => 20,
     });
@@ -70,7 +71,7 @@ describe("validators in a ring", () => {
     let isRing = false;
     const network = new DriverNetwork({
       validators: count,
-      parameters: { messageDelayMs: 5_000 },
+      parameters: { ...parametersFor(count) },
       delayMs: (from, to) => {
         const apart = Math.abs((places.get(from) ?? 0) - (places.get(to) ?? 0));
         return !isRing || apart === 1 || apart === count - 1 ? 150 : undefined;
