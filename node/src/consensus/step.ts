@@ -2,8 +2,8 @@
 // clock, no randomness, no I/O, and nothing depends on any order but that of the inputs, so the same
 // inputs in the same order give the same state and effects: that is what the WAL replays.
 // The state is used linearly: step may reuse and change it, so the caller keeps only what it returns.
-// Persist before send: the driver makes the input durable before it performs an effect that leaves
-// the process. README.md maps each rule to its function and test.
+// Persist before send: the driver makes the input durable before it has anything
+// signed. README.md maps each rule to its function and test.
 
 import { InvariantError, invariant } from "../types/errors.ts";
 import type { Effect, HeightContext, Input, TimedInput } from "./api.ts";
