@@ -68,7 +68,7 @@ function tablesOf({ tables: { viewChange, roundZero } }: ConsensusFigures): read
     "",
     viewChangeMarkdown(viewChange),
     "",
-    `## Decided in round 0 without faults\n\n\`npm run sim -- --mode timed --table round-zero\`: ${roundZero[0]?.heights ?? 0} heights in each cell; beside the share, the median time of a height from its first node's start to its last node's having the block.`,
+    `## Decided in round 0 without faults\n\n\`npm run sim -- --mode timed --table round-zero\`: ${[...new Set(roundZero.map(({ heights }) => heights))].join(" or ")} heights in each cell; beside the share, the median time of a height from its first node's start to its last node's having the block.`,
     "",
     roundZeroMarkdown(roundZero),
   ];

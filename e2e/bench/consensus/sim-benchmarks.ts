@@ -109,7 +109,7 @@ async function measureRoundZero(say: Say, scale: number): Promise<Measurement> {
   const byShare = roundZero.toSorted((a, b) => a.share - b.share);
   const failures = byShare.filter(({ share }) => share < ROUND_ZERO_SHARE);
   const show = ({ nodes, delayMs, share }: RoundZeroCell): string =>
-    `n=${nodes}, ${delayMs} ms: ${(100 * share).toFixed(1)} %`;
+    `n=${nodes}, ${delayMs} ms: ${(100 * share).toFixed(2)} %`;
   const [least] = byShare;
   return {
     figure: `least ${least === undefined ? "none" : show(least)}${atScale(scale)}`,
@@ -118,7 +118,7 @@ async function measureRoundZero(say: Say, scale: number): Promise<Measurement> {
     detail:
       failures.length > 0
         ? `below 99.9 %: ${failures.map(show).join("; ")}`
-        : `${roundZero.length} cells of ${least?.heights ?? 0} heights, one frame in a hundred takes four delays`,
+        : `${roundZero.length} cells of 1,000 heights or more, one frame in a hundred takes four delays`,
   };
 }
 

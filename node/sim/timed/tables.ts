@@ -45,7 +45,11 @@ const ROWS: readonly Row[] = [
   { adversary: "equivocating", placement: "drawn", runs: 120, heights: 20 },
 ];
 
-const ROUND_ZERO_HEIGHTS = 1_000;
+/**
+ * With up to four validators two late frames lose a round, at about 7 of 10,000 heights. Among 1,000 heights that would
+ * be above or below the bar of 99.9 % by chance.
+ */
+const roundZeroHeights = (nodes: number): number => (nodes <= 4 ? 10_000 : 1_000);
 
 /** The cells of the view-change table. Each is said as it is done. */
 export function viewChangeTable(options: TableOptions): readonly Cell[] {
@@ -66,12 +70,12 @@ export function viewChangeTable(options: TableOptions): readonly Cell[] {
 export function roundZeroTable(options: TableOptions): readonly RoundZeroCell[] {
   const { scale, sizes = ROUND_ZERO_SIZES, delaysMs = ROUND_ZERO_DELAYS_MS } = options;
   const { costs } = measuredCosts();
-  const heights = Math.ceil(ROUND_ZERO_HEIGHTS * scale);
-  return sizes.flatMap((nodes) =>
-    delaysMs.map((delayMs) =>
+  return sizes.flatMap((nodes) => {
+    const heights = Math.ceil(roundZeroHeights(nodes) * scale);
+    return delaysMs.map((delayMs) =>
       said(options, roundZeroCell({ nodes, delayMs, costs, heights, seed: 1 })),
-    ),
-  );
+    );
+  });
 }
 
 function said<T>({ say }: TableOptions, cell: T): T {
@@ -115,7 +119,7 @@ export function viewChangeMarkdown(cells: readonly Cell[]): string {
 /** Share of heights in round 0, and the median time of a height. */
 export function roundZeroMarkdown(cells: readonly RoundZeroCell[]): string {
   const body = rowsOf(cells, ({ nodes }) => `${nodes}`).map(([nodes, chosen]) =>
-    markdownRow(nodes, ...chosen.map((c) => `${(100 * c.share).toFixed(1)} %, ${c.p50Ms} ms`)),
+    markdownRow(nodes, ...chosen.map((c) => `${(100 * c.share).toFixed(2)} %, ${c.p50Ms} ms`)),
   );
   return [...head(cells, "n"), ...body].join("\n");
 }

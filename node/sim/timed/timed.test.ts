@@ -228,7 +228,7 @@ describe("the tables", () => {
         },
       ]
     `);
-    expect(roundZeroMarkdown(cells)).toContain("100.0 %");
+    expect(roundZeroMarkdown(cells)).toContain("100.00 %");
   });
 
   it("show how a network grows", () => {
