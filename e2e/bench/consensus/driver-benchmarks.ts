@@ -3,10 +3,10 @@
 
 import { availableParallelism } from "node:os";
 import type { CrashPointsReport } from "../../../node/sim/modes/crash-points.ts";
-import type { SimulationSpeed } from "../../../node/sim/modes/speed.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { runProgram } from "../own-program.ts";
 import { onAllCores } from "./simulations.ts";
+import type { SimulationSpeed } from "./speed-part.ts";
 
 /** Shares a core: the last ones even out what each took. */
 const PARTS_A_CORE = 8;

@@ -1,6 +1,6 @@
 // sync.snapshot: how long a fresh node takes from the start of its process to the head of a chain of 100,000
 // blocks with 100,000 unspent outputs, by snapshot. Three of four validators have the chain, which is made for
-// them (node/bench/made-chain.ts), go on with it and make the snapshot; the fourth has nothing but its keys and a block to trust. Its state must be the others'. Alone, with
+// them (e2e/bench/parts/made-chain.ts), go on with it and make the snapshot; the fourth has nothing but its keys and a block to trust. Its state must be the others'. Alone, with
 // fewer blocks: `node e2e/bench/network/snapshot-benchmarks.ts --blocks 5000`.
 
 import { execFileSync } from "node:child_process";
@@ -39,7 +39,7 @@ async function serve(network: LocalNetwork, blocks: number, say: Say): Promise<v
   const made = blocks - OWN_BLOCKS;
   say(`making ${made} blocks`);
   const amounts = ["--blocks", `${made}`, "--outputs", `${blocks}`, "--nodes", `${SERVERS}`];
-  const maker = fromRoot("node/bench/made-chain.ts");
+  const maker = fromRoot("e2e/bench/parts/made-chain.ts");
   execFileSync(process.execPath, [maker, network.directory, ...amounts], { stdio: "inherit" });
   say("starting three of four validators");
   const servers = network.nodes.slice(0, SERVERS);

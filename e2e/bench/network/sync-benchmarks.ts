@@ -1,6 +1,6 @@
 // sync.thousand: how long a fresh node takes from the start of its process to height 1,000, of empty blocks and
 // of blocks with 50 signed payments each. Three of four validators have the chain, which is made for them
-// (node/bench/made-chain.ts), and go on with it; the fourth has nothing but its keys. Alone, with fewer blocks:
+// (e2e/bench/parts/made-chain.ts), and go on with it; the fourth has nothing but its keys. Alone, with fewer blocks:
 // `node e2e/bench/network/sync-benchmarks.ts --blocks 200`.
 
 import { execFileSync } from "node:child_process";
@@ -31,7 +31,7 @@ async function catchUp(blocks: number, payments: number, say: Say): Promise<Caug
   try {
     say(`making ${blocks} blocks of ${payments} payments`);
     const amounts = ["--blocks", `${blocks}`, "--payments", `${payments}`, "--nodes", `${SERVERS}`];
-    const maker = fromRoot("node/bench/made-chain.ts");
+    const maker = fromRoot("e2e/bench/parts/made-chain.ts");
     execFileSync(process.execPath, [maker, network.directory, ...amounts], { stdio: "inherit" });
     const servers = network.nodes.slice(0, SERVERS);
     // Their keys are in the certificates, of which their sign states know nothing.

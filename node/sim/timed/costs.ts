@@ -1,4 +1,4 @@
-// What production code costs on a real machine: one table, costs.json, measured by node/bench/costs. A task
+// What production code costs on a real machine: one table, costs.json, measured by e2e/bench/parts/costs. A task
 // of a node costs
 //   receiving its frame, and handling it: decoding, the core's step, the driver around it;
 //   each signature that it verifies or gives; each frame that it sends; each sync of a disk.

@@ -41,7 +41,7 @@ export interface NetworkOptions {
   readonly emptyBlockIntervalMs: number;
   /** Funded accounts with one coin each; 8 by default. */
   readonly wallets?: number | undefined;
-  /** Whole by default. No virtual time depends on it; node/bench measures what the file formats take. */
+  /** Whole by default. No virtual time depends on it; e2e/bench/parts measures what the file formats take. */
   readonly disks?: DisksMode;
   readonly consensus?: Partial<NodeOptions["config"]["consensus"]>;
 }

@@ -3,7 +3,7 @@
 // (driver/intake/work-lane.ts) and, where the work took longer, the time that it took. So a figure need not be
 // exact: it says what is charged at least, and in the simulator, where work takes no time, all of it.
 //
-// Measured with `node node/bench/frame-costs.ts`, which prints this table beside what it finds. Handling that is
+// Measured with `node e2e/bench/parts/frame-costs.ts`, which prints this table beside what it finds. Handling that is
 // done in pieces has rows of its own: each block that is read for an answer, each transaction that is checked.
 
 import { frameTypeOf, type MessageType } from "./frames.ts";

@@ -2,15 +2,15 @@
 // on the disk under the given directory. Called by main.ts.
 
 import { join } from "node:path";
-import type { Costs } from "../../sim/timed/costs.ts";
-import { timedChain } from "../../sim/timed/network.ts";
-import { historyOf } from "../../sim/world/history.ts";
-import { guardKey } from "../../src/adapters/file-signer.ts";
-import { openFileWal } from "../../src/adapters/file-wal.ts";
-import { openLevelStore } from "../../src/adapters/level-store/open.ts";
-import { openSigningKey } from "../../src/crypto/keys.ts";
-import type { Store } from "../../src/ports.ts";
-import type { BlockCommit, Utxo } from "../../src/types/ledger.ts";
+import type { Costs } from "../../../../node/sim/timed/costs.ts";
+import { timedChain } from "../../../../node/sim/timed/network.ts";
+import { historyOf } from "../../../../node/sim/world/history.ts";
+import { guardKey } from "../../../../node/src/adapters/file-signer.ts";
+import { openFileWal } from "../../../../node/src/adapters/file-wal.ts";
+import { openLevelStore } from "../../../../node/src/adapters/level-store/open.ts";
+import { openSigningKey } from "../../../../node/src/crypto/keys.ts";
+import type { Store } from "../../../../node/src/ports.ts";
+import type { BlockCommit, Utxo } from "../../../../node/src/types/ledger.ts";
 import { cpuAndWaitOf, rounded } from "./stopwatch.ts";
 
 const MANY = { count: 60, rounds: 5 };

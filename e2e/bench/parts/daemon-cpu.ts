@@ -1,4 +1,4 @@
-// What a block costs real daemons: `node node/bench/daemon-cpu.ts [options] [checkout ...]`. The validators of one
+// What a block costs real daemons: `node e2e/bench/parts/daemon-cpu.ts [options] [checkout ...]`. The validators of one
 // network on loopback run the checkouts in turn, with a block due every 50 ms (--interval 1: as fast as they come). So
 // all checkouts do the same work at the same time, and whatever else the machine does meets them alike. The figure
 // is CPU time for each block and node; what counts is its ratio to the first checkout's. From round to round the
@@ -12,23 +12,23 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { encodeTransaction } from "../src/codec/chain.ts";
-import { toHex } from "../src/codec/hex.ts";
-import { txSignBytes } from "../src/codec/sign-bytes.ts";
-import { txidOf } from "../src/crypto/ids.ts";
-import { loadSeed } from "../src/crypto/key-file.ts";
-import { openSigningKey } from "../src/crypto/keys.ts";
-import { keyHashOf } from "../src/crypto/pure-keys.ts";
-import { writeDevnet } from "../src/devnet/devnet-files.ts";
+import { encodeTransaction } from "../../../node/src/codec/chain.ts";
+import { toHex } from "../../../node/src/codec/hex.ts";
+import { txSignBytes } from "../../../node/src/codec/sign-bytes.ts";
+import { txidOf } from "../../../node/src/crypto/ids.ts";
+import { loadSeed } from "../../../node/src/crypto/key-file.ts";
+import { openSigningKey } from "../../../node/src/crypto/keys.ts";
+import { keyHashOf } from "../../../node/src/crypto/pure-keys.ts";
+import { writeDevnet } from "../../../node/src/devnet/devnet-files.ts";
 import {
   type DevnetPlan,
   devnetPaths,
   type NodePlan,
   rpcUrlOf,
-} from "../src/devnet/devnet-plan.ts";
-import { choosePorts } from "../src/devnet/devnet-ports.ts";
-import { memoryFlags } from "../src/devnet/memory-flags.ts";
-import { genesisHashOf, parseGenesis } from "../src/genesis.ts";
+} from "../../../node/src/devnet/devnet-plan.ts";
+import { choosePorts } from "../../../node/src/devnet/devnet-ports.ts";
+import { memoryFlags } from "../../../node/src/devnet/memory-flags.ts";
+import { genesisHashOf, parseGenesis } from "../../../node/src/genesis.ts";
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,

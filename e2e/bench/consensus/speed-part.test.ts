@@ -1,7 +1,7 @@
 // That the measurement measures: the figure itself is the bar's business.
 
 import { expect, it } from "vitest";
-import { simulationSpeed } from "./speed.ts";
+import { simulationSpeed } from "./speed-part.ts";
 
 it("counts runs to their end", () => {
   const report = simulationSpeed("fast", 0.1, 5);

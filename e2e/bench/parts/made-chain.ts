@@ -1,5 +1,5 @@
 // Gives stopped nodes of a devnet a chain that nobody had to wait for, with the certificates of all its
-// validators: `node node/bench/made-chain.ts DIRECTORY --blocks 1000 --payments 50 --nodes 3`. The first
+// validators: `node e2e/bench/parts/made-chain.ts DIRECTORY --blocks 1000 --payments 50 --nodes 3`. The first
 // `nodes` nodes get it. Each payment spends one coin and makes two, as a wallet's does. With `--outputs N` instead
 // the first blocks hold payments of 500 outputs each, until there are N, and the rest is empty. The ledger builds
 // the blocks and the store takes them, so what comes out is a chain like any other. Called by e2e/bench.
@@ -7,29 +7,29 @@
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { openLevelStore } from "../src/adapters/level-store/open.ts";
-import { readSeedFile } from "../src/adapters/seed-file.ts";
-import { txSignBytes, voteSignBytes } from "../src/codec/sign-bytes.ts";
-import { sha256 } from "../src/crypto/hash.ts";
-import { txidOf } from "../src/crypto/ids.ts";
-import { openSigningKey, type SigningKey } from "../src/crypto/keys.ts";
-import { keyHashOf } from "../src/crypto/pure-keys.ts";
-import { DevnetPlan, devnetPaths } from "../src/devnet/devnet-plan.ts";
-import { genesisState, ledgerParamsOf } from "../src/genesis/ledger-start.ts";
-import { genesisHashOf, parseGenesis } from "../src/genesis.ts";
-import { buildBlock } from "../src/ledger/build-block.ts";
-import { outputsOf } from "../src/ledger/utxo-view.ts";
+import { openLevelStore } from "../../../node/src/adapters/level-store/open.ts";
+import { readSeedFile } from "../../../node/src/adapters/seed-file.ts";
+import { txSignBytes, voteSignBytes } from "../../../node/src/codec/sign-bytes.ts";
+import { sha256 } from "../../../node/src/crypto/hash.ts";
+import { txidOf } from "../../../node/src/crypto/ids.ts";
+import { openSigningKey, type SigningKey } from "../../../node/src/crypto/keys.ts";
+import { keyHashOf } from "../../../node/src/crypto/pure-keys.ts";
+import { DevnetPlan, devnetPaths } from "../../../node/src/devnet/devnet-plan.ts";
+import { genesisState, ledgerParamsOf } from "../../../node/src/genesis/ledger-start.ts";
+import { genesisHashOf, parseGenesis } from "../../../node/src/genesis.ts";
+import { buildBlock } from "../../../node/src/ledger/build-block.ts";
+import { outputsOf } from "../../../node/src/ledger/utxo-view.ts";
 import {
   type CheckedTransaction,
   checkSpend,
   checkWitnesses,
   identify,
   type TxRules,
-} from "../src/ledger/validate-transaction.ts";
-import type { Store } from "../src/ports.ts";
-import { type Certificate, PRECOMMIT, type ValidatorSet } from "../src/types/chain.ts";
-import { invariant } from "../src/types/errors.ts";
-import type { BlockCommit, ChainHead, Utxo } from "../src/types/ledger.ts";
+} from "../../../node/src/ledger/validate-transaction.ts";
+import type { Store } from "../../../node/src/ports.ts";
+import { type Certificate, PRECOMMIT, type ValidatorSet } from "../../../node/src/types/chain.ts";
+import { invariant } from "../../../node/src/types/errors.ts";
+import type { BlockCommit, ChainHead, Utxo } from "../../../node/src/types/ledger.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

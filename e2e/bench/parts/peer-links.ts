@@ -1,10 +1,13 @@
-// What peer links cost: `node node/bench/peer-links.ts [nodes]`. All nodes run in this one process, so
+// What peer links cost: `node e2e/bench/parts/peer-links.ts [nodes]`. All nodes run in this one process, so
 // each figure is of both ends together. CPU time, not wall time: it does not move with other load.
 
-import { systemClock } from "../src/adapters/system-clock.ts";
-import { systemRandom } from "../src/adapters/system-random.ts";
-import { openNodeIdentity } from "../src/adapters/ws-transport/handshake/node-identity.ts";
-import { openWsTransport, type WsTransport } from "../src/adapters/ws-transport/ws-transport.ts";
+import { systemClock } from "../../../node/src/adapters/system-clock.ts";
+import { systemRandom } from "../../../node/src/adapters/system-random.ts";
+import { openNodeIdentity } from "../../../node/src/adapters/ws-transport/handshake/node-identity.ts";
+import {
+  openWsTransport,
+  type WsTransport,
+} from "../../../node/src/adapters/ws-transport/ws-transport.ts";
 
 const nodeCount = Number(process.argv[2] ?? 30);
 const ROUNDS = 40;

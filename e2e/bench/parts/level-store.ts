@@ -1,16 +1,16 @@
-// Measures the store on a million unspent outputs: `node node/bench/level-store.ts
+// Measures the store on a million unspent outputs: `node e2e/bench/parts/level-store.ts
 // [outputs]`. It prints one JSON line; docs/adr/0007-ledger-and-store.md holds the figures.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { openLevelStore } from "../src/adapters/level-store/open.ts";
-import { uint64BigEndian } from "../src/codec/bytes.ts";
-import { sha256 } from "../src/crypto/hash.ts";
-import type { Store } from "../src/ports.ts";
-import type { Utxo } from "../src/types/ledger.ts";
-import { ledgerWorld, sampleGenesis } from "../test/ledger-fixtures.ts";
-import { close, commit, nextCommit, utxosOf } from "../test/store-commits.ts";
+import { openLevelStore } from "../../../node/src/adapters/level-store/open.ts";
+import { uint64BigEndian } from "../../../node/src/codec/bytes.ts";
+import { sha256 } from "../../../node/src/crypto/hash.ts";
+import type { Store } from "../../../node/src/ports.ts";
+import type { Utxo } from "../../../node/src/types/ledger.ts";
+import { ledgerWorld, sampleGenesis } from "../../../node/test/ledger-fixtures.ts";
+import { close, commit, nextCommit, utxosOf } from "../../../node/test/store-commits.ts";
 
 const OUTPUTS = Number(process.argv[2] ?? 1_000_000);
 const PER_BLOCK = 10_000;

@@ -5,24 +5,24 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { noCosts } from "../sim/timed/costs.ts";
-import { TimedNetwork } from "../sim/timed/network.ts";
-import { evenDelay } from "../sim/timed/regions.ts";
-import { newRng } from "../sim/world/rng.ts";
-import { openLevelStore } from "../src/adapters/level-store/open.ts";
-import { decodeBlock, encodeBlock } from "../src/codec/chain.ts";
-import { applyBlock } from "../src/ledger/apply-block.ts";
-import type { Store } from "../src/ports.ts";
-import type { Transaction } from "../src/types/chain.ts";
-import type { BlockCommit } from "../src/types/ledger.ts";
+import { noCosts } from "../../../node/sim/timed/costs.ts";
+import { TimedNetwork } from "../../../node/sim/timed/network.ts";
+import { evenDelay } from "../../../node/sim/timed/regions.ts";
+import { newRng } from "../../../node/sim/world/rng.ts";
+import { openLevelStore } from "../../../node/src/adapters/level-store/open.ts";
+import { decodeBlock, encodeBlock } from "../../../node/src/codec/chain.ts";
+import { applyBlock } from "../../../node/src/ledger/apply-block.ts";
+import type { Store } from "../../../node/src/ports.ts";
+import type { Transaction } from "../../../node/src/types/chain.ts";
+import type { BlockCommit } from "../../../node/src/types/ledger.ts";
 import {
   GENESIS_HASH,
   ledgerWorld,
   sampleGenesis,
   transfer,
   walletOf,
-} from "../test/ledger-fixtures.ts";
-import { close, commit, nextCommit } from "../test/store-commits.ts";
+} from "../../../node/test/ledger-fixtures.ts";
+import { close, commit, nextCommit } from "../../../node/test/store-commits.ts";
 import { cpuUsOf } from "./costs/stopwatch.ts";
 
 /** As many as fit into 1 MiB. */

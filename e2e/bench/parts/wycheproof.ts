@@ -1,11 +1,11 @@
 // Runs the three implementations of the verify rule over Project Wycheproof's own Ed25519 file, which
-// is not part of this repository: `node node/bench/wycheproof.ts ed25519_test.json`, with the file from
+// is not part of this repository: `node e2e/bench/parts/wycheproof.ts ed25519_test.json`, with the file from
 // testvectors_v1 of C2SP/wycheproof. Prints every disagreement; exits 1 where there is one.
 
 import { readFileSync } from "node:fs";
 import { z } from "zod";
-import { fromHex } from "../src/codec/hex.ts";
-import { BACKENDS } from "../src/crypto/testing/backends.ts";
+import { fromHex } from "../../../node/src/codec/hex.ts";
+import { BACKENDS } from "../../../node/src/crypto/testing/backends.ts";
 
 const File = z.object({
   testGroups: z.array(
@@ -25,7 +25,7 @@ const File = z.object({
 });
 
 const [path] = process.argv.slice(2);
-if (path === undefined) throw new Error("usage: node node/bench/wycheproof.ts FILE");
+if (path === undefined) throw new Error("usage: node e2e/bench/parts/wycheproof.ts FILE");
 const file = File.parse(JSON.parse(readFileSync(path, "utf8")));
 
 let disagreements = 0;

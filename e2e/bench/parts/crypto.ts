@@ -1,4 +1,4 @@
-// Rates of the crypto room, backend beside backend in one run: `node node/bench/crypto.ts`. Counted in
+// Rates of the crypto room, backend beside backend in one run: `node e2e/bench/parts/crypto.ts`. Counted in
 // CPU time of the thread; the rounds of a group's candidates alternate and the median round counts, so
 // that another load on the machine hits all alike. The ratio to the group's first row is what travels.
 // docs/benchmarks/crypto.md keeps one run.
@@ -8,17 +8,17 @@ import { cpus } from "node:os";
 import { verify as verifyNoble } from "@noble/ed25519";
 import { sha256 as sha256Noble } from "@noble/hashes/sha2.js";
 import { shake128 as shake128Noble } from "@noble/hashes/sha3.js";
-import { concatBytes } from "../src/codec/bytes.ts";
-import { fromHex } from "../src/codec/hex.ts";
-import { addressOf, decodeAddress } from "../src/crypto/address.ts";
-import { sha256, shake128 } from "../src/crypto/hash.ts";
-import { isTorsionFreeNative, openSigningKey } from "../src/crypto/keys.ts";
-import { LTHASH_BYTES, LtHash } from "../src/crypto/lthash.ts";
-import { merkleRoot } from "../src/crypto/merkle.ts";
-import { isTorsionFree, signWithSeed, verifyPure } from "../src/crypto/pure-keys.ts";
-import { verifyByOpenSsl } from "../src/crypto/testing/verify-openssl.ts";
-import { createVerifiedCache } from "../src/crypto/verified-cache.ts";
-import { verifyBackend, verifySignature } from "../src/crypto/verify.ts";
+import { concatBytes } from "../../../node/src/codec/bytes.ts";
+import { fromHex } from "../../../node/src/codec/hex.ts";
+import { addressOf, decodeAddress } from "../../../node/src/crypto/address.ts";
+import { sha256, shake128 } from "../../../node/src/crypto/hash.ts";
+import { isTorsionFreeNative, openSigningKey } from "../../../node/src/crypto/keys.ts";
+import { LTHASH_BYTES, LtHash } from "../../../node/src/crypto/lthash.ts";
+import { merkleRoot } from "../../../node/src/crypto/merkle.ts";
+import { isTorsionFree, signWithSeed, verifyPure } from "../../../node/src/crypto/pure-keys.ts";
+import { verifyByOpenSsl } from "../../../node/src/crypto/testing/verify-openssl.ts";
+import { createVerifiedCache } from "../../../node/src/crypto/verified-cache.ts";
+import { verifyBackend, verifySignature } from "../../../node/src/crypto/verify.ts";
 
 const ROUNDS = 7;
 const ROUND_MS = 120;

@@ -1,4 +1,4 @@
-// What a payment costs a validator, from its submission until it is on the disk: `node node/bench/payment-path.ts`. Four
+// What a payment costs a validator, from its submission until it is on the disk: `node e2e/bench/parts/payment-path.ts`. Four
 // validators in one process with real stores, logs and signatures, and links in memory: sockets, TLS and HTTP are not
 // in the figure. Payments have one input and one output. CPU time, so that other work on the machine hardly counts; of
 // the rounds, the first ones compile code.
@@ -7,22 +7,22 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
-import { openFileWal } from "../src/adapters/file-wal.ts";
-import { openLevelStore } from "../src/adapters/level-store/open.ts";
-import { createMetrics } from "../src/adapters/metrics.ts";
-import { systemClock } from "../src/adapters/system-clock.ts";
-import { decodeTransaction, encodeTransaction } from "../src/codec/chain.ts";
-import { txSignBytes } from "../src/codec/sign-bytes.ts";
-import { txidOf } from "../src/crypto/ids.ts";
-import { nodeIdOf, publicKeyOf, signWithSeed } from "../src/crypto/pure-keys.ts";
-import { buildNode, type ConsensusNode } from "../src/daemon/consensus-node.ts";
-import { genesisState } from "../src/genesis/ledger-start.ts";
-import { type Genesis, genesisHashOf } from "../src/genesis.ts";
-import { nodeSeed, TEST_CONFIG } from "../test/driver-network.ts";
-import { sampleGenesis, VALIDATOR_KEYS, walletOf } from "../test/ledger-fixtures.ts";
-import { MemoryHub } from "../test/memory/memory-hub.ts";
-import { MemorySigner } from "../test/memory/memory-signer.ts";
-import { MemoryTransport } from "../test/memory/memory-transport.ts";
+import { openFileWal } from "../../../node/src/adapters/file-wal.ts";
+import { openLevelStore } from "../../../node/src/adapters/level-store/open.ts";
+import { createMetrics } from "../../../node/src/adapters/metrics.ts";
+import { systemClock } from "../../../node/src/adapters/system-clock.ts";
+import { decodeTransaction, encodeTransaction } from "../../../node/src/codec/chain.ts";
+import { txSignBytes } from "../../../node/src/codec/sign-bytes.ts";
+import { txidOf } from "../../../node/src/crypto/ids.ts";
+import { nodeIdOf, publicKeyOf, signWithSeed } from "../../../node/src/crypto/pure-keys.ts";
+import { buildNode, type ConsensusNode } from "../../../node/src/daemon/consensus-node.ts";
+import { genesisState } from "../../../node/src/genesis/ledger-start.ts";
+import { type Genesis, genesisHashOf } from "../../../node/src/genesis.ts";
+import { nodeSeed, TEST_CONFIG } from "../../../node/test/driver-network.ts";
+import { sampleGenesis, VALIDATOR_KEYS, walletOf } from "../../../node/test/ledger-fixtures.ts";
+import { MemoryHub } from "../../../node/test/memory/memory-hub.ts";
+import { MemorySigner } from "../../../node/test/memory/memory-signer.ts";
+import { MemoryTransport } from "../../../node/test/memory/memory-transport.ts";
 
 const ROUNDS = Number(process.argv[2] ?? 5);
 const PAYMENTS = 5_000;

@@ -4,11 +4,14 @@
 // process. Called by main.ts.
 
 import { fork } from "node:child_process";
-import type { CostLine, Costs } from "../../sim/timed/costs.ts";
-import { systemClock } from "../../src/adapters/system-clock.ts";
-import { systemRandom } from "../../src/adapters/system-random.ts";
-import { openNodeIdentity } from "../../src/adapters/ws-transport/handshake/node-identity.ts";
-import { openWsTransport, type WsTransport } from "../../src/adapters/ws-transport/ws-transport.ts";
+import type { CostLine, Costs } from "../../../../node/sim/timed/costs.ts";
+import { systemClock } from "../../../../node/src/adapters/system-clock.ts";
+import { systemRandom } from "../../../../node/src/adapters/system-random.ts";
+import { openNodeIdentity } from "../../../../node/src/adapters/ws-transport/handshake/node-identity.ts";
+import {
+  openWsTransport,
+  type WsTransport,
+} from "../../../../node/src/adapters/ws-transport/ws-transport.ts";
 import { rounded } from "./stopwatch.ts";
 
 const RECEIVERS = 8;

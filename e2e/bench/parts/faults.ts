@@ -1,13 +1,13 @@
-// What faults cost where there are none, and how exact a delay is: `node node/bench/faults.ts`. It prints one
+// What faults cost where there are none, and how exact a delay is: `node e2e/bench/parts/faults.ts`. It prints one
 // JSON line; docs/adr/0039-faults-inside-the-node.md holds the figures.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { systemClock } from "../src/adapters/system-clock.ts";
-import { decodeFrame, encodeFrame } from "../src/codec/frames.ts";
-import { FaultyTransport } from "../src/faults/faulty-transport.ts";
-import { Hits } from "../src/faults/hits.ts";
-import type { Peer, Transport, TransportEvents } from "../src/ports.ts";
-import { WsNodes } from "../test/ws-nodes.ts";
+import { systemClock } from "../../../node/src/adapters/system-clock.ts";
+import { decodeFrame, encodeFrame } from "../../../node/src/codec/frames.ts";
+import { FaultyTransport } from "../../../node/src/faults/faulty-transport.ts";
+import { Hits } from "../../../node/src/faults/hits.ts";
+import type { Peer, Transport, TransportEvents } from "../../../node/src/ports.ts";
+import { WsNodes } from "../../../node/test/ws-nodes.ts";
 
 const FRAMES = 5_000_000;
 const DELAYS_MS = [50, 125, 250];
