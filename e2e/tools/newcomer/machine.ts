@@ -92,10 +92,9 @@ export class NewcomerMachine {
 
   /** Empties the engine and the newcomer's home. Then unpacks what is committed of the repository at `root`. */
   async checkOut(root: string, replacements: readonly Replacement[]): Promise<void> {
-    // The build cache holds the layers of base images until it is pruned a second time.
-    const prune =
-      "docker system prune --all --force --volumes && docker builder prune --all --force";
-    await this.root(`${prune} && ${prune} && find /home/node -mindepth 1 -delete`);
+    await this.root(
+      "docker system prune --all --force --volumes && find /home/node -mindepth 1 -delete",
+    );
     const scratch = scratchFolder("newcomer");
     try {
       const archive = join(scratch, "checkout.tar");

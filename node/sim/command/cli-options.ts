@@ -63,7 +63,7 @@ export const USAGE = `npm run sim -- [--seed N|today] [--nodes 4,7|mixed] [--hei
   [--runs N | --seconds S | --minutes M] [--jobs N|all] [--idle] [--json] [--trace] [--covers]
   [--only-faults a,b] [--without a,b] [--plan JSON] [--faulty f|f+1] [--twins|--members]
   [--plant "bug"]
-  --mode timed has options of its own: npm run sim -- --mode timed --help
+  Tables of timed runs have options of their own: npm run sim -- --table scaling --help
   What each option does: node/sim/README.md`;
 
 /** @throws RangeError or TypeError with the reason where an option is wrong. */
@@ -118,7 +118,7 @@ function sizeOf(given: string): number {
 
 function modeOf(given: string): Mode {
   const mode = MODES.find((known) => known === given);
-  if (mode === undefined) throw new RangeError(`--mode is one of: ${MODES.join(", ")}, timed`);
+  if (mode === undefined) throw new RangeError(`--mode is one of: ${MODES.join(", ")}`);
   return mode;
 }
 

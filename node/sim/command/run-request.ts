@@ -9,8 +9,8 @@ import { simulateTwins } from "../modes/twins.ts";
 import { plantedName } from "../planted/plant.ts";
 import type { RunReport } from "./run-report.ts";
 
-/** fast: disks without file formats. whole: with them. */
-export const MODES = ["fast", "whole"] as const;
+/** fast: disks without file formats. whole: with them. timed: as fast, and work takes time. */
+export const MODES = ["fast", "whole", "timed"] as const;
 export type Mode = (typeof MODES)[number];
 export const DEFAULT_MODE: Mode = "fast";
 

@@ -17,7 +17,7 @@ const corpus = JSON.parse(
   readFileSync(new URL("corpus.json", import.meta.url), "utf8"),
 ) as readonly Entry[];
 
-describe.each(["fast", "whole"] as const)("%s runs that found something", (mode) => {
+describe.each(["fast", "whole", "timed"] as const)("%s runs that found something", (mode) => {
   it.each(corpus)("$why", ({ nodes, plan }) => {
     const report = simulate({ seed: 1, mode, nodes, only: [], change: plan });
     expect([report.outcome, report.reason]).toEqual(["ok", ""]);

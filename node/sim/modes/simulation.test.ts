@@ -21,6 +21,7 @@ const sum = (reports: readonly RunReport[], key: "transactions" | "deaths" | "ma
 describe.each([
   ["fast", 120],
   ["whole", 60],
+  ["timed", 60],
 ] as const)("%s runs of four nodes", (mode, count) => {
   const reports: RunReport[] = [];
 
@@ -75,6 +76,12 @@ describe("simulate", () => {
   it("repeats a run exactly", () => {
     expect(runs(40, 3)).toEqual(runs(40, 3));
     expect(runs(40, 2, { mode: "whole" })).toEqual(runs(40, 2, { mode: "whole" }));
+    expect(runs(40, 2, { mode: "timed" })).toEqual(runs(40, 2, { mode: "timed" }));
+  });
+
+  it("takes longer where work takes time", () => {
+    const tookMs = (mode: "fast" | "timed") => simulate({ seed: 1, mode, only: [] }).virtualMs;
+    expect(tookMs("timed")).toBeGreaterThan(tookMs("fast"));
   });
 
   it("says that a run is stuck, and where it stands", () => {

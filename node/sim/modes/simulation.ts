@@ -26,6 +26,7 @@ import {
 } from "../faults/plan.ts";
 import { drawSides, Plot } from "../faults/plot.ts";
 import { Stranger } from "../faults/stranger.ts";
+import { TimedProcesses } from "../timed/timed-processes.ts";
 import { type Chain, chainOf } from "../world/chain.ts";
 import { FrameReader } from "../world/frame-reader.ts";
 import { historyOf } from "../world/history.ts";
@@ -70,7 +71,7 @@ const SHORT_EVIDENCE_AGE = 3;
 export interface SimulationOptions {
   readonly seed: number;
   /** Default fast. */
-  readonly mode?: DisksMode | undefined;
+  readonly mode?: DisksMode | "timed" | undefined;
   readonly nodes?: number | undefined;
   readonly heights?: number | undefined;
   /** Makes all culprits of one kind. */
@@ -98,6 +99,7 @@ class Simulation extends CheckedRun implements MachineEvents {
   readonly #hub: MemoryHub;
   readonly #reader = new FrameReader();
   protected readonly checks: Checks;
+  readonly #timed: TimedProcesses | undefined;
   readonly #plot: Plot;
   readonly #machines: readonly Machine[];
   readonly #honest: readonly Machine[];
@@ -133,9 +135,14 @@ class Simulation extends CheckedRun implements MachineEvents {
     this.#events = trace === undefined ? this : traced(this, trace, nowMs);
     const placeOf = (frame: Uint8Array) => roundPlaceOf(this.#reader.tryRead(frame));
     this.#links = new Links(this.#plan, this.#rng, { nodeIds, nowMs, placeOf });
+    const world = { chain: this.#chain, time: this.time, reader: this.#reader };
+    this.#timed = options.mode === "timed" ? new TimedProcesses(world) : undefined;
     this.#hub = new MemoryHub({
       scheduler: this.time,
-      delayMs: (from, to, frame) => this.#links.delayMs(from, to, frame),
+      delayMs: (from, to, frame) => {
+        const delayMs = this.#links.delayMs(from, to, frame);
+        return delayMs === undefined ? undefined : delayMs + (this.#timed?.aheadMs(from) ?? 0);
+      },
     });
     const places = culprits.map(({ index }) => index);
     this.#plot = new Plot(drawSides(nodes, places, this.#rng));
@@ -188,6 +195,7 @@ class Simulation extends CheckedRun implements MachineEvents {
 
   stopped: MachineEvents["stopped"] = (machine, error) => {
     this.#deaths++;
+    this.#timed?.ended(this.#machines.indexOf(machine));
     if (error !== undefined) this.checks.fails(machine, error, this.#troubled.has(machine));
     const downMs = 1 + this.#rng.int(this.#rng.pick(DOWN_MS));
     this.time.startTimer(downMs, () => this.#start(machine));
@@ -244,12 +252,14 @@ class Simulation extends CheckedRun implements MachineEvents {
       clock: new MachineClock(this.time, this.#plan.clocks[place] ?? { rate: 1, skewMs: 0 }),
       hub: this.#hub,
       reader: this.#reader,
-      newDisks: newDisksFor(mode),
+      newDisks: newDisksFor(mode === "timed" ? "fast" : mode),
       config: nodeConfigFor(seed, this.#plan),
       history: historyOf(this.#chain, this.#plan.startHeight, EPOCH_MS),
       events: this.#events,
       corrupt: culprit?.corrupt.bind(culprit),
       forgetful: kind === "amnesia",
+      ports: (ports) =>
+        this.#timed?.started(place, this.#chain.nodeIds[index] ?? "", ports) ?? ports,
     };
     if (kind !== "twins") return new Machine(options);
     const shared = this.#twins.get(index) ?? new TwinLinks(() => newTransport(options));

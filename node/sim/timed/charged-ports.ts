@@ -1,8 +1,7 @@
 // The ports of a production node on a simulated processor: every input becomes a task of its thread, and
 // every way out of the node charges what it costs on a real machine (costs.ts). Nothing is done otherwise
-// than by the ports below; only when it is done changes. Called by network.ts.
+// than by the ports below; only when it is done changes. Called by network.ts and timed-processes.ts.
 
-import type { Message } from "../../src/codec/frames.ts";
 import type { VerifyFunction } from "../../src/crypto/verify.ts";
 import type { NodePorts } from "../../src/daemon/consensus-node.ts";
 import type {
@@ -17,22 +16,21 @@ import type {
 } from "../../src/ports.ts";
 import type { BlockCommit } from "../../src/types/ledger.ts";
 import type { Scheduler } from "../../test/memory/memory-hub.ts";
+import type { FrameReader } from "../world/frame-reader.ts";
 import { readUint32 } from "../world/keyring.ts";
-import { type Costs, costOf, type TaskType, transactionsOf } from "./costs.ts";
+import { type Costs, costOf, HANDLED, type TaskType, transactionsOf } from "./costs.ts";
 import { portWith } from "./port-with.ts";
 import type { Thread } from "./processor.ts";
-import type { Wire } from "./wire.ts";
 
 export interface ChargedNode {
-  readonly index: number;
   /** Links that it has, once all stand. */
   readonly peers: number;
   readonly thread: Thread;
   readonly costs: Costs;
-  readonly wire: Wire;
   readonly time: Scheduler;
-  /** decodeFrame, or what gives the same. */
-  readonly read: (frame: Uint8Array) => Message;
+  readonly reader: FrameReader;
+  /** When a frame that reaches the node now is there as a whole. */
+  readonly receivedMs: (sizeBytes: number) => number;
 }
 
 export function chargedPorts(ports: NodePorts, node: ChargedNode): NodePorts {
@@ -45,7 +43,6 @@ export function chargedPorts(ports: NodePorts, node: ChargedNode): NodePorts {
     wal: chargedWal(ports.wal, node),
     signer: ports.signer === undefined ? undefined : chargedSigner(ports.signer, node),
     ...(ports.verify === undefined ? {} : { verify: chargedVerify(ports.verify, node) }),
-    decode: node.read,
   };
 }
 
@@ -82,26 +79,28 @@ function threadClock(clock: Clock, node: ChargedNode): Clock {
 const PROPOSALS: ReadonlySet<number> = new Set([0x10, 0x14]);
 
 function threadTransport(transport: Transport, node: ChargedNode): Transport {
-  const { thread, costs, wire, index, peers, time, read } = node;
+  const { thread, costs, peers, reader, receivedMs } = node;
   let last: Uint8Array | undefined;
   /** The block of an own proposal was built for this: it goes to many, and is charged once. */
   const chargeBlock = (frame: Uint8Array): void => {
     if (frame === last || !PROPOSALS.has(frame[0] ?? 0)) return;
     last = frame;
-    thread.spend("handle", costs.ownProposal.perTxUs * transactionsOf(read(frame)));
+    thread.spend("handle", costs.ownProposal.perTxUs * transactionsOf(reader.read(frame)));
   };
   const events = (inner: TransportEvents): TransportEvents => ({
     connected: (peer) => run(node, "linked", () => inner.connected(peer)),
     disconnected: (peer, reason) => run(node, "linked", () => inner.disconnected(peer, reason)),
     frame: (peer, frame) => {
       const handle = () => {
-        const message = read(frame);
-        const size = { bytes: frame.length, peers, txs: transactionsOf(message) };
         thread.spend("link", costOf(costs.receive, { bytes: frame.length }));
-        thread.spend("handle", costOf(costs.handle[message.type], size));
+        const message = reader.tryRead(frame);
+        if (message !== undefined && HANDLED.includes(message.type)) {
+          const size = { bytes: frame.length, peers, txs: transactionsOf(message) };
+          thread.spend("handle", costOf(costs.handle[message.type], size));
+        }
         inner.frame(peer, frame);
       };
-      thread.enqueue(handle, wire.receivedMs(index, frame.length, time.monotonicMs()));
+      thread.enqueue(handle, receivedMs(frame.length));
     },
   });
   return portWith(transport, {

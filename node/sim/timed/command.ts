@@ -1,4 +1,4 @@
-// npm run sim -- --mode timed: what production nodes take, on links with delays and on processors that are
+// npm run sim -- --mode timed --table T: what production nodes take, on links with delays and on processors that are
 // busy. One table a command, as markdown or as one line of JSON. Answers the exit code: 0, or 2 for a wrong
 // option. Called by main.ts of the simulator.
 
@@ -49,8 +49,8 @@ export interface Console {
   error(line: string): void;
 }
 
-export const isTimed = (args: readonly string[]): boolean =>
-  args.some((arg, i) => arg === "--mode=timed" || (arg === "--mode" && args[i + 1] === "timed"));
+export const asksForTable = (args: readonly string[]): boolean =>
+  args.some((arg) => arg === "--table" || arg.startsWith("--table="));
 
 /** Runs `npm run sim -- --mode timed <args>`. */
 export async function timedCommand(args: readonly string[], out: Console): Promise<0 | 2> {

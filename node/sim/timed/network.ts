@@ -190,16 +190,8 @@ export class TimedNetwork implements TimedWorld {
     const { costs } = this.#options;
     const { index, thread } = node;
     const peers = this.chain.set.length - 1;
-    const cpu = {
-      index,
-      peers,
-      thread,
-      costs,
-      wire,
-      time,
-      read: (frame: Uint8Array) => reader.read(frame),
-    };
-    const charged = chargedPorts(ports, cpu);
+    const receivedMs = (sizeBytes: number) => wire.receivedMs(index, sizeBytes, time.monotonicMs());
+    const charged = chargedPorts(ports, { peers, thread, costs, time, reader, receivedMs });
     return this.#events.ports?.(charged) ?? charged;
   }
 

@@ -60,6 +60,7 @@ export class Thread {
   #next = 0;
   /** It neither runs a task nor has asked for one to be run. */
   #isIdle = true;
+  #isStopped = false;
   /** When the last task ends. */
   #freeAtMs = 0;
   #spentMs = 0;
@@ -87,8 +88,15 @@ export class Thread {
 
   /** @param readyMs the work is there at this time, in the future or now. */
   enqueue(work: () => void, readyMs = 0): void {
+    if (this.#isStopped) return;
     this.#tasks.push({ work, readyMs });
     if (this.#isIdle) this.#seek();
+  }
+
+  /** Its process has ended: it begins no more tasks. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#tasks = [];
   }
 
   /** Runs the next task; the time that it spent on its core. Called by the processor. */
