@@ -50,8 +50,8 @@ describe("relayed votes", () => {
     const mesh = messagesPerBlock("mesh", 20);
     // 6 of the proposal, 6 prevotes, 12 precommits, 6 of the polka, up to 12 of the commit.
     expect(relayed).toBeLessThanOrEqual(44);
-    // 6 of the proposal, 84 votes, and no certificate, as everybody decides by the votes.
-    expect(mesh).toBeCloseTo(90, 0);
+    // 6 of the proposal, 84 votes, and one certificate for the next leader. All others decide by the votes.
+    expect(mesh).toBeCloseTo(91, 0);
   });
 
   it("are for large sets only, unless told", () => {

@@ -10,7 +10,7 @@
 //
 // A commit certificate goes to validators that are not known to have decided. In a full mesh they decide from the votes
 // and say so in their next status, so this node waits for that first. It does not wait where only a bare quorum votes,
-// or where two blocks were prevoted in one round.
+// or where two blocks were prevoted in one round. Nor does the height's leader wait for the next one.
 // While votes are relayed, a node that received the commit certificate does not pass it on: that would be n² messages
 // again. A validator that the leader left out learns our height from our status and fetches the block.
 
@@ -160,6 +160,21 @@ export class VoteRelay {
     const timer = clock.startTimer(waitMs, () => this.#showWaiting());
     this.#waiting = { certificate, timer };
     if (isRelayed || !this.#isWholeMesh() || this.#mayLeaveBehind()) this.#showWaiting();
+    else this.#showNextLeader(certificate);
+  }
+
+  /**
+   * A leader whose precommits come late proposes late, and loses its round. So the leader before it does not wait.
+   * With four validators and late frames that saves a third of the lost rounds (docs/benchmarks/seeds.md).
+   */
+  #showNextLeader(certificate: Certificate): void {
+    const { core, outbound, peers } = this.#parts;
+    const { context } = core;
+    if (leaderOf(context, 0) !== context.self) return;
+    const next = leaderOf({ ...context, height: context.height + 1 }, 0);
+    const link = peers.validators().find(({ validatorIndex }) => validatorIndex === next);
+    if (link === undefined || link.decidedHeight >= certificate.height) return;
+    outbound.to(link.peer.id, { type: "certificate", certificate });
   }
 
   #showWaiting(): void {
