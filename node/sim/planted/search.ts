@@ -51,7 +51,7 @@ export function* runsFrom(
       seed: seed + runs,
       nodes: rng.pick(SIZES),
       heights: HEIGHTS,
-      mode: rng.pick(members ? (["fast"] as const) : (["fast", "whole"] as const)),
+      mode: rng.pick(members ? (["fast"] as const) : MODES),
       twins: false,
       members,
       faulty: bug.faulty ?? "f",

@@ -10,7 +10,7 @@
 //
 // A commit certificate goes to validators that are not known to have decided. In a full mesh they decide from the votes
 // and say so in their next status, so this node waits for that first. It does not wait where only a bare quorum votes,
-// or where two blocks were prevoted in one round. Nor does the height's leader wait for the next one.
+// or where two blocks were prevoted in one round. The height's leader sends it to the next leader at once.
 // While votes are relayed, a node that received the commit certificate does not pass it on: that would be n² messages
 // again. A validator that the leader left out learns our height from our status and fetches the block.
 
