@@ -46,8 +46,8 @@ const ROWS: readonly Row[] = [
 ];
 
 /**
- * With up to four validators two late frames lose a round, at about 6 of 10,000 heights. Among 1,000 heights that would
- * be above or below the bar of 99.9 % by chance.
+ * With up to four validators two late frames lose a round, at a few of 10,000 heights. A cell of 1,000 heights could
+ * miss the bar of 99.9 % by chance.
  */
 const roundZeroHeights = (nodes: number): number => (nodes <= 4 ? 10_000 : 1_000);
 
