@@ -259,9 +259,11 @@ async function settle(
     for (const [namespace, name] of wasRestarted ? rollouts : []) {
       await kubectl(target, ["-n", namespace, "rollout", "restart", name], options);
     }
-    for (const [namespace, name] of rollouts) {
-      await kubectl(target, ["-n", namespace, "rollout", "status", name, wait], options);
-    }
+    await Promise.all(
+      rollouts.map(([namespace, name]) =>
+        kubectl(target, ["-n", namespace, "rollout", "status", name, wait], options),
+      ),
+    );
     writeFileSync(settledOf(request.name), "");
   });
 }

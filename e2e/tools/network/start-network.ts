@@ -54,8 +54,11 @@ export async function applyNetwork(cluster: Cluster, progress: Progress): Promis
   await progress.step("network", `applying e2e/networks/quickstart.yaml`, async () => {
     const made = quickstart(product, faucet);
     // A chain that has begun cannot be changed: a network that an earlier version started keeps its own.
-    const hasBegun = (await kube.find("configmap", `${name}-genesis`)) !== undefined;
-    const before = hasBegun ? await kube.find("tcn", name) : undefined;
+    const [genesis, found] = await Promise.all([
+      kube.find("configmap", `${name}-genesis`),
+      kube.find("tcn", name),
+    ]);
+    const before = genesis === undefined ? undefined : found;
     const { chain = made.spec.chain } = before?.spec ?? {};
     await kube.apply({ ...made, spec: { ...made.spec, chain } });
   });
