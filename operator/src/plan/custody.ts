@@ -146,8 +146,8 @@ export function claimsToMark(facts: Facts): readonly MemberFacts[] {
 }
 
 /**
- * Whether a network that was applied anew finds no claim of a validator. Once it has had one, its status names the
- * chain, and it waits for its claims: the only one is gone for a moment while somebody moves its volume.
+ * Whether a network that was applied anew finds no claim of a validator. A network that has had such a claim has
+ * `status.chain`, and waits for its claims. Example: a single validator has no claim while somebody moves its volume.
  */
 export function hasEnded({ members, network }: Facts): boolean {
   if (network.status.chain !== undefined) return false;

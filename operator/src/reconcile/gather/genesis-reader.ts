@@ -65,7 +65,7 @@ function mismatchOf(
 
 /**
  * A chain that was begun anew has the id and the keys of the one before, so a backup of that one's genesis fits the
- * spec, too. Most claims of its validators decide which one is right. Single wrong claims are told by plan/checks.ts.
+ * spec, too. The genesis is refused where most claims name another one. plan/checks.ts reports fewer wrong claims.
  */
 function otherChainOf(
   { name: network }: Network,
