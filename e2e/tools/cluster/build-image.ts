@@ -66,14 +66,18 @@ export function inputFiles(root: string, inputs: readonly string[]): string[] {
 /** Builds the image, or finds that it is built already. Errors: CLUSTER_IMAGE_BUILD, _INPUT. */
 export async function buildImage(progress: Progress, spec: ImageSpec): Promise<BuiltImage> {
   const files = inputFiles(spec.root, [spec.dockerfile, ...spec.inputs]);
+  const [bases, existing, existingKey] = await Promise.all([
+    baseIds(spec),
+    imageId(spec.image),
+    imageKey(spec.image),
+  ]);
   const key = contentKey({
     files: keyOfFiles(Object.fromEntries(files.map((name) => [name, join(spec.root, name)]))),
     target: spec.target ?? "",
     buildArgs: JSON.stringify(spec.buildArgs ?? {}),
-    bases: await baseIds(spec),
+    bases,
   });
-  const existing = await imageId(spec.image);
-  if (existing !== undefined && (await imageKey(spec.image)) === key) {
+  if (existing !== undefined && existingKey === key) {
     return { image: spec.image, id: existing, wasCached: true };
   }
   await progress.step("images", `building ${spec.image}`, async () => {

@@ -141,7 +141,7 @@ async function makeKind(progress: Progress, plan: KindPlan): Promise<Cluster> {
   };
   raiseWatchLimits(progress);
   const shape = { name, workers, tools, nodeImage, ownPodNetwork: fromPackages };
-  const built = early.then(async () => await buildImages(progress, images));
+  const built = fromPackages ? early : early.then(async () => await buildImages(progress, images));
   const helm = ensureTool(progress, "helm");
   const clusterOf = async ({ target, nodes }: KindCluster): Promise<Cluster> => ({
     ...target,

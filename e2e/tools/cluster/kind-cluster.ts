@@ -69,7 +69,7 @@ export async function ensureKindCluster(
   const wasReady = containers.length > 0 && existsSync(settledOf(request.name));
   if (wasReady) {
     // It may hold keys that are nowhere else: only `npm run down` removes a cluster that somebody has used.
-    if (!(await revive(progress, containers, target))) throw unanswered(request.name, target);
+    const wasRestarted = await revive(progress, request.name, containers, target);
     const isCurrent = readFileSync(recordOf(request.name), "utf8") === key;
     if (isCurrent || (await holdsKeys(target))) {
       if (!isCurrent) {
@@ -79,7 +79,6 @@ export async function ensureKindCluster(
         );
       }
       const shape = { ...request, workers: containers.length - 1 };
-      const wasRestarted = await startedSince(containers, settledOf(request.name));
       await settle(progress, shape, target, wasRestarted);
       return { target, nodes: containers.map(({ name }) => name), wasReused: true };
     }
@@ -141,35 +140,32 @@ export async function nodeContainers(cluster: string): Promise<NodeContainer[]> 
 }
 
 /**
- * Starts stopped containers and waits for the API server and for every kubelet: an engine that
- * restarts brings nodes back by itself, so running says little. False: it does not answer.
+ * Starts stopped containers and waits for the API server. Returns whether a container was started since the cluster
+ * was last ready; then it waits for every kubelet, too. An engine that restarts brings nodes back by itself, so
+ * running says little. Errors: CLUSTER_PORT_TAKEN, CLUSTER_UNREACHABLE.
  */
 async function revive(
   progress: Progress,
+  cluster: string,
   containers: readonly NodeContainer[],
   target: KubectlTarget,
 ): Promise<boolean> {
   const stopped = containers.filter(({ isRunning }) => !isRunning).map(({ name }) => name);
-  const awake = async (limitMs: number): Promise<boolean> =>
-    (await answers(target, limitMs)) &&
-    (await haveHeartbeats(target, await latestStart(containers), containers.length));
-  if (stopped.length === 0) return await awake(restartTimeoutMs);
+  const awake = async (): Promise<boolean> => {
+    if (!(await answers(target, restartTimeoutMs))) throw unanswered(cluster, target);
+    const started = await latestStart(containers);
+    if (started.getTime() <= statSync(settledOf(cluster)).mtimeMs) return false;
+    if (await haveHeartbeats(target, started, containers.length)) return true;
+    throw unanswered(cluster, target);
+  };
+  if (stopped.length === 0) return await awake();
   return await progress.step("cluster", "starting the nodes again", async () => {
     const options = { timeoutMs: 60_000, allowFailure: true };
     const { stderr } = await docker(["start", ...stopped], options);
     const taken = takenAddress(stderr);
-    if (taken !== undefined) throw portTaken(target.context.replace(/^kind-/, ""), taken);
-    return await awake(restartTimeoutMs);
+    if (taken !== undefined) throw portTaken(cluster, taken);
+    return await awake();
   });
-}
-
-/** Was a container started after the cluster was last ready? */
-async function startedSince(
-  containers: readonly NodeContainer[],
-  settled: string,
-): Promise<boolean> {
-  if (!existsSync(settled)) return true;
-  return (await latestStart(containers)).getTime() > statSync(settled).mtimeMs;
 }
 
 /** When the last of the containers was started. */

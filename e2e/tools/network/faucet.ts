@@ -79,13 +79,17 @@ export class Faucet {
 
   /** Pays `amount` TIME and waits until the payment is final. */
   async send(network: NetworkHandle, to: string, amount: string): Promise<FinalPayment> {
-    const genesis = await this.#genesisOf(network);
+    const [genesis, coins, info] = await Promise.all([
+      this.#genesisOf(network),
+      this.#coins(network),
+      network.rpc<{ genesisHash: string }>("getblockchaininfo"),
+    ]);
     const value = parseTime(amount);
     const receiver = decodeAddress(to, "testnet");
     if (!value.ok) throw faucetError(amount, value.reason);
     if (!receiver.ok) throw faucetError(to, receiver.reason);
     const transfer = buildTransfer({
-      coins: await this.#coins(network),
+      coins,
       to: receiver.value,
       changeTo: keyHashOf(this.#keys.publicKey),
       amount: value.value,
@@ -95,7 +99,6 @@ export class Faucet {
       rules: genesis.parameters,
     });
     if (!transfer.ok) throw faucetError(this.address, transfer.reason);
-    const info = await network.rpc<{ genesisHash: string }>("getblockchaininfo");
     const tx = signTransfer(transfer.value.body, this.#keys, fromHex(info.genesisHash, 32));
     const sentAtMs = performance.now();
     const txid = await network.rpc<string>("sendrawtransaction", [toHex(encodeTransaction(tx))]);

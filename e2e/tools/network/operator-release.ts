@@ -50,11 +50,15 @@ export async function ensureOperator(
   progress: Progress,
 ): Promise<InstalledProduct> {
   const key = releaseKey();
-  if (await runsRelease(cluster, key)) {
+  const [runs, product] = await Promise.all([
+    runsRelease(cluster, key),
+    provide(cluster, nodeImage()),
+  ]);
+  if (runs) {
     progress.say("helm", "the operator of this checkout runs");
-    return await provide(cluster, nodeImage());
+    return product;
   }
-  const product = await installOperator(cluster, progress);
+  await installOperator(cluster, progress);
   await inOwnNamespace(cluster, [
     "annotate",
     "secret",

@@ -47,9 +47,11 @@ export interface AppliedNetwork {
 /** Installs the operator and applies the quickstart network, where they are not there already. */
 export async function applyNetwork(cluster: Cluster, progress: Progress): Promise<AppliedNetwork> {
   const kube = new KubeAccess(cluster, QUICKSTART_NAMESPACE);
-  const [product] = await Promise.all([ensureOperator(cluster, progress), kube.ensureNamespace()]);
   const name = "quickstart";
-  const faucet = await Faucet.ensure(kube, name);
+  const [product, faucet] = await Promise.all([
+    ensureOperator(cluster, progress),
+    kube.ensureNamespace().then(async () => await Faucet.ensure(kube, name)),
+  ]);
   const network = new NetworkHandle(kube, name);
   await progress.step("network", `applying e2e/networks/quickstart.yaml`, async () => {
     const made = quickstart(product, faucet);

@@ -180,7 +180,8 @@ export function nodeDockerfile(npmRegistry: string | undefined): string {
 async function ensureNodeImage(progress: Progress, debianKey: string): Promise<void> {
   const binary = nodeBinary();
   const dockerfile = nodeDockerfile(await hostNpmRegistry());
-  const node = keyOfFiles({ node: binary });
+  // npm has checked the package against the lock file. Hashing its binary again costs each start a second.
+  const node = keyOfFiles({ manifest: join(dirname(binary), "../package.json") });
   const key = contentKey({ recipe: "1", debianKey, node, npm: versions.npm, dockerfile });
   if ((await imageKey(baseImageNames.node)) === key) return;
   await progress.step("images", `making ${baseImageNames.node}`, async () => {
