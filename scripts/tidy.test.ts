@@ -11,6 +11,7 @@ import { PURE_ROOMS } from "./pure-rooms.ts";
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const MAX_LINES = 350;
 const MAX_MODULES = 25;
+const MAX_WITH_TESTS = 30;
 const MAX_SUBJECT = 72;
 
 /** Every file that git tracks or would track. */
@@ -41,12 +42,14 @@ describe("tidy", () => {
     expect(long).toEqual([]);
   });
 
-  it(`keeps at most ${MAX_MODULES} modules side by side, their tests not counted`, () => {
+  it(`keeps at most ${MAX_MODULES} modules side by side, and ${MAX_WITH_TESTS} with their tests`, () => {
+    const crowded = (paths: readonly string[], most: number): string[] =>
+      [...Map.groupBy(paths, dirname)].flatMap(([folder, all]) =>
+        all.length > most ? [folder] : [],
+      );
     const modules = sources.filter((path) => !path.endsWith(".test.ts"));
-    const crowded = [...Map.groupBy(modules, dirname)].filter(
-      ([, all]) => all.length > MAX_MODULES,
-    );
-    expect(crowded.map(([folder]) => folder)).toEqual([]);
+    expect(crowded(modules, MAX_MODULES)).toEqual([]);
+    expect(crowded(sources, MAX_WITH_TESTS)).toEqual([]);
   });
 
   it("opens every module with a comment that says what it is for", () => {

@@ -2,9 +2,9 @@
 
 import { describeKubeConformance } from "@timecoin/operator/conformance";
 import { systemClock } from "@timecoin/operator/kube/clock";
-import { kubeEndpoint } from "@timecoin/operator/kube/endpoint";
+import { kubeEndpoint } from "@timecoin/operator/kube/connection/endpoint";
+import { loadKubeConfig } from "@timecoin/operator/kube/connection/kubeconfig";
 import { KubeHttp } from "@timecoin/operator/kube/http";
-import { loadKubeConfig } from "@timecoin/operator/kube/kubeconfig";
 import { ensureCluster } from "../tools/cluster/cluster.ts";
 import { KubeAccess } from "../tools/network/kube-access.ts";
 

@@ -3,7 +3,7 @@
 
 import { randomUUID } from "node:crypto";
 import { beforeAll, describe, expect, it } from "vitest";
-import { holdsKeys } from "../tools/cluster/kind-cluster.ts";
+import { holdsKeys } from "../tools/cluster/kind/kind-cluster.ts";
 import { followGuide } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { waitFor } from "../tools/wait-for.ts";

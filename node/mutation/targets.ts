@@ -52,7 +52,7 @@ export const TARGETS: readonly Target[] = [
   inCore("node/src/crypto/round-certificate.ts"),
   outside("node/src/ledger/evidence.ts", "node/src/ledger/evidence.test.ts"),
   outside("node/src/ledger/failed-slots.ts", "node/src/ledger/failed-slots.test.ts"),
-  outside("node/src/adapters/sign-guard.ts", "node/src/adapters/file-signer.test.ts"),
+  outside("node/src/adapters/signer/sign-guard.ts", "node/src/adapters/signer/file-signer.test.ts"),
   outside("node/src/driver/watches/sign-hold.ts", "node/src/driver/watches/sign-hold.test.ts"),
   outside(
     "node/src/driver/watches/own-past.ts",

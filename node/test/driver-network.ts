@@ -9,7 +9,7 @@ import { leaderOf } from "../src/consensus/proposer.ts";
 import { blockHashOf, txidOf } from "../src/crypto/ids.ts";
 import { openSigningKey, type SigningKey } from "../src/crypto/keys.ts";
 import { nodeIdOf, publicKeyOf, signWithSeed } from "../src/crypto/pure-keys.ts";
-import { verifySignature } from "../src/crypto/verify.ts";
+import { verifySignature } from "../src/crypto/verify/verify.ts";
 import type { NodeOptions } from "../src/daemon/consensus-node.ts";
 import { ledgerParamsOf } from "../src/genesis/ledger-start.ts";
 import { type Genesis, genesisHashOf, validatorSetOf } from "../src/genesis.ts";

@@ -4,8 +4,8 @@
 // to die, before or after the call took effect.
 
 import type { SigningKey } from "../src/crypto/keys.ts";
-import { createVerifiedCache } from "../src/crypto/verified-cache.ts";
-import { verifySignature } from "../src/crypto/verify.ts";
+import { createVerifiedCache } from "../src/crypto/verify/verified-cache.ts";
+import { verifySignature } from "../src/crypto/verify/verify.ts";
 import {
   buildNode,
   type ConsensusNode,

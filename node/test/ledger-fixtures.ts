@@ -7,7 +7,7 @@ import { statementSignBytes, txSignBytes } from "../src/codec/sign-bytes.ts";
 import { txidOf } from "../src/crypto/ids.ts";
 import { openSigningKey, type SigningKey } from "../src/crypto/keys.ts";
 import { keyHashOf } from "../src/crypto/pure-keys.ts";
-import { verifySignature } from "../src/crypto/verify.ts";
+import { verifySignature } from "../src/crypto/verify/verify.ts";
 import { type GenesisState, genesisState, ledgerParamsOf } from "../src/genesis/ledger-start.ts";
 import type { Genesis } from "../src/genesis/types.ts";
 import { validatorSetOf } from "../src/genesis/validator-set.ts";

@@ -6,8 +6,8 @@ import { logFormat } from "@timecoin/node/log-format";
 import { pino } from "pino";
 import { parseConfig } from "./config.ts";
 import { startHttpServer } from "./http-server.ts";
-import { kubeEndpoint } from "./kube/endpoint.ts";
-import { loadKubeConfig } from "./kube/kubeconfig.ts";
+import { kubeEndpoint } from "./kube/connection/endpoint.ts";
+import { loadKubeConfig } from "./kube/connection/kubeconfig.ts";
 import { buildOperator } from "./operator.ts";
 import { ownIdentity, startAnew } from "./start-anew.ts";
 

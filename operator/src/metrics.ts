@@ -3,8 +3,8 @@
  * one line of the table. Figures per network are gauges that go when the network does.
  */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
-import type { ControllerMetrics, ReconcileSample } from "./kube/controller.ts";
-import type { RequestSample } from "./kube/http-caller.ts";
+import type { RequestSample } from "./kube/connection/http-caller.ts";
+import type { ControllerMetrics, ReconcileSample } from "./kube/controller/controller.ts";
 import { quorumFigures } from "./plan/health.ts";
 import type { Decision } from "./plan/plan.ts";
 import type { NetworkObserver } from "./reconcile/parts.ts";

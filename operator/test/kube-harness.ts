@@ -4,8 +4,8 @@
  */
 import { pino } from "pino";
 import { type Clock, systemClock } from "../src/kube/clock.ts";
+import type { CallerOptions } from "../src/kube/connection/http-caller.ts";
 import { KubeHttp } from "../src/kube/http.ts";
-import type { CallerOptions } from "../src/kube/http-caller.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
 import type { FakeApiServer } from "./fake-apiserver/server.ts";
 

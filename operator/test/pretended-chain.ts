@@ -7,8 +7,8 @@ import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/node/genesi
 import { membersDigest } from "@timecoin/node/members-digest";
 import { RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
 import { CodedError } from "@timecoin/node/types/errors";
-import { verifySignature } from "../../node/src/crypto/verify.ts";
-import { WaitingRequests } from "../../node/src/driver/peers/waiting-requests.ts";
+import { verifySignature } from "../../node/src/crypto/verify/verify.ts";
+import { WaitingRequests } from "../../node/src/driver/peers/transactions/waiting-requests.ts";
 import { genesisState, ledgerParamsOf } from "../../node/src/genesis/ledger-start.ts";
 import { buildBlock } from "../../node/src/ledger/build-block.ts";
 import { identify, type TxRules } from "../../node/src/ledger/validate-transaction.ts";

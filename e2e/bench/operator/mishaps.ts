@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { docker } from "../../tools/cluster/docker.ts";
-import { fullImageName } from "../../tools/cluster/load-image.ts";
+import { fullImageName } from "../../tools/cluster/images/load-image.ts";
 import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
 import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { waitFor } from "../../tools/wait-for.ts";

@@ -17,8 +17,8 @@ import { LTHASH_BYTES, LtHash } from "../../../node/src/crypto/lthash.ts";
 import { merkleRoot } from "../../../node/src/crypto/merkle.ts";
 import { isTorsionFree, signWithSeed, verifyPure } from "../../../node/src/crypto/pure-keys.ts";
 import { verifyByOpenSsl } from "../../../node/src/crypto/testing/verify-openssl.ts";
-import { createVerifiedCache } from "../../../node/src/crypto/verified-cache.ts";
-import { verifyBackend, verifySignature } from "../../../node/src/crypto/verify.ts";
+import { createVerifiedCache } from "../../../node/src/crypto/verify/verified-cache.ts";
+import { verifyBackend, verifySignature } from "../../../node/src/crypto/verify/verify.ts";
 
 const ROUNDS = 7;
 const ROUND_MS = 120;

@@ -8,7 +8,7 @@ import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { openLevelStore } from "../../../node/src/adapters/level-store/open.ts";
-import { readSeedFile } from "../../../node/src/adapters/seed-file.ts";
+import { readSeedFile } from "../../../node/src/adapters/signer/seed-file.ts";
 import { txSignBytes, voteSignBytes } from "../../../node/src/codec/sign-bytes.ts";
 import { sha256 } from "../../../node/src/crypto/hash.ts";
 import { txidOf } from "../../../node/src/crypto/ids.ts";

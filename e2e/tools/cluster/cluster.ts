@@ -6,25 +6,25 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { ToolingError } from "../coded-error.ts";
 import { Progress } from "../progress.ts";
-import { type BuiltImage, buildImage, buildImages, type ImageSpec } from "./build-image.ts";
 import { logPath, removeOldScratch } from "./cache.ts";
 import { withCacheLock } from "./cache-lock.ts";
 import { docker } from "./docker.ts";
 import { ensureEngine, stopOwnEngine as stopEngine } from "./engine.ts";
+import { type BuiltImage, buildImage, buildImages, type ImageSpec } from "./images/build-image.ts";
+import { loadIntoNodes } from "./images/load-image.ts";
+import { chooseImageSource, type ImageSource } from "./images/registry.ts";
 import {
   deleteKindCluster,
   ensureKindCluster,
   type KindCluster,
   wasMadeHere,
-} from "./kind-cluster.ts";
+} from "./kind/kind-cluster.ts";
+import { raiseWatchLimits } from "./kind/watch-limits.ts";
 import { kubectl } from "./kubectl.ts";
-import { loadIntoNodes } from "./load-image.ts";
 import { ensureBaseImages } from "./packages/base-images.ts";
 import { makeFromPackages } from "./packages/from-packages.ts";
-import { chooseImageSource, type ImageSource } from "./registry.ts";
 import { ensureTool } from "./tools.ts";
 import { baseImageNames, versions } from "./versions.ts";
-import { raiseWatchLimits } from "./watch-limits.ts";
 
 export const defaultClusterName = "timecoin";
 const maxWorkers = 8;

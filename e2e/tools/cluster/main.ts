@@ -13,7 +13,7 @@ import {
 } from "./cluster.ts";
 import { askEngine, docker } from "./docker.ts";
 import { ownEngine } from "./engine.ts";
-import { nodeContainers } from "./kind-cluster.ts";
+import { nodeContainers } from "./kind/kind-cluster.ts";
 import { proveCluster } from "./prove-cluster.ts";
 
 const usage =

@@ -3,11 +3,11 @@ import { describe, expect, it } from "vitest";
 import { clusterName, givenCluster } from "./cluster.ts";
 import { parseEngineInfo } from "./docker.ts";
 import { daemonConfig, enginePackages } from "./engine.ts";
+import { imageSourceSetting } from "./images/registry.ts";
+import { areRenewed } from "./kind/node-heartbeats.ts";
 import { parseNodes } from "./node-facts.ts";
-import { areRenewed } from "./node-heartbeats.ts";
 import { goModOf, placeholderModules } from "./packages/go-module.ts";
 import { isGoAtLeast } from "./packages/go-toolchain.ts";
-import { imageSourceSetting } from "./registry.ts";
 
 describe("settings", () => {
   it("uses a given cluster only with context and repository", () => {

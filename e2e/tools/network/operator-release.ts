@@ -2,10 +2,10 @@
 // until it is ready. Installing again changes nothing unless an image or a chart changed.
 
 import { basename, join } from "node:path";
-import { inputFiles } from "../cluster/build-image.ts";
 import { logPath } from "../cluster/cache.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { contentKey, keyOfFiles } from "../cluster/content-key.ts";
+import { inputFiles } from "../cluster/images/build-image.ts";
 import { kubectl } from "../cluster/kubectl.ts";
 import type { Progress } from "../progress.ts";
 import { run } from "../run-command.ts";

@@ -6,8 +6,8 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type ImageSpec, inputFiles } from "../cluster/build-image.ts";
 import { contentKey, keyOfFiles } from "../cluster/content-key.ts";
+import { type ImageSpec, inputFiles } from "../cluster/images/build-image.ts";
 
 const ROOT = dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
 

@@ -2,7 +2,7 @@
 // every way out of the node charges what it costs on a real machine (costs.ts). Nothing is done otherwise
 // than by the ports below; only when it is done changes. Called by network.ts and timed-processes.ts.
 
-import type { VerifyFunction } from "../../src/crypto/verify.ts";
+import type { VerifyFunction } from "../../src/crypto/verify/verify.ts";
 import type { NodePorts } from "../../src/daemon/consensus-node.ts";
 import type {
   Clock,

@@ -2,10 +2,10 @@
 // memory that loses, tears, fills up and fails. Used by whole runs (modes/) and by the crash points.
 
 import type { Disk } from "../../src/adapters/disk.ts";
-import { guardKey } from "../../src/adapters/file-signer.ts";
 import { openFileWal } from "../../src/adapters/file-wal.ts";
-import type { SignedPlace } from "../../src/adapters/sign-guard.ts";
-import { writeSignState } from "../../src/adapters/sign-state-file.ts";
+import { guardKey } from "../../src/adapters/signer/file-signer.ts";
+import type { SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
+import { writeSignState } from "../../src/adapters/signer/sign-state-file.ts";
 import type { SigningKey } from "../../src/crypto/keys.ts";
 import type { Wal } from "../../src/ports.ts";
 import type { Height } from "../../src/types/chain.ts";

@@ -1,7 +1,7 @@
 // Blocks that stand when a run begins, so that it need not be long to cross the end of an epoch: empty, one
 // a second, decided in round 0 by all. Made by the production ledger, once for each size and height.
 
-import type { SignedPlace } from "../../src/adapters/sign-guard.ts";
+import type { SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
 import { toHex } from "../../src/codec/hex.ts";
 import { voteSignBytes } from "../../src/codec/sign-bytes.ts";
 import { blockHashOf } from "../../src/crypto/ids.ts";

@@ -34,7 +34,7 @@ export function fakeSign(message: Uint8Array, publicKey: Uint8Array): Uint8Array
   return signature;
 }
 
-/** A verifier in the shape of crypto/verify.ts. */
+/** A verifier in the shape of crypto/verify/verify.ts. */
 export function fakeVerify(
   signature: Uint8Array,
   message: Uint8Array,

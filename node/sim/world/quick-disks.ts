@@ -1,8 +1,8 @@
 // Log and sign state without file formats, for fast runs: lists in memory that keep the promises of both
 // ports. A record survives a crash only after sync(); a signature leaves only after its place is durable,
-// and the guard that decides what may be signed is the production rule (adapters/sign-guard.ts).
+// and the guard that decides what may be signed is the production rule (adapters/signer/sign-guard.ts).
 
-import { guardSigning, type SignedPlace } from "../../src/adapters/sign-guard.ts";
+import { guardSigning, type SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
 import type { SigningKey } from "../../src/crypto/keys.ts";
 import type { LastingSigner, SignRequest, SignResult, Wal } from "../../src/ports.ts";
 import type { Height } from "../../src/types/chain.ts";

@@ -6,7 +6,7 @@ import { toHex } from "../codec/hex.ts";
 import { encodeLightBlock } from "../codec/light-block.ts";
 import { voteSignBytes } from "../codec/sign-bytes.ts";
 import { blockHashOf, validatorsHashOf } from "../crypto/ids.ts";
-import { verifySignature } from "../crypto/verify.ts";
+import { verifySignature } from "../crypto/verify/verify.ts";
 import { type LightBlock, PRECOMMIT } from "../types/chain.ts";
 import { followChain } from "./follow-chain.ts";
 

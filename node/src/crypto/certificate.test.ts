@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { voteSignBytes } from "../codec/sign-bytes.ts";
 import type { Certificate, ValidatorSet } from "../types/chain.ts";
 import { badSigner, faultyPower, quorumPower, verifyCertificate } from "./certificate.ts";
-import { verifySignature } from "./verify.ts";
+import { verifySignature } from "./verify/verify.ts";
 
 const GENESIS = new Uint8Array(32).fill(1);
 const BLOCK = new Uint8Array(32).fill(2);

@@ -7,7 +7,7 @@
 import { voteSignBytes } from "../codec/sign-bytes.ts";
 import type { Certificate, ValidatorSet } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
-import type { VerifyFunction } from "./verify.ts";
+import type { VerifyFunction } from "./verify/verify.ts";
 
 /** Sum of the voting power of a set. */
 export function totalPowerOf(validators: ValidatorSet): number {

@@ -4,7 +4,7 @@ import { fromHex, toHex } from "../codec/hex.ts";
 import { InvariantError } from "../types/errors.ts";
 import { openSigningKey } from "./keys.ts";
 import { RFC_8032_VECTORS } from "./testing/rfc-8032.ts";
-import { verifySignature } from "./verify.ts";
+import { verifySignature } from "./verify/verify.ts";
 
 describe("openSigningKey", () => {
   it.each(RFC_8032_VECTORS)("gives RFC 8032 $name", (vector) => {

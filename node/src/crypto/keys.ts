@@ -5,9 +5,9 @@
 import sodium from "sodium-native";
 import { isZero } from "../codec/bytes.ts";
 import { invariant } from "../types/errors.ts";
-import { PUBLIC_KEY_BYTES, SEED_BYTES, SIGNATURE_BYTES } from "./ed25519-encoding.ts";
 import { type PossessionCheck, possessionMessage, type Seed } from "./pure-keys.ts";
-import { ownMemory, verifySignature } from "./verify.ts";
+import { PUBLIC_KEY_BYTES, SEED_BYTES, SIGNATURE_BYTES } from "./verify/ed25519-encoding.ts";
+import { ownMemory, verifySignature } from "./verify/verify.ts";
 
 const SECRET_KEY_BYTES = SEED_BYTES + PUBLIC_KEY_BYTES;
 

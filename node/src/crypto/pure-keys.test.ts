@@ -23,7 +23,7 @@ import {
 import { SMALL_ORDER_ENCODINGS } from "./testing/cases.ts";
 import { forge, scalarOf, TORSION } from "./testing/forge.ts";
 import { RFC_8032_VECTORS } from "./testing/rfc-8032.ts";
-import { verifySignature } from "./verify.ts";
+import { verifySignature } from "./verify/verify.ts";
 
 const seeds = fc.uint8Array({ minLength: 32, maxLength: 32 }).filter((s) => s.some((b) => b > 0));
 

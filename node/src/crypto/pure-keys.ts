@@ -14,7 +14,7 @@ import {
   PUBLIC_KEY_BYTES,
   passesPreChecks,
   SEED_BYTES,
-} from "./ed25519-encoding.ts";
+} from "./verify/ed25519-encoding.ts";
 
 hashes.sha512 = sha512;
 

@@ -3,12 +3,12 @@
 
 import type { NodeConfig } from "../config.ts";
 import { faultyPower, quorumPower, totalPowerOf } from "../crypto/certificate.ts";
-import { createVerifiedCache } from "../crypto/verified-cache.ts";
-import { type VerifyFunction, verifySignature } from "../crypto/verify.ts";
+import { createVerifiedCache } from "../crypto/verify/verified-cache.ts";
+import { type VerifyFunction, verifySignature } from "../crypto/verify/verify.ts";
 import { ChainState } from "../driver/chain/chain-state.ts";
 import { Driver } from "../driver/driver.ts";
 import type { DriverOptions } from "../driver/driver-options.ts";
-import { waitingTransactions } from "../driver/peers/waiting-transactions.ts";
+import { waitingTransactions } from "../driver/peers/transactions/waiting-transactions.ts";
 import { SignHold } from "../driver/watches/sign-hold.ts";
 import { ledgerParamsOf } from "../genesis/ledger-start.ts";
 import { type Genesis, genesisHashOf } from "../genesis.ts";
@@ -29,7 +29,7 @@ type DriverPorts =
   | "log";
 
 export interface NodePorts extends Pick<DriverOptions, DriverPorts | "decode" | "snapshots"> {
-  /** Decides every signature that arrives; by default libsodium behind a cache (crypto/verify.ts). */
+  /** Decides every signature that arrives; by default libsodium behind a cache (crypto/verify/verify.ts). */
   readonly verify?: VerifyFunction;
   /** When the key may sign; by default driver/watches/sign-hold.ts with what signer and store remember. */
   readonly hold?: SignHold;

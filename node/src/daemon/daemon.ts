@@ -8,7 +8,6 @@
 // store, keys -> lock.
 
 import { lockDataDir } from "../adapters/data-dir-lock.ts";
-import type { FileSigner } from "../adapters/file-signer.ts";
 import {
   divergenceMarkerOf,
   haltMarkerOf,
@@ -18,7 +17,8 @@ import {
 import type { LevelStore } from "../adapters/level-store/level-store.ts";
 import type { NodeLog } from "../adapters/log.ts";
 import { createMetrics, type PromMetrics } from "../adapters/metrics.ts";
-import { readSeedFile } from "../adapters/seed-file.ts";
+import type { FileSigner } from "../adapters/signer/file-signer.ts";
+import { readSeedFile } from "../adapters/signer/seed-file.ts";
 import { systemClock } from "../adapters/system-clock.ts";
 import { systemRandom } from "../adapters/system-random.ts";
 import {
@@ -27,8 +27,8 @@ import {
 } from "../adapters/ws-transport/handshake/node-identity.ts";
 import type { WsTransport } from "../adapters/ws-transport/ws-transport.ts";
 import type { NodeConfig } from "../config.ts";
-import { verifyBackend, verifySignature } from "../crypto/verify.ts";
-import { assertVerifyRule } from "../crypto/verify-selftest.ts";
+import { verifyBackend, verifySignature } from "../crypto/verify/verify.ts";
+import { assertVerifyRule } from "../crypto/verify/verify-selftest.ts";
 import type { TrustedBlock } from "../driver/state-sync/trusted-links.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { Reloaded } from "../ops/admin-facts.ts";
@@ -41,17 +41,17 @@ import { buildNode, type ConsensusNode, type NodeOptions } from "./consensus-nod
 import { openControl } from "./control.ts";
 import { openOps, openRpc } from "./listeners.ts";
 import { loadFaults } from "./load-faults.ts";
-import { nodeStatus } from "./node-status.ts";
 import { finished, type OpenChain, openChain, sayWhatIsDamaged } from "./open-chain.ts";
 import { openSigner } from "./open-signer.ts";
 import { openTransport, protectValidators } from "./open-transport.ts";
 import { checkOwnKeys, isValidatorOf } from "./own-keys.ts";
-import { RecentSigners } from "./recent-signers.ts";
-import { CommitListeners, rpcFacts } from "./rpc-facts.ts";
 import { seenSigning } from "./seen-signing.ts";
 import { ShutdownSteps } from "./shutdown-steps.ts";
 import { joinBySnapshot, waitForBlocks } from "./state-sync.ts";
-import { SyncState } from "./sync-state.ts";
+import { nodeStatus } from "./status/node-status.ts";
+import { RecentSigners } from "./status/recent-signers.ts";
+import { CommitListeners, rpcFacts } from "./status/rpc-facts.ts";
+import { SyncState } from "./status/sync-state.ts";
 import { checkTrust, parseTrust } from "./trusted-block.ts";
 
 export interface DaemonOptions {

@@ -3,9 +3,9 @@
 // directory of a node that is down.
 
 import { lockDataDir } from "../adapters/data-dir-lock.ts";
-import type { InitOutcome } from "../adapters/init-sign-state.ts";
-import { readPublicKey } from "../adapters/seed-file.ts";
-import { signStatePath } from "../adapters/sign-state-file.ts";
+import type { InitOutcome } from "../adapters/signer/init-sign-state.ts";
+import { readPublicKey } from "../adapters/signer/seed-file.ts";
+import { signStatePath } from "../adapters/signer/sign-state-file.ts";
 import type { NodeConfig } from "../config.ts";
 import type { Height } from "../types/chain.ts";
 import { CodedError } from "../types/errors.ts";

@@ -16,7 +16,7 @@ import type { NodeStatus } from "../ops/status-schema.ts";
 import type { NodeFacts } from "../rpc/node-facts.ts";
 import { createRpcApp } from "../rpc/rpc-app.ts";
 import type { InvariantError } from "../types/errors.ts";
-import { measureSync } from "./sync-state.ts";
+import { measureSync } from "./status/sync-state.ts";
 
 interface Tools {
   readonly config: NodeConfig;

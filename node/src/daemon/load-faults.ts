@@ -1,7 +1,7 @@
 // Faults for experiments (docs/adr/0039): only where the genesis allows them, and where there is an admin API that
 // could ask for any. Otherwise their code is not even loaded. Called by daemon.ts.
 
-import { readSeedFile } from "../adapters/seed-file.ts";
+import { readSeedFile } from "../adapters/signer/seed-file.ts";
 import { systemClock } from "../adapters/system-clock.ts";
 import type { NodeConfig } from "../config.ts";
 import { openSigningKey } from "../crypto/keys.ts";

@@ -1,10 +1,10 @@
 // The validator key of a node, opened behind its sign state, and the one beginning of that state. Both look
 // at what the chain data shows of the key's signatures first. Called by daemon.ts and init-command.ts.
 
-import { type FileSigner, openFileSigner } from "../adapters/file-signer.ts";
-import { type InitOutcome, initSignState } from "../adapters/init-sign-state.ts";
-import { readPublicKey } from "../adapters/seed-file.ts";
-import { signStatePath } from "../adapters/sign-state-file.ts";
+import { type FileSigner, openFileSigner } from "../adapters/signer/file-signer.ts";
+import { type InitOutcome, initSignState } from "../adapters/signer/init-sign-state.ts";
+import { readPublicKey } from "../adapters/signer/seed-file.ts";
+import { signStatePath } from "../adapters/signer/sign-state-file.ts";
 import type { NodeConfig } from "../config.ts";
 import type { Log } from "../ports.ts";
 import type { Height } from "../types/chain.ts";

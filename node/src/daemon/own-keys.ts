@@ -3,7 +3,7 @@
 // would only show as a validator that never signs. Called by daemon.ts and init-command.ts.
 
 import { foreignAccess } from "../adapters/local-files.ts";
-import { readPublicKey } from "../adapters/seed-file.ts";
+import { readPublicKey } from "../adapters/signer/seed-file.ts";
 import { equalBytes } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
 import type { NodeConfig } from "../config.ts";

@@ -6,7 +6,7 @@ import type { LevelStore } from "../adapters/level-store/level-store.ts";
 import { openLevelStore } from "../adapters/level-store/open.ts";
 import { RestoredDatabase, takeRestoredPlace } from "../adapters/level-store/restored-database.ts";
 import type { NodeConfig } from "../config.ts";
-import { verifySignature } from "../crypto/verify.ts";
+import { verifySignature } from "../crypto/verify/verify.ts";
 import { refuseFirstBlock } from "../driver/state-sync/first-block.ts";
 import type { SnapshotSink, StateSyncOutcome } from "../driver/state-sync/phase.ts";
 import { StateSync } from "../driver/state-sync/state-sync.ts";

@@ -5,9 +5,9 @@
 import { mkdirSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { stringify } from "yaml";
-import { initSignState } from "../adapters/init-sign-state.ts";
 import { readText, writeNewFile } from "../adapters/local-files.ts";
-import { signStatePath } from "../adapters/sign-state-file.ts";
+import { initSignState } from "../adapters/signer/init-sign-state.ts";
+import { signStatePath } from "../adapters/signer/sign-state-file.ts";
 import { formatTime, parseTime } from "../codec/amount.ts";
 import { toHex } from "../codec/hex.ts";
 import type { NodeConfigInput } from "../config.ts";

@@ -22,7 +22,7 @@ import type { Divergence } from "../types/divergence.ts";
 import type { ForkFound } from "../types/fork.ts";
 import type { ChainState } from "./chain/chain-state.ts";
 import type { VoteRelayMode } from "./effects/vote-relay.ts";
-import type { DriverPool } from "./peers/tx-relay.ts";
+import type { DriverPool } from "./peers/transactions/tx-relay.ts";
 import type { PacingParams } from "./timing/pacing.ts";
 import type { SignHold } from "./watches/sign-hold.ts";
 

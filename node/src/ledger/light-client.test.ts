@@ -7,7 +7,7 @@ import { compareBytes } from "../codec/bytes.ts";
 import { decodeLightBlock, encodeLightBlock } from "../codec/light-block.ts";
 import { voteSignBytes } from "../codec/sign-bytes.ts";
 import { blockHashOf, validatorsHashOf } from "../crypto/ids.ts";
-import { verifySignature } from "../crypto/verify.ts";
+import { verifySignature } from "../crypto/verify/verify.ts";
 import { type LightBlock, PRECOMMIT, type Validator } from "../types/chain.ts";
 import { judgeLightBlock } from "./light-client.ts";
 

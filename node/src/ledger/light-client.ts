@@ -7,7 +7,7 @@
 import { equalBytes } from "../codec/bytes.ts";
 import { totalPowerOf, verifyCertificate } from "../crypto/certificate.ts";
 import { blockHashOf, validatorsHashOf } from "../crypto/ids.ts";
-import type { VerifyFunction } from "../crypto/verify.ts";
+import type { VerifyFunction } from "../crypto/verify/verify.ts";
 import { type BlockHeader, type LightBlock, PRECOMMIT, type ValidatorSet } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
 

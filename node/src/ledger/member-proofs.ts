@@ -12,7 +12,7 @@ import {
   rotateSignBytes,
 } from "../codec/sign-bytes.ts";
 import { isTorsionFreeNative } from "../crypto/keys.ts";
-import type { VerifyFunction } from "../crypto/verify.ts";
+import type { VerifyFunction } from "../crypto/verify/verify.ts";
 import type { OutPoint } from "../types/chain.ts";
 import { CodedError, fail, ok, type Result } from "../types/errors.ts";
 import type { MemberRequest } from "../types/member-request.ts";

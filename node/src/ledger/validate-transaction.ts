@@ -11,7 +11,7 @@ import { txSignBytes } from "../codec/sign-bytes.ts";
 import { sha256 } from "../crypto/hash.ts";
 import { idsOf } from "../crypto/ids.ts";
 import { KEY_HASH_BYTES } from "../crypto/pure-keys.ts";
-import type { VerifyFunction } from "../crypto/verify.ts";
+import type { VerifyFunction } from "../crypto/verify/verify.ts";
 import type { Satoshi, Transaction } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
 import type { Utxo } from "../types/ledger.ts";

@@ -8,14 +8,14 @@ import { CHAOS_KIND, type ChaosStatus, parseChaos, type TimeCoinChaos } from "..
 import { API_VERSION, type ParsedNetwork, parseNetwork } from "../api/network.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { EXPERIMENT_LABEL } from "../desired/labels.ts";
-import type { Reconcile, ReconcileResult, Source } from "../kube/controller.ts";
+import type { Reconcile, ReconcileResult, Source } from "../kube/controller/controller.ts";
+import { keyOf } from "../kube/controller/store.ts";
 import { keepsFailing } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
-import { keyOf } from "../kube/store.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { experimentRefusal } from "../plan/experiments.ts";
 import { applyStatus } from "../reconcile/apply-status.ts";
-import { isRefusal, wordsOf } from "../reconcile/attempts.ts";
+import { isRefusal, wordsOf } from "../reconcile/failures/attempts.ts";
 import type { Reflectors } from "../reconcile/stores.ts";
 import { type ChaosParts, endRunner, followRunner, type Run, startRunner } from "./runner.ts";
 import {

@@ -12,7 +12,11 @@ import { hasFaultInjection } from "../desired/chaos-secret.ts";
 import { intentHash } from "../desired/intent-hash.ts";
 import { chaosSecretName } from "../desired/names.ts";
 import { adminPortOf } from "../desired/ports.ts";
-import { type Reconcile, type ReconcileResult, TerminalError } from "../kube/controller.ts";
+import {
+  type Reconcile,
+  type ReconcileResult,
+  TerminalError,
+} from "../kube/controller/controller.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { eachLimited } from "../reconcile/each-limited.ts";

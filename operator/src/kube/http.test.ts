@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { FakeApiServer } from "../../test/fake-apiserver/server.ts";
 import { clientOf, configMap, hurried, NAMESPACE, network } from "../../test/kube-harness.ts";
+import type { RequestSample } from "./connection/http-caller.ts";
 import { isBudgetRefusal, isConflict, KubeError } from "./errors.ts";
-import type { RequestSample } from "./http-caller.ts";
 import { KINDS } from "./kinds.ts";
 
 let fake: FakeApiServer;

@@ -13,11 +13,17 @@ import type {
   ListOptions,
   WatchOptions,
 } from "./call-options.ts";
+import {
+  type Call,
+  type CallerOptions,
+  describeCall,
+  HttpCaller,
+} from "./connection/http-caller.ts";
+import { abortedError, networkError } from "./connection/transport.ts";
+import { isKubeObject, watchEvents } from "./connection/watch-stream.ts";
 import { isGone, isJsonObject, KubeError } from "./errors.ts";
-import { type Call, type CallerOptions, describeCall, HttpCaller } from "./http-caller.ts";
 import { EVICTION, KINDS } from "./kinds.ts";
 import { collectionPath, creationPath, objectPath, withQuery } from "./paths.ts";
-import { abortedError, networkError } from "./transport.ts";
 import {
   apiVersionOf,
   type JsonObject,
@@ -28,7 +34,6 @@ import {
   type Scope,
   type WatchEvent,
 } from "./types.ts";
-import { isKubeObject, watchEvents } from "./watch-stream.ts";
 
 const PAGE_SIZE = 500;
 /** A list beyond this is refused rather than held. */

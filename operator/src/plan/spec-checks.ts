@@ -1,7 +1,7 @@
 /**
  * Whether a network can be begun as its spec says, looked at before anything is made for it. What the
  * chain would refuse says the node's own code; what the API server would refuse, it has said itself in a
- * dry run (reconcile/spec-trial.ts). While a check fails nothing exists yet, so the spec may be corrected
+ * dry run (reconcile/validation/spec-trial.ts). While a check fails nothing exists yet, so the spec may be corrected
  * in place (docs/adr/0029).
  */
 import { checkGenesisPlan } from "@timecoin/node/genesis";

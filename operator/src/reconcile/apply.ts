@@ -13,14 +13,13 @@ import { memberManifests, networkManifests } from "../desired/desired.ts";
 import { intentOf, sealed } from "../desired/intent-hash.ts";
 import { MEMBER_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
 import { rpcServiceName } from "../desired/names.ts";
-import { TerminalError } from "../kube/controller.ts";
+import { TerminalError } from "../kube/controller/controller.ts";
 import { KubeError } from "../kube/errors.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type { Decision } from "../plan/plan.ts";
 import { membersToWrite } from "../plan/spec-checks.ts";
-import { isRefusal } from "./attempts.ts";
 import {
   type Drift,
   driftOf,
@@ -35,10 +34,11 @@ import {
 import { withoutRivals } from "./drift/rival-fields.ts";
 import { eachLimited } from "./each-limited.ts";
 import { wouldComeBack } from "./evict.ts";
+import { isRefusal } from "./failures/attempts.ts";
+import type { Refusals } from "./failures/refusals.ts";
 import { contextOf, type Gathered } from "./gather/gather.ts";
 import type { NetworkObject, ReconcileParts } from "./parts.ts";
 import { readIfThere } from "./read-if-there.ts";
-import type { Refusals } from "./refusals.ts";
 import { type ChildKind, childrenOf } from "./stores.ts";
 
 const PARALLEL_WRITES = 8;

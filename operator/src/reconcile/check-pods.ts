@@ -3,11 +3,11 @@
  * has no right to delete a pod, so that none of a member can go past its budget.
  */
 import { checkName, checkPod } from "../desired/check-pod.ts";
-import { TerminalError } from "../kube/controller.ts";
+import { TerminalError } from "../kube/controller/controller.ts";
 import { isAlreadyExists, isConflict, isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { Decision } from "../plan/plan.ts";
-import { isRefusal } from "./attempts.ts";
+import { isRefusal } from "./failures/attempts.ts";
 import { contextOf, type Gathered } from "./gather/gather.ts";
 import type { ReconcileParts } from "./parts.ts";
 

@@ -7,11 +7,11 @@ import { claimName, genesisName, keysName, podName } from "../desired/names.ts";
 import { isBudgetRefusal, isConflict, isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { Decision } from "../plan/plan.ts";
+import type { Refusals } from "./failures/refusals.ts";
 import type { Gathered } from "./gather/gather.ts";
 import { podFactsOf } from "./gather/read.ts";
 import type { NetworkObject, ReconcileParts } from "./parts.ts";
 import { readIfThere } from "./read-if-there.ts";
-import type { Refusals } from "./refusals.ts";
 
 /** How long the acts of a pass may take before it stops a pod or changes the set. Another validator may have failed meanwhile. */
 const RULING_MS = 10_000;

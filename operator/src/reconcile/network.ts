@@ -4,26 +4,26 @@
  * an unchanged world writes nothing. Called by the controller's workers.
  */
 import { type NetworkHead, parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
-import type { Reconcile, ReconcileResult } from "../kube/controller.ts";
+import type { Reconcile, ReconcileResult } from "../kube/controller/controller.ts";
 import { heldDown } from "../plan/experiments.ts";
 import { withLastingSuspension } from "../plan/lifecycle.ts";
 import { type Decision, plan } from "../plan/plan.ts";
 import { isToldRefused, isUnbegun } from "../plan/spec-checks.ts";
 import { applyMembers, applyShared, type Work } from "./apply.ts";
 import { keepCheckPods } from "./check-pods.ts";
-import { createKeys, settleGenesis } from "./create-once.ts";
+import { createKeys, settleGenesis } from "./custody/create-once.ts";
+import { keepOwners } from "./custody/owners.ts";
 import { keepPodLabels } from "./drift/pod-labels.ts";
 import { evictAsDecided } from "./evict.ts";
 import { keepChaosSecret, letGo, takeDown } from "./experiments.ts";
 import { expire, losesNothing } from "./expire.ts";
 import { checkCaches } from "./failures/caches.ts";
 import { wordsOfFailedPass } from "./failures/failed-pass.ts";
+import { Refusals } from "./failures/refusals.ts";
 import type { Attention } from "./gather/collector.ts";
 import { type Gathered, gather, targetsOf } from "./gather/gather.ts";
-import { keepOwners } from "./owners.ts";
 import type { NetworkObject, ReconcileParts } from "./parts.ts";
 import { prune } from "./prune.ts";
-import { Refusals } from "./refusals.ts";
 import { writeNetworkStatus, writeNodeStatuses, writeUnjudged } from "./report.ts";
 import { takeScaleStep } from "./scaling/scale.ts";
 

@@ -4,17 +4,17 @@ import type { Clock } from "../kube/clock.ts";
 import type { EventInput } from "../kube/events.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type { Decision } from "../plan/plan.ts";
-import { Attempts } from "./attempts.ts";
+import { KeyCustody } from "./custody/key-custody.ts";
 import { RepairPace } from "./drift/repair-pace.ts";
+import { Attempts } from "./failures/attempts.ts";
+import { LatencyFailures } from "./failures/latency-failures.ts";
 import { Streaks } from "./failures/streaks.ts";
 import type { GatherParts } from "./gather/gather.ts";
 import { GenesisReader } from "./gather/genesis-reader.ts";
 import { Losses } from "./gather/losses.ts";
 import { Journal } from "./journal.ts";
-import { KeyCustody } from "./key-custody.ts";
-import { LatencyFailures } from "./latency-failures.ts";
 import { Patience } from "./patience.ts";
-import { SpecTrial } from "./spec-trial.ts";
+import { SpecTrial } from "./validation/spec-trial.ts";
 
 export interface NetworkObserver {
   /** A network was planned: for metrics. */

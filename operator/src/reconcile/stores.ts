@@ -6,11 +6,11 @@ import type { Logger } from "pino";
 import { parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
 import { MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL, RUNNER_LABEL } from "../desired/labels.ts";
 import type { Clock, Random } from "../kube/clock.ts";
-import type { Source } from "../kube/controller.ts";
+import type { Source } from "../kube/controller/controller.ts";
+import { Reflector } from "../kube/controller/reflector.ts";
+import { ObjectStore } from "../kube/controller/store.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
-import { Reflector } from "../kube/reflector.ts";
-import { ObjectStore } from "../kube/store.ts";
 import type { KubeObject } from "../kube/types.ts";
 
 export const WATCHED = [

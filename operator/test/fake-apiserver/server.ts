@@ -4,11 +4,11 @@
  * operator/test/kube-conformance.ts holds it to. Real behaviour is tested on kind; this one is for faults.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import type { Endpoint } from "../../src/kube/endpoint.ts";
+import type { Endpoint } from "../../src/kube/connection/endpoint.ts";
+import { isKubeObject } from "../../src/kube/connection/watch-stream.ts";
 import { isJsonObject } from "../../src/kube/errors.ts";
 import { ACCESS_REVIEW, KINDS } from "../../src/kube/kinds.ts";
 import type { KubeObject, ResourceKind } from "../../src/kube/types.ts";
-import { isKubeObject } from "../../src/kube/watch-stream.ts";
 import { ApiFailure, badRequest, invalid, notFound } from "./failure.ts";
 import { type Fault, FaultPlan } from "./faults.ts";
 import { ObjectTable } from "./object-table.ts";

@@ -4,9 +4,9 @@
  * no-op writes that change nothing, and field ownership.
  */
 import { randomUUID } from "node:crypto";
+import { isKubeObject } from "../../src/kube/connection/watch-stream.ts";
 import { isJsonObject } from "../../src/kube/errors.ts";
 import { apiVersionOf, type JsonObject, type KubeObject } from "../../src/kube/types.ts";
-import { isKubeObject } from "../../src/kube/watch-stream.ts";
 import { ApiFailure, badRequest, conflict, invalid, notFound } from "./failure.ts";
 import { applied, managedFieldsOf, type Ownership, updated } from "./managed-fields.ts";
 import type { ObjectTable, Row } from "./object-table.ts";

@@ -17,7 +17,7 @@ import {
   hostMirrors,
   hostNpmRegistry,
   type Mirrors,
-} from "../host-settings.ts";
+} from "../images/host-settings.ts";
 import { baseImageNames, versions } from "../versions.ts";
 import { ensurePackages } from "./apt-packages.ts";
 

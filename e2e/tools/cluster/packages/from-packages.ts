@@ -3,7 +3,7 @@
 // Called by cluster.ts.
 import { join } from "node:path";
 import type { Progress } from "../../progress.ts";
-import { buildImages, type ImageSpec } from "../build-image.ts";
+import { buildImages, type ImageSpec } from "../images/build-image.ts";
 import { findTool } from "../tools.ts";
 import { versions } from "../versions.ts";
 import { ensureBaseImages } from "./base-images.ts";

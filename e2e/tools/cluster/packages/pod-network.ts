@@ -6,7 +6,7 @@
 // The texts are pure; `applyPodNetwork` is called by kind-cluster.ts.
 
 import { docker } from "../docker.ts";
-import { podSubnet } from "../kind-config.ts";
+import { podSubnet } from "../kind/kind-config.ts";
 import { InvalidNodeFacts, type NodeFacts } from "../node-facts.ts";
 import { policyQueue } from "./policy-manifest.ts";
 

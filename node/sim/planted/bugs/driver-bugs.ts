@@ -6,7 +6,7 @@ import { bug, edit, type PlantedBug } from "../planted-bug.ts";
 /** Of both copies. */
 const UNSYNCED_SIGN_STATE = ["0", "COPY_BYTES"].map((place) => {
   const write = `      disk.write(file, copy, ${place});\n`;
-  return edit("adapters/sign-state-file.ts", `${write}      disk.sync(file);\n`, write);
+  return edit("adapters/signer/sign-state-file.ts", `${write}      disk.sync(file);\n`, write);
 });
 
 export const DRIVER_BUGS: readonly PlantedBug[] = [
@@ -96,17 +96,17 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
       "    const bytes = this.#disk.read(this.#path);\n    if (bytes !== this) return;",
     ),
     edit(
-      "adapters/file-signer.ts",
+      "adapters/signer/file-signer.ts",
       "  const stored = readSignState(statePath, disk);",
       "  const stored = undefined;",
     ),
     edit(
-      "adapters/file-signer.ts",
+      "adapters/signer/file-signer.ts",
       "    if (minHeight === 0 || minHeight < seenHeight) {",
       "    if (minHeight < 0) {",
     ),
     edit(
-      "adapters/file-signer.ts",
+      "adapters/signer/file-signer.ts",
       '...own, minHeight, last: "unknown" });',
       '...own, minHeight, last: "none" });',
     ),
@@ -114,7 +114,7 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
   bug(
     "the sign state is written a signature late",
     edit(
-      "adapters/file-signer.ts",
+      "adapters/signer/file-signer.ts",
       "      this.#persist(next);",
       "      this.#persist(this.#state);",
     ),
@@ -192,7 +192,7 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
   bug(
     "a lost sign state is taken for a new one",
     edit(
-      "adapters/file-signer.ts",
+      "adapters/signer/file-signer.ts",
       '...own, minHeight, last: "unknown" });',
       '...own, minHeight, last: "none" });',
     ),

@@ -120,7 +120,7 @@ export const GATE_BUGS: readonly PlantedBug[] = [
   bug(
     "blocks are not asked for",
     edit(
-      "driver/peers/block-sync.ts",
+      "driver/peers/blocks/block-sync.ts",
       "    for (const range of planRequests(facts)) {",
       "    for (const range of planRequests(facts).slice(0, 0)) {",
     ),

@@ -135,7 +135,7 @@ export const VOTING_BUGS: readonly PlantedBug[] = [
       ") return;",
     ),
     edit(
-      "adapters/sign-guard.ts",
+      "adapters/signer/sign-guard.ts",
       '    : refuse("SIGN_CONFLICT", `other bytes were signed at ${placeOf(last)}`);',
       "    : { sign: true };",
     ),

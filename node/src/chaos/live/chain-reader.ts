@@ -5,7 +5,7 @@ import * as z from "zod";
 import { fromHex } from "../../codec/hex.ts";
 import { voteSignBytes } from "../../codec/sign-bytes.ts";
 import { quorumPower } from "../../crypto/certificate.ts";
-import { verifySignature } from "../../crypto/verify.ts";
+import { verifySignature } from "../../crypto/verify/verify.ts";
 import { type Genesis, genesisHashOf } from "../../genesis.ts";
 import { BURNED_PART } from "../../ledger/block-members.ts";
 import { PRECOMMIT } from "../../types/chain.ts";

@@ -4,7 +4,7 @@ import { decodeTransaction } from "../../codec/chain.ts";
 import { fromHex, toHex } from "../../codec/hex.ts";
 import { txSignBytes } from "../../codec/sign-bytes.ts";
 import { txidOf } from "../../crypto/ids.ts";
-import { verifySignature } from "../../crypto/verify.ts";
+import { verifySignature } from "../../crypto/verify/verify.ts";
 import { outPointKey } from "../../ledger/utxo-view.ts";
 import type { Payment } from "../verdict/observations.ts";
 import { Accounts, type OwnedCoin } from "./accounts.ts";

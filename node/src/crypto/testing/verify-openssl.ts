@@ -6,7 +6,7 @@
 import { createPublicKey, verify } from "node:crypto";
 import { concatBytes } from "../../codec/bytes.ts";
 import { fromHex } from "../../codec/hex.ts";
-import { passesPreChecks } from "../ed25519-encoding.ts";
+import { passesPreChecks } from "../verify/ed25519-encoding.ts";
 
 /** SubjectPublicKeyInfo of an Ed25519 key (RFC 8410 §4) up to the 32 key bytes. */
 const SPKI_PREFIX = fromHex("302a300506032b6570032100");

@@ -6,7 +6,7 @@ import { equalBytes } from "../../codec/bytes.ts";
 import { toHex } from "../../codec/hex.ts";
 import type { HeightContext } from "../../consensus/api.ts";
 import { leaderOf } from "../../consensus/proposer.ts";
-import type { VerifyFunction } from "../../crypto/verify.ts";
+import type { VerifyFunction } from "../../crypto/verify/verify.ts";
 import { type AppliedBlock, applyBlock } from "../../ledger/apply-block.ts";
 import { type BlockDraft, buildBlock } from "../../ledger/build-block.ts";
 import type { TxRules } from "../../ledger/validate-transaction.ts";

@@ -6,7 +6,7 @@ import { GENESIS_HASH, VALIDATOR_KEYS, VALIDATORS } from "../../../test/ledger-f
 import { voteSignBytes } from "../../codec/sign-bytes.ts";
 import { groupVotes } from "../../consensus/round-certificate.ts";
 import { certificateOf } from "../../consensus/tally.ts";
-import { verifySignature } from "../../crypto/verify.ts";
+import { verifySignature } from "../../crypto/verify/verify.ts";
 import { type Certificate, PRECOMMIT, PREVOTE } from "../../types/chain.ts";
 import type { Vote } from "../../types/consensus.ts";
 import { VerifiedVotes } from "./verified-votes.ts";

@@ -4,7 +4,7 @@ import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import type { BlocksRequest, Message } from "../../codec/frames.ts";
 import type { Input } from "../../consensus/api.ts";
 import { type CertifiedBlock, PREVOTE } from "../../types/chain.ts";
-import { BlockSync } from "../peers/block-sync.ts";
+import { BlockSync } from "../peers/blocks/block-sync.ts";
 import { PeerBook } from "../peers/peer-book.ts";
 import { SignHold } from "../watches/sign-hold.ts";
 import { CatchUp } from "./catch-up.ts";

@@ -11,7 +11,7 @@ import type { Divergence } from "../../types/divergence.ts";
 import { type DecidedBlock, refuseCommit } from "../chain/block-run.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Refusal } from "../chain/verify-message.ts";
-import type { BlockSync } from "../peers/block-sync.ts";
+import type { BlockSync } from "../peers/blocks/block-sync.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { Punish } from "../peers/penalties.ts";
 import type { ForkWatch } from "../watches/fork-watch.ts";

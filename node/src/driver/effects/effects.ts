@@ -12,7 +12,7 @@ import type { Forwarding } from "../peers/forwarding.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import { proposalFrame } from "../peers/proposal-frame.ts";
 import type { Reach } from "../peers/reach.ts";
-import type { DriverPool } from "../peers/tx-relay.ts";
+import type { DriverPool } from "../peers/transactions/tx-relay.ts";
 import type { Timing } from "../timing/timing.ts";
 import type { SignHold } from "../watches/sign-hold.ts";
 import type { CatchUp } from "./catch-up.ts";

@@ -10,7 +10,7 @@ import { initialState, roundOf } from "../../consensus/state.ts";
 import { blockHashOf } from "../../crypto/ids.ts";
 import { PREVOTE } from "../../types/chain.ts";
 import { invariant } from "../../types/errors.ts";
-import { AnswerQuota } from "../peers/answer-quota.ts";
+import { AnswerQuota } from "../peers/blocks/answer-quota.ts";
 import { PeerBook } from "../peers/peer-book.ts";
 import { ProposalFetch } from "./proposal-fetch.ts";
 

@@ -11,7 +11,7 @@ import type { Effect } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Metrics, Peer } from "../../ports.ts";
 import type { Height } from "../../types/chain.ts";
-import type { AnswerQuota } from "../peers/answer-quota.ts";
+import type { AnswerQuota } from "../peers/blocks/answer-quota.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 

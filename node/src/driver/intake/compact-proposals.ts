@@ -25,7 +25,7 @@ import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { Punish } from "../peers/penalties.ts";
 import type { Reach } from "../peers/reach.ts";
-import type { TxPool } from "../peers/tx-relay.ts";
+import type { TxPool } from "../peers/transactions/tx-relay.ts";
 import type { Warnings } from "../peers/warnings.ts";
 import { RECENT_ROUNDS } from "./known-messages.ts";
 import type { ProposalIntake } from "./proposal-intake.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
-import { verifySignature } from "../../crypto/verify.ts";
+import { verifySignature } from "../../crypto/verify/verify.ts";
 import { genesisState } from "../../genesis/ledger-start.ts";
 import type { CertifiedBlock } from "../../types/chain.ts";
 import { refuseFirstBlock } from "./first-block.ts";

@@ -17,7 +17,7 @@ import type { Gathered } from "../gather/gather.ts";
 import { listIn, objectIn, textIn } from "../gather/read.ts";
 import type { NetworkObject, ReconcileParts } from "../parts.ts";
 import { readIfThere } from "../read-if-there.ts";
-import { isPodless } from "../spec-trial.ts";
+import { isPodless } from "../validation/spec-trial.ts";
 import { driftAt } from "./drift.ts";
 
 const STOPPED_MS = 600_000;

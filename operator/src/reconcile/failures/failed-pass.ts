@@ -6,8 +6,8 @@ import { reasonOf } from "@timecoin/node/types/errors";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { isConflict, KubeError } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
-import { isRefusal, wordsOf } from "../attempts.ts";
 import type { ReconcileParts } from "../parts.ts";
+import { isRefusal, wordsOf } from "./attempts.ts";
 
 /** Undefined while the failure may still pass. */
 export async function wordsOfFailedPass(

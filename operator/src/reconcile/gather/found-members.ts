@@ -9,7 +9,7 @@ import { withJoined } from "../../desired/roster.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import type { GenesisState } from "../../plan/facts.ts";
 import { membersOf } from "../../plan/membership.ts";
-import type { KeyCustody } from "../key-custody.ts";
+import type { KeyCustody } from "../custody/key-custody.ts";
 
 type Live = Readonly<Record<"statefulSets" | "claims" | "pods", ReadonlyMap<string, KubeObject>>>;
 

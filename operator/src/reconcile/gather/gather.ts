@@ -35,9 +35,9 @@ import type {
   Standing,
   WorkloadFacts,
 } from "../../plan/facts.ts";
+import type { KeyCustody } from "../custody/key-custody.ts";
 import { driftOf, hasEditedImage, isStray } from "../drift/drift.ts";
 import { eachLimited } from "../each-limited.ts";
-import type { KeyCustody } from "../key-custody.ts";
 import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors } from "../stores.ts";
 import { answerFactsOf } from "./answer-facts.ts";
 import { claimsOf, genesisObjectOf } from "./by-name.ts";

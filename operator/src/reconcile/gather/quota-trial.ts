@@ -7,7 +7,7 @@ import { LRUCache } from "lru-cache";
 import { z } from "zod";
 import { hasFaultInjection } from "../../desired/chaos-secret.ts";
 import { chaosSecretName, keysName, treasuryName } from "../../desired/names.ts";
-import { TerminalError } from "../../kube/controller.ts";
+import { TerminalError } from "../../kube/controller/controller.ts";
 import { KubeError } from "../../kube/errors.ts";
 import type { KubeHttp } from "../../kube/http.ts";
 import { KINDS } from "../../kube/kinds.ts";

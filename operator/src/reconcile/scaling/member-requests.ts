@@ -13,8 +13,8 @@ import type { GenesisFacts } from "../../desired/context.ts";
 import type { Standing } from "../../plan/facts.ts";
 import { standingOf } from "../../plan/membership.ts";
 import type { RequestKind } from "../../plan/scaling.ts";
+import type { MemberSeeds } from "../custody/key-custody.ts";
 import { ListSchema } from "../gather/validator-list.ts";
-import type { MemberSeeds } from "../key-custody.ts";
 import { ScaleRefusal } from "./scale-refusal.ts";
 import type { Treasury } from "./treasury.ts";
 

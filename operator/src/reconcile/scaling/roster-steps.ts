@@ -16,7 +16,7 @@ import {
   workloadName,
 } from "../../desired/names.ts";
 import { formatRoster, withJoined, withoutMember } from "../../desired/roster.ts";
-import { TerminalError } from "../../kube/controller.ts";
+import { TerminalError } from "../../kube/controller/controller.ts";
 import { isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { wouldLoseClaim } from "../evict.ts";

@@ -8,7 +8,7 @@ import { concatBytes, equalBytes } from "../../../codec/bytes.ts";
 import { decodeSsz } from "../../../codec/decode.ts";
 import { DOMAINS } from "../../../codec/domains.ts";
 import { bytes32, bytes64, uint8, uint16 } from "../../../codec/schemas.ts";
-import { verifySignature } from "../../../crypto/verify.ts";
+import { verifySignature } from "../../../crypto/verify/verify.ts";
 import type { PeerRole } from "../../../ports.ts";
 import { CodedError, fail, ok, type Result } from "../../../types/errors.ts";
 import { MAX_CHAIN_ID_BYTES, MAX_PEER_ADDRESS_BYTES } from "../../../types/limits.ts";

@@ -1,0 +1,108 @@
+// Reads and writes the file of a last-sign state. The file has the state twice, each copy in a block of the disk of
+// its own. A signature writes the first copy, syncs, writes the second, syncs. So whenever the power fails, one copy
+// is whole, and the first one, where it is whole, is never older than the second. A file that begins or changes hands
+// is written anew: synced, renamed over the old one, directory synced. Used by the file signer and by
+// init-sign-state.ts.
+
+import { join } from "node:path";
+import { concatBytes, equalBytes } from "../../codec/bytes.ts";
+import { toHex } from "../../codec/hex.ts";
+import type { Height } from "../../types/chain.ts";
+import { CodedError, reasonOf } from "../../types/errors.ts";
+import { type Disk, replaceDurably } from "../disk.ts";
+import { decodeSignState, encodeSignState, MAX_STATE_BYTES, type SignState } from "./sign-state.ts";
+
+/** Whose signatures a state is about, and for which chain. */
+export type Owner = Pick<SignState, "genesisHash" | "publicKey">;
+
+export const sameOwner = (a: Owner, b: Owner): boolean =>
+  equalBytes(a.genesisHash, b.genesisHash) && equalBytes(a.publicKey, b.publicKey);
+
+/** The state of the node whose data directory this is. */
+export const signStatePath = (dataDir: string): string => join(dataDir, "sign-state");
+
+/** A whole block of the disk, so that no write touches both copies. */
+const COPY_BYTES = MAX_STATE_BYTES;
+
+/** A line that a person can read, and spaces up to the end of the block. */
+function copyOf(state: SignState): Uint8Array {
+  const copy = new Uint8Array(COPY_BYTES).fill(" ".charCodeAt(0));
+  copy.set(encodeSignState(state));
+  copy[COPY_BYTES - 1] = "\n".charCodeAt(0);
+  return copy;
+}
+
+/**
+ * Undefined where there is no file. Version 0.1 wrote one copy, as long as its text.
+ * @throws CodedError SIGN_STATE_DAMAGED where neither copy is whole, SIGN_DISK.
+ */
+export function readSignState(path: string, disk: Disk): SignState | undefined {
+  const bytes = onDisk(path, "read", () => disk.read(path));
+  if (bytes === undefined) return undefined;
+  const first = decodeSignState(bytes.subarray(0, COPY_BYTES));
+  const decoded = first.ok ? first : decodeSignState(bytes.subarray(COPY_BYTES));
+  if (decoded.ok) return decoded.value;
+  throw new CodedError("SIGN_STATE_DAMAGED", `${path}: ${decoded.reason}`, { details: { path } });
+}
+
+/** A new file, durable when it returns. @throws CodedError SIGN_DISK. */
+export function writeSignState(path: string, state: SignState, disk: Disk): void {
+  const twice = concatBytes(copyOf(state), copyOf(state));
+  onDisk(path, "write", () => replaceDurably(disk, path, twice));
+}
+
+/**
+ * The same for the file of writeSignState, in place: a new file for each signature takes many times as long
+ * (docs/adr/0031). @throws CodedError SIGN_DISK.
+ */
+export function updateSignState(path: string, state: SignState, disk: Disk): void {
+  const copy = copyOf(state);
+  onDisk(path, "write", () => {
+    const file = disk.open(path);
+    try {
+      disk.write(file, copy, 0);
+      disk.sync(file);
+      disk.write(file, copy, COPY_BYTES);
+      disk.sync(file);
+    } finally {
+      disk.close(file);
+    }
+  });
+}
+
+/** Where a state waits while the file is of another genesis or key. */
+export function asidePath(path: string, { genesisHash, publicKey }: Owner): string {
+  return `${path}.${toHex(genesisHash.subarray(0, 4))}-${toHex(publicKey.subarray(0, 4))}`;
+}
+
+/** A copy, so that at every moment a state stands under the file's own name. */
+export function keepAside(path: string, state: SignState, disk: Disk): void {
+  writeSignState(asidePath(path, state), state, disk);
+}
+
+/** No state of this key where one must be: the chain data shows its signature, or another key's state is here. */
+export function signStateMissing(
+  path: string,
+  ofOtherKey: boolean,
+  seenHeight: Height,
+): CodedError {
+  const what = ofOtherKey ? "the last-sign state is of another key" : "there is no last-sign state";
+  const trace =
+    seenHeight === 0
+      ? ""
+      : `; the chain data shows a signature of this key at height ${seenHeight}`;
+  return new CodedError("SIGN_STATE_MISSING", `${path}: ${what}${trace}`, {
+    details: { path, height: seenHeight },
+  });
+}
+
+function onDisk<T>(path: string, what: string, act: () => T): T {
+  try {
+    return act();
+  } catch (cause) {
+    throw new CodedError("SIGN_DISK", `${path}: cannot ${what}: ${reasonOf(cause)}`, {
+      cause,
+      details: { path },
+    });
+  }
+}

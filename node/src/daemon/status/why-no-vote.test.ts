@@ -1,0 +1,14 @@
+import { expect, it } from "vitest";
+import { ledgerWorld } from "../../../test/ledger-fixtures.ts";
+import { type Member, NEVER } from "../../types/validator-state.ts";
+import { whyNoVote } from "./why-no-vote.ts";
+
+it("says why a key has no vote", () => {
+  const [founder] = ledgerWorld().head.validatorState.members as [Member];
+  const say = (change: Partial<Member>) => whyNoVote({ ...founder, ...change }, 50);
+  expect(whyNoVote(undefined, 50)).toContain("none of the chain's validators");
+  expect(say({ from: NEVER })).toContain("time-cli validator ready");
+  expect(say({ from: 51 })).toContain("from height 51 on");
+  expect(say({ until: 50 })).toContain("no more from height 50 on");
+  expect(say({ until: 50, convictedAt: 48 })).toContain("the evidence is in block 48");
+});

@@ -1,0 +1,78 @@
+// The requests of validators among the transactions that wait (docs/protocol.md#membership). A block takes one
+// request of a key, so one of each key waits: else whoever may ask once could fill the pool and every leader's
+// selection with requests that never pay a fee. What the next block would refuse leaves at once, on every node.
+//
+// Bound: two keys for each request that waits.
+
+import { toHex } from "../../../codec/hex.ts";
+import { refuseRequest } from "../../../ledger/block-members.ts";
+import { requestIn } from "../../../ledger/member-proofs.ts";
+import type { LedgerParams } from "../../../ledger/params.ts";
+import type { IdentifiedTx } from "../../../ledger/validate-transaction.ts";
+import type { Mempool } from "../../../mempool/mempool.ts";
+import type { MempoolEntry } from "../../../mempool/rate-order.ts";
+import type { Store } from "../../../ports.ts";
+import type { HashHex } from "../../../types/chain.ts";
+import type { MemberRequest } from "../../../types/member-request.ts";
+
+export interface WaitingRequestsParts {
+  readonly mempool: Pick<Mempool, "get" | "has" | "remove">;
+  readonly store: Pick<Store, "head" | "utxo">;
+  readonly params: LedgerParams;
+}
+
+function keysOf(request: MemberRequest): HashHex[] {
+  const { publicKey } = request;
+  if (request.kind === "register") return [publicKey, request.nodeKey].map(toHex);
+  return (request.kind === "rotate" ? [publicKey, request.newKey] : [publicKey]).map(toHex);
+}
+
+export class WaitingRequests {
+  readonly #parts: WaitingRequestsParts;
+  /** By each key that is in one. The mempool may have dropped it since. */
+  readonly #waiting = new Map<HashHex, MempoolEntry>();
+
+  constructor(parts: WaitingRequestsParts) {
+    this.#parts = parts;
+  }
+
+  /** Why a transaction may not wait for what it asks. That it is well made and signed is for the mempool to say. */
+  refuse({ tx, witnessId }: IdentifiedTx): string | undefined {
+    const { payload } = tx.body;
+    const request = payload.length === 0 ? undefined : requestIn(payload);
+    // A caller that sends the very same transaction again learns that it waits.
+    if (request?.ok !== true || this.#parts.mempool.has(toHex(witnessId))) return undefined;
+    return keysOf(request.value).some((key) => this.#waits(this.#waiting.get(key)))
+      ? "another request of this key waits for a block already"
+      : this.#refusal(request.value);
+  }
+
+  /** A transaction has entered the pool. */
+  admitted(entry: MempoolEntry): void {
+    if (entry.request === undefined) return;
+    for (const key of keysOf(entry.request)) this.#waiting.set(key, entry);
+  }
+
+  /** A block is final: takes out what the next one would refuse, with all that stands on it. */
+  committed(): readonly MempoolEntry[] {
+    const removed: MempoolEntry[] = [];
+    for (const [key, entry] of this.#waiting) {
+      if (this.#waits(entry)) {
+        if (entry.request === undefined || this.#refusal(entry.request) === undefined) continue;
+        removed.push(...this.#parts.mempool.remove(entry.id));
+      }
+      this.#waiting.delete(key);
+    }
+    return removed;
+  }
+
+  #waits(entry: MempoolEntry | undefined): boolean {
+    return entry !== undefined && this.#parts.mempool.get(entry.id) === entry;
+  }
+
+  #refusal(request: MemberRequest): string | undefined {
+    const { store, params } = this.#parts;
+    const head = store.head();
+    return head === undefined ? undefined : refuseRequest(request, { head, view: store, params });
+  }
+}

@@ -1,0 +1,198 @@
+/**
+ * The things that are created once and never applied over: keys and genesis. Each step reads the API
+ * server itself before it acts, because a cache may be behind and these acts cannot be taken back.
+ */
+
+import { toHex } from "@timecoin/node/codec/hex";
+import {
+  type GenesisFile,
+  genesisHashOf,
+  genesisValidatorOf,
+  parseGenesis,
+} from "@timecoin/node/genesis";
+import type { BuildContext, GenesisFacts } from "../../desired/context.ts";
+import {
+  genesisConfigMap,
+  genesisFileOf,
+  isTreasuryFunded,
+} from "../../desired/genesis-config-map.ts";
+import { claimName, genesisName, podName, workloadName } from "../../desired/names.ts";
+import { TerminalError } from "../../kube/controller/controller.ts";
+import { isAlreadyExists, isNotFound } from "../../kube/errors.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import { type Facts, isValidator } from "../../plan/facts.ts";
+import type { Decision } from "../../plan/plan.ts";
+import { eachLimited } from "../each-limited.ts";
+import { loadAddress } from "../experiments.ts";
+import { contextOf, type Gathered } from "../gather/gather.ts";
+import { runsAnything } from "../gather/read.ts";
+import type { NetworkObject, ReconcileParts } from "../parts.ts";
+import { readIfThere } from "../read-if-there.ts";
+import { makeTreasury, openTreasury } from "../scaling/treasury.ts";
+import { keepGenesisMetadata, restoreGenesis } from "./genesis-care.ts";
+import { wipe } from "./key-custody.ts";
+
+const PARALLEL = 8;
+
+/** Makes the keys that the decision names. */
+export async function createKeys(
+  parts: ReconcileParts,
+  gathered: Gathered,
+  decision: Decision,
+): Promise<void> {
+  const wanted = gathered.facts.members.filter(({ member }) =>
+    decision.createKeys.includes(member.name),
+  );
+  const forValidators = wanted.some(isValidator);
+  if (forValidators && (await genesisExists(parts, gathered))) return;
+  const context = contextOf(parts, gathered);
+  await eachLimited(wanted, PARALLEL, async ({ member }) => {
+    if (!(await parts.custody.create(context, member))) return;
+    const reason = "it had none, and no genesis names one";
+    parts.journal.did("made keys", { network: gathered.key, member: member.name, reason });
+  });
+}
+
+async function genesisExists({ http }: ReconcileParts, { facts }: Gathered): Promise<boolean> {
+  const { name, namespace } = facts.network;
+  const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(name) };
+  return (await readIfThere(http, ref)) !== undefined;
+}
+
+/** Makes, restores or replaces the genesis where the decision says so. */
+export async function settleGenesis(
+  parts: ReconcileParts,
+  gathered: Gathered,
+  work: { readonly decision: Decision; readonly object: NetworkObject },
+): Promise<void> {
+  await keepGenesisMetadata(parts, gathered, work.object);
+  if (work.decision.genesis.kind === "Create") await createGenesis(parts, gathered, work.object);
+  if (work.decision.genesis.kind === "Restore") await restoreGenesis(parts, gathered, work.object);
+  if (work.decision.genesis.kind === "Replace") await removeGenesis(parts, gathered, work.object);
+}
+
+async function createGenesis(
+  parts: ReconcileParts,
+  gathered: Gathered,
+  object: NetworkObject,
+): Promise<void> {
+  const context = contextOf(parts, gathered);
+  const validators = await genesisValidators(parts, gathered);
+  if (validators === undefined) return;
+  await makeTreasury(parts, context);
+  const file = genesisFileOf(context, {
+    nonce: toHex(parts.randomBytes(32)),
+    timeMs: parts.clock.epochMs(),
+    validators,
+    treasury: await fundedTreasury(parts, context),
+    load: await loadAddress(parts, gathered),
+  });
+  const parsed = parseGenesis(file);
+  if (!parsed.ok) throw new TerminalError(`the genesis of this spec is invalid: ${parsed.reason}`);
+  const hash = toHex(genesisHashOf(parsed.value));
+  const text = `${JSON.stringify(file, null, 2)}\n`;
+  try {
+    const firstClaims = claimUidsOf(gathered.facts);
+    const configMap = genesisConfigMap(context, { text, hash, firstClaims });
+    await parts.http.create(KINDS.ConfigMap, configMap);
+  } catch (error) {
+    if (isAlreadyExists(error)) return; // another leader was first: its genesis counts
+    throw error;
+  }
+  parts.events.record({
+    regarding: object,
+    type: "Normal",
+    reason: "GenesisCreated",
+    action: "CreateGenesis",
+    note: `genesis ${hash} of ${validators.length} validators`,
+  });
+}
+
+/** Its address, where a new genesis has coins for it. */
+async function fundedTreasury(
+  parts: ReconcileParts,
+  context: BuildContext,
+): Promise<string | undefined> {
+  if (!isTreasuryFunded(context.network)) return undefined;
+  const { key, address } = await openTreasury(parts, context);
+  key.seed.fill(0);
+  return address;
+}
+
+/** The claims that the validators have now, before any of them has run: their first ones. */
+function claimUidsOf({ members }: Facts): GenesisFacts["firstClaims"] {
+  const claims = members.filter(isValidator).map(({ member, claim }) => [member.name, claim?.uid]);
+  return Object.fromEntries(claims.filter(([, uid]) => uid !== undefined));
+}
+
+/** The validators' entries with their proofs; undefined where a key is not there yet. */
+async function genesisValidators(
+  { custody }: ReconcileParts,
+  { facts }: Gathered,
+): Promise<GenesisFile["validators"] | undefined> {
+  const entries: GenesisFile["validators"] = [];
+  for (const { member } of facts.members.filter(isValidator)) {
+    const seeds = await custody.seedsOf(facts.network, member);
+    if (seeds?.validatorSeed === undefined) return undefined;
+    const { validatorSeed, nodeSeed } = seeds;
+    const chainId = facts.network.spec.chain.id;
+    entries.push(genesisValidatorOf(chainId, member.name, { validatorSeed, nodeSeed }));
+    wipe(seeds);
+  }
+  return entries;
+}
+
+/**
+ * Removes a genesis whose data is all gone; the next pass makes a new one with the same identities and
+ * a fresh nonce. Only after fresh reads found no claim and no running pod.
+ */
+async function removeGenesis(
+  parts: ReconcileParts,
+  gathered: Gathered,
+  object: NetworkObject,
+): Promise<void> {
+  const { network, genesis } = gathered.facts;
+  if (genesis.state !== "Present" || (await anythingLeft(parts, gathered))) return;
+  const { namespace } = network;
+  for (const { member } of gathered.facts.members.filter(isValidator)) {
+    const name = workloadName(network.name, member.name);
+    const uid = gathered.live.statefulSets.get(name)?.metadata.uid;
+    if (uid === undefined) continue;
+    const ref = { kind: KINDS.StatefulSet, namespace, name };
+    parts.losses.mean(uid);
+    await ignoreMissing(parts.http.delete(ref, { uid, propagation: "Background" }));
+  }
+  const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(network.name) };
+  await ignoreMissing(parts.http.delete(ref, { uid: genesis.genesis.uid }));
+  // Else the retained claim of a validator that has left would bring it back.
+  parts.genesisReader.forget(network);
+  parts.events.record({
+    regarding: object,
+    type: "Warning",
+    reason: "GenesisReplaced",
+    action: "ReplaceGenesis",
+    note: `all claims are gone, so chain ${genesis.genesis.hash} ended: a new genesis with the same identities and a fresh nonce follows, and old votes prove nothing there`,
+  });
+}
+
+/** By name: an object that has lost its label is there all the same. */
+async function anythingLeft({ http }: ReconcileParts, { facts }: Gathered): Promise<boolean> {
+  const { name: network, namespace } = facts.network;
+  let isLeft = false;
+  await eachLimited(facts.members.filter(isValidator), PARALLEL, async ({ member }) => {
+    const claim = { kind: KINDS.PersistentVolumeClaim, name: claimName(network, member.name) };
+    const pod = { kind: KINDS.Pod, name: podName(network, member.name) };
+    if ((await readIfThere(http, { ...claim, namespace })) !== undefined) isLeft = true;
+    const found = await readIfThere(http, { ...pod, namespace });
+    if (found !== undefined && runsAnything(found)) isLeft = true;
+  });
+  return isLeft;
+}
+
+async function ignoreMissing(deletion: Promise<void>): Promise<void> {
+  try {
+    await deletion;
+  } catch (error) {
+    if (!isNotFound(error)) throw error;
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * What happens to a genesis after it was made. Its content never changes. Its labels and the roster do, and so
+ * does its owner (owners.ts). A genesis that was deleted under its
+ * chain is put back by the operator that has seen it.
+ */
+import { genesisConfigMap } from "../../desired/genesis-config-map.ts";
+import { GENESIS_HASH_ANNOTATION, networkLabels, ROSTER_ANNOTATION } from "../../desired/labels.ts";
+import { genesisName } from "../../desired/names.ts";
+import { isAlreadyExists } from "../../kube/errors.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import type { JsonObject, KubeObject } from "../../kube/types.ts";
+import { tellRepair } from "../apply.ts";
+import { type Drift, driftAt } from "../drift/drift.ts";
+import { contextOf, type Gathered } from "../gather/gather.ts";
+import type { NetworkObject, ReconcileParts } from "../parts.ts";
+
+export async function restoreGenesis(
+  parts: ReconcileParts,
+  gathered: Gathered,
+  object: NetworkObject,
+): Promise<void> {
+  const known = parts.genesisReader.lastOf(gathered.facts.network);
+  if (known === undefined) return;
+  try {
+    const configMap = genesisConfigMap(contextOf(parts, gathered), known);
+    await parts.http.create(KINDS.ConfigMap, configMap);
+  } catch (error) {
+    if (isAlreadyExists(error)) return; // the user was first
+    throw error;
+  }
+  parts.events.record({
+    regarding: object,
+    type: "Warning",
+    reason: "GenesisRestored",
+    action: "RestoreGenesis",
+    note: `ConfigMap ${genesisName(gathered.facts.network.name)} was deleted under its chain: it is back as it was, genesis ${known.hash}`,
+  });
+}
+
+/** Labels and roster as they should be now. */
+export async function keepGenesisMetadata(
+  parts: ReconcileParts,
+  gathered: Gathered,
+  object: NetworkObject,
+): Promise<void> {
+  const { genesis, network } = gathered.facts;
+  if (genesis.state !== "Present" || genesis.deleting === true) return;
+  const live = gathered.genesisObject;
+  const roster = parts.genesisReader.lastOf(network)?.rosterText;
+  if (live === undefined || !parts.pace.isDue(genesis.genesis.uid)) return;
+  const drift = driftOfGenesis(gathered, live, roster);
+  if (drift.length === 0) return;
+  const { namespace, name } = network;
+  const metadata: JsonObject = {
+    resourceVersion: live.metadata.resourceVersion,
+    labels: networkLabels(name),
+    annotations: {
+      [GENESIS_HASH_ANNOTATION]: genesis.genesis.hash,
+      ...(roster === undefined ? {} : { [ROSTER_ANNOTATION]: roster }),
+    },
+  };
+  const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(name) };
+  await parts.http.mergePatch(ref, { metadata, immutable: true });
+  parts.pace.note(genesis.genesis.uid);
+  tellRepair(parts, object, { live, drift });
+}
+
+function driftOfGenesis(
+  { facts: { network } }: Gathered,
+  live: KubeObject,
+  roster: string | undefined,
+): readonly Drift[] {
+  const { labels = {}, annotations = {} } = live.metadata;
+  const paths = [
+    ...Object.entries(networkLabels(network.name))
+      .filter(([name, value]) => labels[name] !== value)
+      .map(([name]) => ["metadata", "labels", name]),
+    ...(annotations[ROSTER_ANNOTATION] === roster
+      ? []
+      : [["metadata", "annotations", ROSTER_ANNOTATION]]),
+    ...(live["immutable"] === true ? [] : [["immutable"]]),
+  ];
+  return paths.map((path) => driftAt(live, path));
+}

@@ -1,0 +1,107 @@
+// Claims and a genesis that belong to another chain than the network's: they are told, and none is lost.
+
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { NetworkFields } from "../../../test/facts-fixture.ts";
+import { OperatorBench } from "../../../test/operator-bench.ts";
+import { objectIn } from "../gather/read.ts";
+
+const WITH_FULL_NODE = { spec: { fullNodes: [{ name: "rpc", replicas: 1 }] } };
+let bench: OperatorBench;
+
+beforeEach(async () => {
+  bench = await OperatorBench.start();
+  bench.applyNetwork(WITH_FULL_NODE);
+  await bench.converge();
+});
+afterEach(() => bench.close());
+
+const networkUid = () => bench.object("TimeCoinNetwork", "demo")?.metadata.uid ?? "";
+const genesisText = () => bench.object("ConfigMap", "demo-genesis")?.data?.["genesis.json"] ?? "";
+const toldHash = () =>
+  objectIn(bench.object("TimeCoinNetwork", "demo")?.status, "chain")["genesisHash"];
+const claims = () => bench.names("PersistentVolumeClaim");
+
+/** Deletes the network, then the claims that are named, and applies it again. */
+async function applyAnew(fields: NetworkFields, without: readonly string[] = []): Promise<void> {
+  const uid = networkUid();
+  bench.remove("TimeCoinNetwork", "demo");
+  await bench.collect(uid);
+  for (const claim of without) bench.remove("PersistentVolumeClaim", claim);
+  bench.applyNetwork();
+  bench.reapplyNetwork(fields);
+  await bench.converge();
+}
+
+describe("a network that is applied by mistake over retained claims", () => {
+  const template = { storage: { deletionPolicy: "Delete" } } as const;
+  const mistake = { spec: { chain: { id: "other-1", profile: "Testnet" }, template } } as const;
+
+  it.each([
+    ["is of another chain", false],
+    ["is lost", true],
+  ])("takes none of them along when it is deleted, where their genesis %s", async (_, isLost) => {
+    const before = claims();
+    if (isLost) bench.remove("ConfigMap", "demo-genesis");
+    if (isLost) bench.restart();
+    await applyAnew(mistake);
+    expect(bench.condition("Accepted").reason).toBe("GenesisMismatch");
+    await applyAnew(mistake);
+    expect(claims()).toEqual(before);
+  });
+});
+
+it("a network that is applied again and does not run keeps its genesis while its claims move", async () => {
+  const genesis = genesisText();
+  await applyAnew({ spec: { suspend: true } });
+  for (const claim of claims()) bench.remove("PersistentVolumeClaim", claim);
+  await bench.converge();
+  expect(bench.condition("Accepted").reason).toBe("StateLost");
+  expect(genesisText()).toBe(genesis);
+});
+
+describe("a chain that is begun anew with the same keys", () => {
+  it("does not take the genesis of the one before, and keeps its own", async () => {
+    const data = { "genesis.json": genesisText() };
+    await applyAnew(WITH_FULL_NODE, claims());
+    const [own, hash] = [genesisText(), toldHash()];
+    bench.remove("ConfigMap", "demo-genesis");
+    const metadata = { name: "demo-genesis", namespace: "chain" };
+    await bench.createForeign("ConfigMap", { apiVersion: "v1", kind: "ConfigMap", metadata, data });
+    await bench.converge();
+    expect(bench.condition("Accepted").message).toContain("restore the genesis of the claims");
+    expect(bench.condition("DisruptionBlocked").reason).toBe("DataAtRisk");
+    expect(toldHash()).toBe(hash);
+    bench.remove("ConfigMap", "demo-genesis");
+    await bench.converge();
+    expect(genesisText()).toBe(own);
+    expect(bench.condition("Ready").status).toBe("True");
+  });
+
+  it("names the claim of a validator that had left, and does not bring the old genesis back", async () => {
+    const five = { spec: { validators: { replicas: 5 } } };
+    await applyAnew(five, claims());
+    bench.applyNetwork();
+    await bench.settle();
+    expect(bench.names("StatefulSet")).not.toContain("demo-val-4");
+    await applyAnew(
+      five,
+      claims().filter((claim) => claim !== "demo-val-4-data"),
+    );
+    expect(bench.condition("Accepted").message).toContain("the claims of val-4 hold the data");
+  });
+
+  it("names a full node that still has the data of the one before", async () => {
+    // Such a node refuses to start.
+    bench.cluster.mute.add("demo-rpc-0-0");
+    await applyAnew(
+      WITH_FULL_NODE,
+      claims().filter((claim) => claim !== "demo-rpc-0-data"),
+    );
+    expect(bench.condition("Accepted").message).toContain("the claims of rpc-0 hold the data");
+    bench.remove("PersistentVolumeClaim", "demo-rpc-0-data");
+    bench.remove("Pod", "demo-rpc-0-0");
+    bench.cluster.mute.clear();
+    await bench.converge();
+    expect(bench.condition("Ready").status).toBe("True");
+  });
+});

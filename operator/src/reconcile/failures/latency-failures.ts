@@ -1,0 +1,35 @@
+/**
+ * What the controller of `spec.latency` could not do. The network's pass tells it, because it alone writes the status.
+ * A member that restarts fails for some seconds, so a failure is told after a minute. Bound: the networks that are served.
+ */
+import type { Clock } from "../../kube/clock.ts";
+import type { Decision } from "../../plan/plan.ts";
+
+const PATIENCE_MS = 60_000;
+
+export class LatencyFailures {
+  readonly #clock: Clock;
+  readonly #failures = new Map<string, { readonly message: string; readonly sinceMs: number }>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  note(network: string, message: string): void {
+    const sinceMs = this.#failures.get(network)?.sinceMs ?? this.#clock.monotonicMs();
+    this.#failures.set(network, { message, sinceMs });
+  }
+
+  forget(network: string): void {
+    this.#failures.delete(network);
+  }
+
+  /** Every other reason against Ready comes first. */
+  told(network: string, decision: Decision): Decision {
+    const failure = this.#failures.get(network);
+    if (failure === undefined || decision.verdicts.Ready.status !== "True") return decision;
+    if (this.#clock.monotonicMs() - failure.sinceMs < PATIENCE_MS) return decision;
+    const Ready = { status: "False", reason: "LatencyNotSet", message: failure.message } as const;
+    return { ...decision, verdicts: { ...decision.verdicts, Ready } };
+  }
+}

@@ -1,0 +1,192 @@
+/**
+ * Asks the API server whether it would take what a spec leads to, before anything is made or changed for
+ * it: a dry run of the first members' objects, one after the other, ended by the first refusal. A new network
+ * must also fit into the quotas as a whole. What was taken is not asked about again. What was refused is, at the
+ * pace of attempts.ts, because a quota or a StorageClass may be mended without a change of the spec. Bound: 1,000
+ * networks.
+ */
+import { LRUCache } from "lru-cache";
+import type { Manifest } from "../../api/manifest.ts";
+import { intentHash, intentOf } from "../../desired/intent-hash.ts";
+import { templateOf } from "../../desired/member-template.ts";
+import { podOf, specimensOf } from "../../desired/specimen.ts";
+import { TerminalError } from "../../kube/controller/controller.ts";
+import { isConflict, isNotFound, KubeError } from "../../kube/errors.ts";
+import type { KubeHttp } from "../../kube/http.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import type { Facts, MemberFacts } from "../../plan/facts.ts";
+import { isUnbegun, isUnmade } from "../../plan/spec-checks.ts";
+import { refuseStranger } from "../apply.ts";
+import { driftOf, FIELD_MANAGER, hasEditor } from "../drift/drift.ts";
+import { type Attempts, isRefusal, wordsOf } from "../failures/attempts.ts";
+import { contextOf, type Gathered, type GatherParts } from "../gather/gather.ts";
+import { QuotaTrial } from "../gather/quota-trial.ts";
+import type { WatchedKind } from "../stores.ts";
+
+export interface SpecTrialOptions {
+  readonly http: Pick<KubeHttp, "get" | "list" | "tryApply" | "tryCreate">;
+  readonly attempts: Attempts;
+}
+
+const MAX_REMEMBERED = 1_000;
+/** Stands in the place of an object for the question about all members. */
+const QUOTAS = "quotas";
+
+export class SpecTrial {
+  readonly #options: SpecTrialOptions;
+  readonly #quotas: QuotaTrial;
+  /** By network: the intents that the server took last. */
+  readonly #taken = new LRUCache<string, string>({ max: MAX_REMEMBERED });
+  /** By network: the object that was asked about last. Where it was refused it comes first the next time. */
+  readonly #asked = new LRUCache<string, string>({ max: MAX_REMEMBERED });
+
+  constructor(options: SpecTrialOptions) {
+    this.#options = options;
+    this.#quotas = new QuotaTrial(options.http);
+  }
+
+  /** The server's words against the spec; undefined where it would take it, or nothing is to change. */
+  async refusalOf(
+    parts: Pick<GatherParts, "operator">,
+    gathered: Gathered,
+  ): Promise<string | undefined> {
+    const manifests = manifestsToTry(parts, gathered);
+    const { facts } = gathered;
+    const { uid, generation } = facts.network;
+    // The first members do not show all that a quota is asked for.
+    const intent = intentHash([isUnbegun(facts) ? generation : 0, ...manifests.map(intentOf)]);
+    try {
+      await this.#findNewClasses(gathered);
+      if (manifests.length === 0 || this.#taken.get(uid) === intent) return undefined;
+      const act = { what: `dry run for network ${gathered.key}`, intent };
+      await this.#options.attempts.run(act, () => this.#try(gathered, manifests));
+      // A pod that is missing is asked about until it is there: a quota fills up at any time.
+      if (manifests.length > 1) this.#taken.set(uid, intent);
+      return undefined;
+    } catch (error) {
+      if (isRefusal(error)) return wordsOf(error);
+      throw error;
+    }
+  }
+
+  /** The classes of full nodes that are added to a running network. */
+  async #findNewClasses({ key, facts }: Gathered): Promise<void> {
+    if (isUnbegun(facts)) return;
+    const names = facts.members
+      .filter(isUnmade)
+      .map(({ member }) => templateOf(facts.network.spec, member).storage.className);
+    for (const name of new Set(names.filter((each) => each !== ""))) {
+      const act = { what: `find a StorageClass for network ${key}`, intent: name };
+      await this.#options.attempts.run(act, () => this.#findClass(name));
+    }
+  }
+
+  async #try(gathered: Gathered, manifests: readonly Manifest[]): Promise<void> {
+    const { facts } = gathered;
+    const { uid } = facts.network;
+    const isReplacing = !isUnbegun(facts) && manifests.length > 1;
+    const questions: readonly Question[] = isUnbegun(facts) ? [...manifests, QUOTAS] : manifests;
+    const last = this.#asked.get(uid);
+    const isLast = (question: Question) => Number(placeOf(question) === last);
+    for (const question of questions.toSorted((a, b) => isLast(b) - isLast(a))) {
+      this.#asked.set(uid, placeOf(question));
+      if (question === QUOTAS) await this.#quotas.findRoom(facts);
+      else if (question.kind === "Pod") await this.#askForPod(question, isReplacing);
+      else if (!isEdited(gathered, question)) {
+        await this.#findClass(question.spec?.["storageClassName"]);
+        // First: what the server says of a stranger's object and ours in one would mislead.
+        await refuseStranger(this.#options.http, question);
+        await this.#ask(question);
+      }
+    }
+  }
+
+  /** A pod that takes the place of another needs no more of a quota than is used now. */
+  async #askForPod(pod: Manifest, isReplacing: boolean): Promise<void> {
+    try {
+      await this.#options.http.tryCreate(KINDS.Pod, pod);
+    } catch (error) {
+      const words = error instanceof KubeError ? error.message : "";
+      if (isReplacing && words.includes("exceeded quota")) return;
+      if (words.includes("does not support dry run")) return;
+      throw error;
+    }
+  }
+
+  /** A claim of a class that does not exist is taken, and then waits for ever. */
+  async #findClass(name: unknown): Promise<void> {
+    if (typeof name !== "string") return;
+    try {
+      await this.#options.http.get({ kind: KINDS.StorageClass, name });
+    } catch (error) {
+      // Without the right to look, the claim's own events have to tell.
+      if (error instanceof KubeError && error.code === "Forbidden") return;
+      if (!isNotFound(error)) throw error;
+      throw new TerminalError(
+        `storage.className: StorageClass ${name} does not exist; create it or name another. A group of full nodes gets another when you remove it from the spec and add it again`,
+      );
+    }
+  }
+
+  async #ask(manifest: Manifest): Promise<void> {
+    const kind = KINDS[manifest.kind as WatchedKind];
+    const options = { fieldManager: FIELD_MANAGER, force: true, attempts: 1 };
+    try {
+      await this.#options.http.tryApply(kind, manifest, options);
+    } catch (error) {
+      // Neither says anything about the object: the second comes of a webhook that knows no dry run.
+      if (isConflict(error)) return;
+      if (error instanceof KubeError && error.message.includes("does not support dry run")) return;
+      throw error;
+    }
+  }
+}
+
+type Question = Manifest | typeof QUOTAS;
+
+/** A dry run of a StatefulSet that somebody has edited may fail on what they added. That says nothing of the spec. */
+function isEdited({ live }: Gathered, manifest: Manifest): boolean {
+  const statefulSet = live.statefulSets.get(manifest.metadata.name);
+  if (manifest.kind !== "StatefulSet" || statefulSet === undefined) return false;
+  return hasEditor(driftOf(manifest, statefulSet));
+}
+
+const placeOf = (question: Question): string =>
+  question === QUOTAS ? question : `${question.kind} ${question.metadata.name}`;
+
+/**
+ * What is about to be made or changed: all of a first member, or the first workload that differs. Else the pod
+ * that a workload should have and has not: the server's words say why.
+ */
+function manifestsToTry(
+  parts: Pick<GatherParts, "operator">,
+  gathered: Gathered,
+): readonly Manifest[] {
+  const { facts, workloads } = gathered;
+  if (isUnbegun(facts)) {
+    const members = facts.members.map(({ member }) => member);
+    return specimensOf(contextOf(parts, gathered), members);
+  }
+  // No pod is made, so no rule about pods may keep the members from stopping.
+  if (facts.network.spec.suspend) return [];
+  const workloadOf = (subject: MemberFacts | undefined) =>
+    workloads.get(subject?.member.name ?? "");
+  const next = workloadOf(
+    facts.members.find(
+      ({ wanted, workload }) => wanted !== undefined && wanted.intent !== workload?.intent,
+    ),
+  );
+  if (next !== undefined) return [next.statefulSet, podOf(next.statefulSet)];
+  const podless = workloadOf(facts.members.find((each) => isPodless(facts, each)));
+  return podless === undefined ? [] : [podOf(podless.statefulSet)];
+}
+
+/** A StatefulSet has its next pod within a second or two. */
+const PODLESS_MS = 10_000;
+
+/** Whether the member has a StatefulSet, and has had no pod for longer than a new one takes. */
+export function isPodless({ nowMs }: Facts, { pod, workload, node }: MemberFacts): boolean {
+  if (pod !== undefined || workload?.observed !== true) return false;
+  const ready = node?.status.conditions?.find(({ type }) => type === "Ready");
+  return ready?.reason === "NoPod" && nowMs - Date.parse(ready.lastTransitionTime) >= PODLESS_MS;
+}
