@@ -13,12 +13,19 @@ interface Question {
 }
 
 const CONVICTED_AT = 4;
+const REWARDED_AT = 7;
+const parameters = { ...sampleGenesis().parameters, slotReward: 700n };
+const genesis = { ...sampleGenesis(), parameters };
 
 /** What a member at this height answers; undefined for a block that it does not have. */
-function answerTo({ method, params: [height = 0] }: Question, head: number): unknown {
-  const coins = { satoshi: "0" };
+function answerTo(
+  { method, params: [height = 0] }: Question,
+  head: number,
+  reward: bigint,
+): unknown {
+  const supply = { satoshi: head < REWARDED_AT ? "0" : String(reward) };
   if (method === "getblockchaininfo")
-    return { blocks: head, stateroot: `root ${head}`, supply: coins, feePot: coins };
+    return { blocks: head, stateroot: `root ${head}`, supply, feePot: { satoshi: "0" } };
   const bond = { satoshi: head < CONVICTED_AT ? "1000" : "950" };
   if (method === "getvalidators") return { height: head, members: [{ publicKey: "liar", bond }] };
   if (height > head) return undefined;
@@ -27,6 +34,10 @@ function answerTo({ method, params: [height = 0] }: Question, head: number): unk
   if (method === "getcommit") return { height, round: 0, blockhash, validators: 4, signers: [] };
   return {
     height,
+    // Block 2 begins a slot, too, but nobody has earned anything yet.
+    timeMs:
+      genesis.timeMs +
+      parameters.rewardSlotMs * (Number(height >= 2) + Number(height >= REWARDED_AT)),
     stateroot: `root ${height}`,
     tx: [`tx ${height}`],
     evidence: height === CONVICTED_AT ? [{ publicKey: "liar" }] : [],
@@ -42,12 +53,12 @@ afterEach(() => {
 });
 
 /** The RPC of a member at this height. */
-async function rpcAt(head: number): Promise<string> {
+async function rpcAt(head: number, reward = parameters.slotReward): Promise<string> {
   const server = createServer((request, response) => {
     json(request).then(
       (questions) => {
         const answers = (questions as readonly Question[]).map((question) => {
-          const result = answerTo(question, head);
+          const result = answerTo(question, head, reward);
           return { id: question.id, ...(result === undefined ? { error: {} } : { result }) };
         });
         response.end(JSON.stringify(answers));
@@ -63,10 +74,7 @@ async function rpcAt(head: number): Promise<string> {
 it("reads the blocks of a member that has them all, although the first one is behind", async () => {
   const urls = [await rpcAt(3), await rpcAt(5), await rpcAt(4)];
   const places = twinMembers(3).map((member, place) => ({ member, url: urls[place] ?? "" }));
-  const { contents, members } = await new ChainReader(sampleGenesis(), twinMembers(3)).read(
-    places,
-    1,
-  );
+  const { contents, members } = await new ChainReader(genesis, twinMembers(3)).read(places, 1);
   expect(contents.map(({ txids }) => txids)).toEqual([["tx 2"], ["tx 3"], ["tx 4"], ["tx 5"]]);
   expect(members.map(({ state }) => state.height)).toEqual([3, 5, 4]);
 });
@@ -74,8 +82,20 @@ it("reads the blocks of a member that has them all, although the first one is be
 it("counts what a conviction has burned, for the members that have its block", async () => {
   const urls = [await rpcAt(3), await rpcAt(5)];
   const places = twinMembers(2).map((member, place) => ({ member, url: urls[place] ?? "" }));
-  const reader = new ChainReader(sampleGenesis(), twinMembers(2));
+  const reader = new ChainReader(genesis, twinMembers(2));
   await reader.startFrom(await rpcAt(1));
   const { members, startCoins } = await reader.read(places, 1);
   expect([startCoins, ...members.map(({ state }) => state.coins)]).toEqual([1000n, 1000n, 1000n]);
 });
+
+it.each([1, 6, 7, 8])(
+  "allows one reward for a new slot and no satoshi more, from height %i",
+  async (from) => {
+    const urls = [await rpcAt(6), await rpcAt(8), await rpcAt(8, parameters.slotReward + 1n)];
+    const places = twinMembers(3).map((member, place) => ({ member, url: urls[place] ?? "" }));
+    const reader = new ChainReader(genesis, twinMembers(3));
+    await reader.startFrom(await rpcAt(from));
+    const { members, startCoins } = await reader.read(places, from);
+    expect(members.map(({ state }) => state.coins - startCoins)).toEqual([0n, 0n, 1n]);
+  },
+);

@@ -30,10 +30,17 @@ type Commit = z.output<typeof Commit>;
 
 const Block = z.object({
   height: z.int(),
+  timeMs: z.int(),
   stateroot: z.string(),
   tx: z.array(z.string()),
   evidence: z.array(z.object({ publicKey: z.string() })),
 });
+type Block = z.output<typeof Block>;
+
+/** A reward is shared by the signatures in earlier blocks, and the first of those are in block 2. */
+const FIRST_PAYING_HEIGHT = 3;
+/** For a member that is behind, the rewards of so many blocks before the run are looked up. */
+const MAX_LAG_BLOCKS = 1_000;
 
 const Satoshi = z.object({ satoshi: z.string().transform((text) => BigInt(text)) });
 const Info = z.object({ blocks: z.int(), stateroot: z.string(), supply: Satoshi, feePot: Satoshi });
@@ -57,9 +64,17 @@ export interface MemberUrl {
 const heights = (method: string, from: number, to: number): readonly Question[] =>
   Array.from({ length: Math.max(0, to - from + 1) }, (_, n) => ({ method, params: [from + n] }));
 
+const contentOf = ({ height, stateroot, tx, evidence }: Block): BlockContent => ({
+  height,
+  stateRoot: stateroot,
+  txids: tx,
+  convicted: evidence.map(({ publicKey }) => publicKey),
+});
+
 export class ChainReader {
   /** The coins when the run began, and the bonds among them. */
-  #start: Pick<State, "coins" | "bonds">;
+  #start: Pick<State, "height" | "coins" | "bonds">;
+  readonly #genesis: Genesis;
   readonly #genesisHash: Uint8Array;
   readonly #validators: ReadonlySet<string>;
   /** Members hold mostly the same signatures. */
@@ -68,12 +83,13 @@ export class ChainReader {
   /** @param validators who vote during the run. */
   constructor(genesis: Genesis, validators: readonly Member[]) {
     const coins = genesis.allocations.reduce((sum, { amount }) => sum + amount, 0n);
-    this.#start = { coins, bonds: new Map() };
+    this.#start = { height: 0, coins, bonds: new Map() };
+    this.#genesis = genesis;
     this.#genesisHash = genesisHashOf(genesis);
     this.#validators = new Set(validators.map(({ publicKey }) => publicKey));
   }
 
-  /** For a chain with a past: convictions may have burned some of the genesis's coins. */
+  /** For a chain with a past: rewards have added to the genesis's coins, and convictions have burned some. */
   async startFrom(url: string): Promise<void> {
     this.#start = await this.#state(url);
   }
@@ -88,13 +104,34 @@ export class ChainReader {
     // A member that is behind does not have all of them.
     const whole = answering.find(({ state }) => state.height === last);
     const source = members.find(({ member }) => member === whole?.member);
-    const contents =
-      source === undefined ? [] : await this.#contents(source.url, aboveHeight + 1, last);
-    const counted = answering.map(({ state, ...facts }) => ({
-      ...facts,
-      state: { ...state, coins: state.coins + this.#burned(contents, state.height) },
-    }));
+    const begin = Math.min(this.#start.height, aboveHeight);
+    const lowest = Math.min(begin, ...answering.map(({ state }) => state.height));
+    const first = Math.max(1, lowest, begin - MAX_LAG_BLOCKS);
+    const blocks =
+      source === undefined ? [] : await askAll(source.url, heights("getblock", first, last), Block);
+    const contents = blocks.filter(({ height }) => height > aboveHeight).map(contentOf);
+    const counted = answering.map(({ state, ...facts }) => {
+      const minted = this.#minted(blocks, state.height) - this.#minted(blocks, this.#start.height);
+      const coins = state.coins + this.#burned(contents, state.height) - minted;
+      return { ...facts, state: { ...state, coins } };
+    });
     return { contents, members: counted, startCoins: this.#start.coins };
+  }
+
+  /** The rewards that the genesis allows these blocks, up to a height: one for each block that begins a slot. */
+  #minted(blocks: readonly Block[], upTo: number): bigint {
+    const { timeMs, parameters } = this.#genesis;
+    const slots = blocks.map((block) =>
+      Math.floor((block.timeMs - timeMs) / parameters.rewardSlotMs),
+    );
+    const paying = blocks.filter(
+      ({ height }, place) =>
+        place > 0 &&
+        height >= FIRST_PAYING_HEIGHT &&
+        height <= upTo &&
+        slots[place] !== slots[place - 1],
+    );
+    return BigInt(paying.length) * parameters.slotReward;
   }
 
   /** By the convictions of the run, up to a height. */
@@ -136,16 +173,6 @@ export class ChainReader {
       );
       return { height: info.blocks, stateRoot: info.stateroot, coins, bonds };
     }
-  }
-
-  async #contents(url: string, from: number, to: number): Promise<readonly BlockContent[]> {
-    const blocks = await askAll(url, heights("getblock", from, to), Block);
-    return blocks.map(({ height, stateroot, tx, evidence }) => ({
-      height,
-      stateRoot: stateroot,
-      txids: tx,
-      convicted: evidence.map(({ publicKey }) => publicKey),
-    }));
   }
 
   /** Every member has one vote. */

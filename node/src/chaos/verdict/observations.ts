@@ -25,7 +25,7 @@ export interface BlockFact {
 export interface StateFact {
   readonly height: number;
   readonly stateRoot: string;
-  /** Satoshi of all unspent outputs, fees and bonds, and what convictions have burned during the run. */
+  /** Satoshi of all unspent outputs, fees and bonds, as if the run had burned no bond and minted no reward. */
   readonly coins: bigint;
 }
 
