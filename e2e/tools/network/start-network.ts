@@ -132,9 +132,9 @@ function waysOut({ helmPath, kubeconfigPath, context }: Cluster, name: string): 
   const flags = `--kubeconfig ${kubeconfigPath} --kube-context ${context} -n ${OPERATOR_NAMESPACE}`;
   return [
     "To remove the network, its data and keys, and the operator, which serves all namespaces (its CRDs stay):",
-    `  k delete tcn ${name}`,
+    `  k delete tcx --all; k delete tcn ${name}`,
     `  k delete pvc,configmap,secret -l timecoin.dev/network=${name}`,
-    `  k delete secret ${name}-faucet`,
+    `  k delete secret/${name}-faucet networkpolicy/api-server-proxy`,
     `  ${helmPath} ${flags} uninstall timecoin-operator timecoin-crds`,
   ];
 }
