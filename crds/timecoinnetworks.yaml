@@ -381,14 +381,17 @@ spec:
                       description: The keys of the members. The operator makes each once and never again
                       x-kubernetes-validations:
                         - rule: self == oldSelf
-                          message: "keys must stay as it is: the operator never rewrites a key Secret"
+                          message: keys.deletionPolicy cannot change, because the operator never writes to a key Secret. To
+                            keep the keys, delete the network with --cascade=orphan and apply it
+                            again with Retain
                       default:
                         deletionPolicy: Retain
                       type: object
                       properties:
                         deletionPolicy:
                           default: Retain
-                          description: What happens to the key Secrets when the network is deleted
+                          description: What happens to the key Secrets when the network is deleted. Keys that it has taken
+                            over from an earlier network always stay
                           type: string
                           enum:
                             - Retain
@@ -2611,7 +2614,8 @@ spec:
                     'Delete'
                   message: "claims cannot be kept without the keys that they belong to: set
                     template.storage.deletionPolicy to Delete, or validators.keys.deletionPolicy to
-                    Retain"
+                    Retain. To change the latter, delete the network with --cascade=orphan and apply
+                    it again"
             status:
               type: object
               properties:

@@ -80,4 +80,32 @@ describe("deleting a network", () => {
     }
     expect(await keysOfMembers()).toEqual(publicKeys);
   });
+
+  it("keeps a network that was made with Delete, in the way that the refusal names", async () => {
+    const { kube, product } = fixture();
+    const doomed = new NetworkHandle(kube, "doomed");
+    const withPolicy = (deletionPolicy: string) =>
+      smallNetwork("doomed", product, {
+        validators: { replicas: 1, allowNoFaultTolerance: true, keys: { deletionPolicy } },
+        template: {
+          resources: { requests: { cpu: "50m", memory: "96Mi" } },
+          storage: { deletionPolicy },
+        },
+      });
+    const parts = async () => {
+      const all = await kube.list("secrets,pvc,configmaps", "timecoin.dev/network=doomed");
+      return all.map(({ metadata }) => metadata.deletionTimestamp ?? metadata.uid);
+    };
+    await network().delete();
+    await kube.apply(withPolicy("Delete"));
+    await doomed.waitForCondition("Ready", "True", WAIT_MS);
+    const [before, lives] = [await parts(), await doomed.lives()];
+    await expect(kube.apply(withPolicy("Retain"))).rejects.toThrow();
+    await kube.run(["delete", "tcn", "doomed", "--cascade=orphan"], { timeoutMs: WAIT_MS });
+    await kube.apply(withPolicy("Retain"));
+    await doomed.waitForCondition("Ready", "True", WAIT_MS);
+    expect(await doomed.lives()).toEqual(lives);
+    await doomed.delete();
+    expect(await parts()).toEqual(before);
+  });
 });

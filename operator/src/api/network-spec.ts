@@ -167,14 +167,17 @@ const ValidatorsSchema = z
         deletionPolicy: z
           .enum(["Retain", "Delete"])
           .default("Retain")
-          .describe("What happens to the key Secrets when the network is deleted"),
+          .describe(
+            "What happens to the key Secrets when the network is deleted. Keys that it has taken over from an earlier network always stay",
+          ),
       })
       .prefault({})
       .describe("The keys of the members. The operator makes each once and never again")
       .meta(
         rules({
           rule: "self == oldSelf",
-          message: "keys must stay as it is: the operator never rewrites a key Secret",
+          message:
+            "keys.deletionPolicy cannot change, because the operator never writes to a key Secret. To keep the keys, delete the network with --cascade=orphan and apply it again with Retain",
         }),
       ),
   })
@@ -257,7 +260,7 @@ export const NetworkSpecSchema = z
     rules({
       rule: "self.validators.keys.deletionPolicy == 'Retain' || self.template.storage.deletionPolicy == 'Delete'",
       message:
-        "claims cannot be kept without the keys that they belong to: set template.storage.deletionPolicy to Delete, or validators.keys.deletionPolicy to Retain",
+        "claims cannot be kept without the keys that they belong to: set template.storage.deletionPolicy to Delete, or validators.keys.deletionPolicy to Retain. To change the latter, delete the network with --cascade=orphan and apply it again",
     }),
   );
 

@@ -30,7 +30,7 @@ export const KUBE_ERRORS = {
   ),
   Forbidden: final(
     "The operator may not do this.",
-    "Raise the quota, where the message names one. Else compare the operator's Role with the one in the chart of its own version.",
+    "Raise the quota, where the message names one. Where a volume cannot be resized, set storage.size back. Else compare the operator's Role with the one in the chart of its own version.",
   ),
   NotFound: final(
     "The object does not exist, or its CRD does not.",

@@ -23,7 +23,8 @@ const refused = (reason: Verdict["reason"], message: string): Verdict => ({
   message,
 });
 
-const BEGIN_ANEW = "To begin a new chain, delete the network and its claims, and apply it again";
+const BEGIN_ANEW =
+  "To begin a new chain, delete the network and all of its claims, those of full nodes and of former validators too, and apply it again";
 
 const names = (list: readonly { readonly member: { readonly name: string } }[]) =>
   list.map(({ member }) => member.name).join(", ");
@@ -47,6 +48,13 @@ function genesisThere(facts: Facts): Verdict | undefined {
     return refused(
       "GenesisMismatch",
       `the claims of ${names(holders)} hold the data of chain ${hash}, and ConfigMap ${name} with its genesis is gone: restore it. ${BEGIN_ANEW}`,
+    );
+  }
+  const { claimWithData } = facts.genesis;
+  if (claimWithData !== undefined) {
+    return refused(
+      "GenesisMismatch",
+      `claim ${claimWithData} of a former member holds the data of a chain, and ConfigMap ${name} with its genesis is gone: restore it. ${BEGIN_ANEW}`,
     );
   }
   const orphans = orphanedWorkloads(facts);
@@ -88,13 +96,16 @@ function keysThere(facts: Facts): Verdict | undefined {
   return undefined;
 }
 
-function keysOfGenesis({ genesis, members }: Facts): Verdict | undefined {
+function keysOfGenesis({ genesis, members, network }: Facts): Verdict | undefined {
   if (genesis.state !== "Present") return undefined;
   for (const { member, identity } of members.filter(isValidator)) {
     if (identity.state !== "Present") continue;
     const entry = genesis.genesis.roster.validators.find(({ name }) => name === member.name);
     if (entry?.publicKey === identity.identity.publicKey) continue;
-    return refused("GenesisMismatch", `${member.name} holds another key than the genesis names`);
+    return refused(
+      "GenesisMismatch",
+      `${member.name} holds another key than the genesis names: restore Secret ${keysName(network.name, member.name)}, as docs/operations/recovery.md says`,
+    );
   }
   return undefined;
 }

@@ -3,9 +3,9 @@
  * validators that join later are made in reconcile/scaling/roster-steps.ts).
  * Every validator's claim is made before the genesis, so once there is a genesis a missing claim is a
  * lost one and no empty one takes its place. A genesis is replaced only for a network that was applied anew and finds
- * no claim of a validator: then nobody holds a vote of the old chain, and a fresh nonce makes sure that the
- * old votes prove nothing in the new one. A sign state is begun only on the claim that the genesis names,
- * and only until it has been seen to be there (docs/adr/0015).
+ * no claim of a validator and no data of the chain: then nobody holds a vote of the old chain, and a fresh nonce
+ * makes sure that the old votes prove nothing in the new one. A sign state is begun only on the claim that the genesis
+ * names, and only until it has been seen to be there (docs/adr/0015).
  */
 import type { GenesisFacts } from "../desired/context.ts";
 import type { Member } from "../desired/names.ts";
@@ -37,16 +37,19 @@ export function lostMembers(facts: Facts): readonly MemberFacts[] {
 
 /**
  * Members whose claims hold the data of a chain, where its genesis is missing. A claim on which no sign state
- * was ever begun is an empty one: it waits for a first genesis.
+ * was ever begun is an empty one: it waits for a first genesis. Full nodes count where no validator has data.
  */
 export function claimsWithoutGenesis(facts: Facts): readonly MemberFacts[] {
   if (facts.genesis.state !== "Missing") return [];
-  return facts.members.filter(isValidator).filter(({ claim }) => (claim?.signsFor ?? "") !== "");
+  const holders = facts.members.filter(({ claim }) => (claim?.signsFor ?? "") !== "");
+  return holders.some(isValidator) ? holders.filter(isValidator) : holders;
 }
 
 /** Whether a genesis existed and is lost: its data is there, or members that ran from it. */
 export const hasLostGenesis = (facts: Facts): boolean =>
-  claimsWithoutGenesis(facts).length > 0 || orphanedWorkloads(facts).length > 0;
+  claimsWithoutGenesis(facts).length > 0 ||
+  orphanedWorkloads(facts).length > 0 ||
+  (facts.genesis.state === "Missing" && facts.genesis.claimWithData !== undefined);
 
 /**
  * Whether the claims may be another chain's: this network has never had a genesis, and theirs is lost or does not fit
@@ -146,10 +149,13 @@ export function claimsToMark(facts: Facts): readonly MemberFacts[] {
 }
 
 /**
- * Whether a network that was applied anew finds no claim of a validator. A network that has had such a claim has
- * `status.chain`, and waits for its claims. Example: a single validator has no claim while somebody moves its volume.
+ * Whether a network that was applied anew finds no claim of a validator, and no other claim with data of its chain.
+ * A network that has had such a claim has `status.chain`, and waits for its claims. Example: a single validator has no
+ * claim while somebody moves its volume.
  */
-export function hasEnded({ members, network }: Facts): boolean {
+export function hasEnded({ genesis, members, network }: Facts): boolean {
   if (network.status.chain !== undefined) return false;
+  // The claim of a full node may be the last copy of the chain, and it is of no use without the genesis.
+  if (genesis.state === "Present" && genesis.hasData === true) return false;
   return members.filter(isValidator).every(({ claim }) => claim === undefined);
 }

@@ -13,7 +13,13 @@ import type { Member } from "../desired/names.ts";
 
 /** A key Secret: there, absent, there but unusable, or not readable just now. */
 export type IdentityFacts =
-  | { readonly state: "Present"; readonly identity: Identity; readonly deleting?: boolean }
+  | {
+      readonly state: "Present";
+      readonly identity: Identity;
+      readonly deleting?: boolean;
+      /** When the Secret was made, in RFC 3339. */
+      readonly createdAt?: string | undefined;
+    }
   | { readonly state: "Missing" }
   | { readonly state: "Damaged"; readonly reason: string }
   | { readonly state: "Unknown" };
@@ -30,6 +36,8 @@ export interface WorkloadFacts {
   readonly intent: string;
   /** The StatefulSet controller has seen the latest spec: a new pod will be made from it. */
   readonly observed: boolean;
+  /** What others have added to its pod template, e.g. "kubectl-patch has written nodeSelector". The operator leaves it. */
+  readonly additions?: string;
 }
 
 export interface PodFacts {
@@ -41,7 +49,7 @@ export interface PodFacts {
   readonly deleting: boolean;
   /** The node's container runs. A pod that waits for an image, a claim or its next crash does not. */
   readonly running: boolean;
-  /** "" where it was made from a template that somebody had changed, or was changed itself. */
+  /** "" where it or the template that it was made from was edited, or where it crashes and predates its key or genesis. */
   readonly templateHash: string;
   readonly nodeName: string;
   /** Why it waits, e.g. ImagePullBackOff; "" while it runs. */
@@ -144,9 +152,20 @@ export interface MemberFacts {
 
 /** The genesis ConfigMap: absent, there, or there and unusable. */
 export type GenesisState =
-  /** `remembered`: hash of the genesis that this operator saw last and can put back. */
-  | { readonly state: "Missing"; readonly remembered?: string }
-  | { readonly state: "Present"; readonly genesis: GenesisFacts; readonly deleting?: boolean }
+  | {
+      readonly state: "Missing";
+      /** Hash of the genesis that this operator saw last and can put back. */
+      readonly remembered?: string;
+      /** The name of a claim that holds data of some chain: a member's, or one that a former member has left. */
+      readonly claimWithData?: string | undefined;
+    }
+  | {
+      readonly state: "Present";
+      readonly genesis: GenesisFacts;
+      readonly deleting?: boolean;
+      /** Some claim holds data of this chain: a member's, or one that a former member has left. */
+      readonly hasData?: boolean;
+    }
   | { readonly state: "Invalid"; readonly uid: string; readonly reason: string };
 
 export interface Facts {

@@ -3,6 +3,7 @@
  * reported.
  * The network is not Ready beside one of these. Called by plan.ts.
  */
+import { isAtRisk } from "./at-risk.ts";
 import {
   type Facts,
   isStopped,
@@ -31,7 +32,7 @@ export function failures(facts: Facts, health: Health): readonly string[] {
         failsStill(facts, health, member) ||
         cannotJoin(facts, health, member),
     )
-    .map(whatFails);
+    .map((member) => whatFails(facts, member));
 }
 
 /** Once a failure is told, a new pod or container gets no new half minute: it must do its work first. */
@@ -102,7 +103,19 @@ function failingSinceMs(facts: Facts, { signing }: Health, subject: MemberFacts)
   return turnedAtMs ?? toldAtMs;
 }
 
-function whatFails({ member, pod }: MemberFacts): string {
+/** Whether its pod will not run by itself: it has no node, no image, or it crashes. */
+export const isStuck = ({ pod }: MemberFacts): boolean =>
+  pod?.deleting === false && !pod.running && pod.waiting !== "" && !PREPARING.has(pod.waiting);
+
+/** What is wrong with the member, and whose edit may be the cause. */
+export function whatFails(facts: Facts, subject: MemberFacts): string {
+  const additions = subject.workload?.additions;
+  // Its pod would go with the StatefulSet, and with the pod the data that is at risk.
+  if (additions === undefined || isAtRisk(facts, subject)) return symptomOf(subject);
+  return `${symptomOf(subject)}, and ${additions} in the pod template of its StatefulSet. If that is the cause, delete the StatefulSet: the operator makes it again`;
+}
+
+function symptomOf({ member, pod }: MemberFacts): string {
   if (pod === undefined) return `${member.name} has no pod`;
   if (pod.ready) return `${member.name} serves and does not sign`;
   if (pod.halted) return `${member.name} has ended for good`;

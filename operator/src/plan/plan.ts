@@ -10,7 +10,7 @@ import type { ExperimentPermit } from "../api/network-chaos.ts";
 import type { Disruption } from "../api/network-status.ts";
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import { imageName } from "../desired/member-image.ts";
-import { riskVerdict } from "./at-risk.ts";
+import { isAtRisk, riskVerdict } from "./at-risk.ts";
 import { budgetFigures } from "./budget.ts";
 import { acceptedVerdict } from "./checks.ts";
 import {
@@ -22,7 +22,7 @@ import {
 } from "./custody.ts";
 import { budgetUnder, experimentInTheWay, planExperiment } from "./experiments.ts";
 import { type Facts, isStopped, isVoter, type MemberFacts } from "./facts.ts";
-import { failures } from "./failing.ts";
+import { failures, isStuck, whatFails } from "./failing.ts";
 import {
   faultTolerantVerdict,
   type Health,
@@ -224,14 +224,20 @@ function progressingVerdict(
     };
   }
   if (missing.length > 0) {
-    const message = `${missing.length} of ${facts.members.length} members are not ready yet`;
+    const count = `${missing.length} of ${facts.members.length} members are not ready yet`;
+    const stuck = missing.find(isStuck);
+    const message = stuck === undefined ? count : `${count}; ${whatFails(facts, stuck)}`;
     return { status: "True", reason: "Creating", message };
   }
   if (progress !== undefined) return { status: "True", reason: "Scaling", message: progress };
-  return { status: "False", reason: "Complete", message: completeText(facts, outdated) };
+  return { status: "False", reason: "Complete", message: completeText(facts) };
 }
 
-function completeText({ network: { spec }, members }: Facts, outdated: number): string {
+function completeText(facts: Facts): string {
+  const {
+    network: { spec },
+    members,
+  } = facts;
   const fences = spec.validators.members
     .filter((each) => isFenced(spec, each))
     .map(({ name }) => {
@@ -239,11 +245,16 @@ function completeText({ network: { spec }, members }: Facts, outdated: number): 
       if (subject === undefined) return `${name} is no member, so its fence does nothing`;
       return `${name} ${subject.pod?.running === true ? "waits for its fence" : "is fenced"}`;
     });
-  const pods =
-    outdated === 0
-      ? "all members run the current spec"
-      : `${outdated} members wait until you delete their pods`;
-  return [pods, ...fences].join("; ");
+  return [outdatedText(facts), ...fences].join("; ");
+}
+
+/** Where no validator can be spared, the user replaces the pods. Nobody is told to delete one that has the last copy of data. */
+function outdatedText(facts: Facts): string {
+  const outdated = outdatedMembers(facts);
+  if (outdated.length === 0) return "all members run the current spec";
+  return outdated.some((member) => isAtRisk(facts, member))
+    ? `${outdated.length} members do not run the current spec; save the data that DisruptionBlocked names first`
+    : `${outdated.length} members wait until you delete their pods`;
 }
 
 function upgradeBesideExperiment(facts: Facts): UpgradeDecision {

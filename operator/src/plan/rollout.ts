@@ -139,7 +139,8 @@ function withPermit(facts: Facts, step: Step & { readonly permit: Disruption }):
 export const STARTING: ReadonlySet<string> = new Set(["", "ContainerCreating", "PodInitializing"]);
 
 function whyNotBack(facts: Facts, permit: Disruption, pod: MemberFacts["pod"]): Verdict {
-  const waiting = pod?.waiting ?? "";
+  // The pod that is going has ended with "Completed", which is no fault.
+  const waiting = pod?.deleting === false ? pod.waiting : "";
   const rest = "; no other member is touched before";
   if (!STARTING.has(waiting)) {
     return waits("MemberNotStarting", `${permit.member} cannot start (${waiting})${rest}`);

@@ -11,7 +11,7 @@ import { isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { isAtRisk } from "../plan/at-risk.ts";
-import { mayHaveForeignClaims } from "../plan/custody.ts";
+import { lostMembers, mayHaveForeignClaims } from "../plan/custody.ts";
 import { isVoter } from "../plan/facts.ts";
 import { wouldLoseClaim } from "./evict.ts";
 import type { Gathered } from "./gather/gather.ts";
@@ -73,7 +73,8 @@ function isLeftOver(
 
 function mayGo({ facts, live }: Gathered, kind: WatchedKind, child: KubeObject): boolean {
   if (kind !== "PersistentVolumeClaim") return true;
-  if (mayHaveForeignClaims(facts)) return false;
+  // While validators lack their claims, that of a full node may be the last copy of the chain.
+  if (mayHaveForeignClaims(facts) || lostMembers(facts).length > 0) return false;
   const { network } = facts;
   if (network.spec.template.storage.deletionPolicy !== "Delete") return false;
   const member = child.metadata.labels?.[MEMBER_LABEL] ?? "";
@@ -96,6 +97,6 @@ async function remove(
     if (isNotFound(error)) return;
     throw error;
   }
-  const note = `removed ${kind} ${name}: the spec no longer names it`;
+  const note = `removed ${kind} ${name}: the network needs it no more`;
   events.record({ regarding: object, type: "Normal", reason: "Removed", action: "Prune", note });
 }

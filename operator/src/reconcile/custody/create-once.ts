@@ -25,7 +25,7 @@ import type { Decision } from "../../plan/plan.ts";
 import { eachLimited } from "../each-limited.ts";
 import { loadAddress } from "../experiments.ts";
 import { contextOf, type Gathered } from "../gather/gather.ts";
-import { runsAnything } from "../gather/read.ts";
+import { claimFactsOf, runsAnything } from "../gather/read.ts";
 import type { NetworkObject, ReconcileParts } from "../parts.ts";
 import { readIfThere } from "../read-if-there.ts";
 import { makeTreasury, openTreasury } from "../scaling/treasury.ts";
@@ -152,7 +152,7 @@ async function removeGenesis(
   object: NetworkObject,
 ): Promise<void> {
   const { network, genesis } = gathered.facts;
-  if (genesis.state !== "Present" || (await anythingLeft(parts, gathered))) return;
+  if (genesis.state !== "Present" || (await anythingLeft(parts, gathered, genesis.genesis))) return;
   const { namespace } = network;
   for (const { member } of gathered.facts.members.filter(isValidator)) {
     const name = workloadName(network.name, member.name);
@@ -164,7 +164,7 @@ async function removeGenesis(
   }
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(network.name) };
   await ignoreMissing(parts.http.delete(ref, { uid: genesis.genesis.uid }));
-  // Else the retained claim of a validator that has left would bring it back.
+  // Else an old claim that somebody restores would bring it back.
   parts.genesisReader.forget(network);
   parts.events.record({
     regarding: object,
@@ -176,13 +176,20 @@ async function removeGenesis(
 }
 
 /** By name: an object that has lost its label is there all the same. */
-async function anythingLeft({ http }: ReconcileParts, { facts }: Gathered): Promise<boolean> {
+async function anythingLeft(
+  { http }: ReconcileParts,
+  { facts }: Gathered,
+  { hash }: GenesisFacts,
+): Promise<boolean> {
   const { name: network, namespace } = facts.network;
   let isLeft = false;
-  await eachLimited(facts.members.filter(isValidator), PARALLEL, async ({ member }) => {
+  await eachLimited(facts.members, PARALLEL, async ({ member }) => {
     const claim = { kind: KINDS.PersistentVolumeClaim, name: claimName(network, member.name) };
     const pod = { kind: KINDS.Pod, name: podName(network, member.name) };
-    if ((await readIfThere(http, { ...claim, namespace })) !== undefined) isLeft = true;
+    const kept = await readIfThere(http, { ...claim, namespace });
+    if (kept !== undefined && claimFactsOf(kept).signsFor === hash) isLeft = true;
+    if (member.role !== "Validator") return;
+    if (kept !== undefined) isLeft = true;
     const found = await readIfThere(http, { ...pod, namespace });
     if (found !== undefined && runsAnything(found)) isLeft = true;
   });

@@ -88,7 +88,13 @@ export class KeyCustody {
     if (!loaded.ok) return { state: "Damaged", reason: loaded.reason };
     wipe(loaded.seeds);
     const { identity, deleting } = loaded;
-    const facts = { state: "Present", identity, ...(deleting ? { deleting } : {}) } as const;
+    const createdAt = secret.metadata.creationTimestamp;
+    const facts = {
+      state: "Present",
+      identity,
+      createdAt,
+      ...(deleting ? { deleting } : {}),
+    } as const;
     this.#remembered.set(key, { facts, readMs: nowMs, version });
     return facts;
   }

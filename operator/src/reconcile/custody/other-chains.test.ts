@@ -77,31 +77,63 @@ describe("a chain that is begun anew with the same keys", () => {
     expect(bench.condition("Ready").status).toBe("True");
   });
 
-  it("names the claim of a validator that had left, and does not bring the old genesis back", async () => {
-    const five = { spec: { validators: { replicas: 5 } } };
-    await applyAnew(five, claims());
-    bench.applyNetwork();
-    await bench.settle();
-    expect(bench.names("StatefulSet")).not.toContain("demo-val-4");
-    await applyAnew(
-      five,
-      claims().filter((claim) => claim !== "demo-val-4-data"),
-    );
-    expect(bench.condition("Accepted").message).toContain("the claims of val-4 hold the data");
-  });
-
-  it("names a full node that still has the data of the one before", async () => {
+  it("names a full node whose old claim somebody has put back", async () => {
+    const annotations = { "timecoin.dev/signs-for": String(toldHash()) };
+    await applyAnew(WITH_FULL_NODE, claims());
     // Such a node refuses to start.
     bench.cluster.mute.add("demo-rpc-0-0");
-    await applyAnew(
-      WITH_FULL_NODE,
-      claims().filter((claim) => claim !== "demo-rpc-0-data"),
-    );
+    bench.remove("Pod", "demo-rpc-0-0");
+    await bench.patchForeign("PersistentVolumeClaim", "demo-rpc-0-data", {
+      metadata: { annotations },
+    });
+    await bench.converge();
     expect(bench.condition("Accepted").message).toContain("the claims of rpc-0 hold the data");
     bench.remove("PersistentVolumeClaim", "demo-rpc-0-data");
     bench.remove("Pod", "demo-rpc-0-0");
     bench.cluster.mute.clear();
     await bench.converge();
     expect(bench.condition("Ready").status).toBe("True");
+  });
+});
+
+describe("a network that is applied again keeps its genesis for the last claim with its data", () => {
+  async function keepsGenesisFor(last: string, fields: NetworkFields): Promise<void> {
+    const genesis = genesisText();
+    await applyAnew(
+      fields,
+      claims().filter((claim) => claim !== last),
+    );
+    expect(genesisText()).toBe(genesis);
+    expect(bench.condition("Accepted").reason).toBe("StateLost");
+    const before = claims();
+    bench.remove("ConfigMap", "demo-genesis");
+    bench.restart();
+    await bench.converge();
+    expect(bench.condition("Accepted").reason).toBe("GenesisMismatch");
+    expect([genesisText(), claims()]).toEqual(["", before]);
+    // The way out that the condition names.
+    await applyAnew(fields, claims());
+    expect(genesisText()).not.toBe(genesis);
+    expect(bench.condition("Ready").status).toBe("True");
+  }
+
+  it("of a full node", () => keepsGenesisFor("demo-rpc-0-data", WITH_FULL_NODE));
+
+  it("of a full node that the spec no longer names, under the policy Delete", async () => {
+    const template = { storage: { deletionPolicy: "Delete" } } as const;
+    await applyAnew(
+      { spec: { template } },
+      claims().filter((claim) => claim !== "demo-rpc-0-data"),
+    );
+    expect(claims()).toEqual(["demo-rpc-0-data"]);
+  });
+
+  it("of a validator that has left", async () => {
+    const five = { spec: { validators: { replicas: 5 } } };
+    await applyAnew(five, claims());
+    bench.applyNetwork();
+    await bench.settle();
+    expect(bench.names("StatefulSet")).not.toContain("demo-val-4");
+    await keepsGenesisFor("demo-val-4-data", five);
   });
 });

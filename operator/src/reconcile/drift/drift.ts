@@ -72,6 +72,23 @@ export function withoutCommand(live: KubeObject): JsonObject | undefined {
   return { metadata: { resourceVersion }, spec: { template: { spec: { containers } } } };
 }
 
+/** Who else owns fields of a StatefulSet's pod, and which. They are no drift, but they may keep a member from running. */
+export function additionsTo({ metadata }: KubeObject): readonly string[] {
+  return (metadata.managedFields ?? [])
+    .filter(isJsonObject)
+    .filter((entry) => !textIn(entry, "manager").startsWith(MANAGER_PREFIX))
+    .flatMap((entry) => {
+      const path = ["fieldsV1", "f:spec", "f:template", "f:spec"];
+      const owned = path.reduce((parent, field) => objectIn(parent, field), entry);
+      const fields = Object.keys(owned).flatMap((key) =>
+        key.startsWith("f:") ? [key.slice(2)] : [],
+      );
+      return fields.length === 0
+        ? []
+        : [`${textIn(entry, "manager")} has written ${fields.join(", ")}`];
+    });
+}
+
 /** The drift of a field that is known to differ, in an object that is never applied. */
 export function driftAt(live: KubeObject, fields: readonly string[]): Drift {
   const path = fields.map((field) => `f:${field}`);

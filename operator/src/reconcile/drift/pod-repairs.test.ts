@@ -135,3 +135,49 @@ describe("a validator's first pod", () => {
     expect(bench.cluster.evicted).toEqual(evicted);
   });
 });
+
+describe("a member that does not run", () => {
+  const POD = "demo-val-1-0";
+  const LONG_AGO = "2020-01-01T00:00:00Z";
+  const conditions = [{ type: "Ready", status: "False", lastTransitionTime: LONG_AGO }];
+  const waitsFor = (reason: string) => ({
+    name: "timed",
+    restartCount: 3,
+    state: { waiting: { reason } },
+  });
+
+  it("is told with what somebody has added to its StatefulSet", async () => {
+    const initContainers = [{ name: "mine", image: "nope:1" }];
+    await bench.patchForeign("StatefulSet", "demo-val-1", {
+      spec: { template: { spec: { initContainers } } },
+    });
+    await bench.converge();
+    const status = {
+      conditions,
+      containerStatuses: [waitsFor("PodInitializing")],
+      initContainerStatuses: [{ ...waitsFor("ImagePullBackOff"), name: "mine" }],
+    };
+    bench.change("Pod", POD, (pod) => ({ ...pod, status }));
+    await bench.pass();
+    expect(bench.condition("Ready").message).toMatch(
+      /^val-1 is not ready \(ImagePullBackOff\), and \S+ has written initContainers .* delete the StatefulSet/,
+    );
+  });
+
+  it.each([
+    ["before", LONG_AGO, [POD]],
+    ["after", "2999-01-01T00:00:00Z", []],
+  ])(
+    "and was made %s its key Secret (%s): replaced are %j",
+    async (_, creationTimestamp, evicted) => {
+      const status = { conditions, containerStatuses: [waitsFor("CrashLoopBackOff")] };
+      bench.change("Pod", POD, (pod) => ({
+        ...pod,
+        metadata: { ...pod.metadata, creationTimestamp },
+        status,
+      }));
+      await bench.pass();
+      expect(bench.cluster.evicted).toEqual(evicted);
+    },
+  );
+});

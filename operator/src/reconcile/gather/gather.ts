@@ -36,7 +36,7 @@ import type {
   WorkloadFacts,
 } from "../../plan/facts.ts";
 import type { KeyCustody } from "../custody/key-custody.ts";
-import { driftOf, hasEditedImage, isStray } from "../drift/drift.ts";
+import { additionsTo, driftOf, hasEditedImage, isStray } from "../drift/drift.ts";
 import { eachLimited } from "../each-limited.ts";
 import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors } from "../stores.ts";
 import { answerFactsOf } from "./answer-facts.ts";
@@ -278,10 +278,15 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
   const pod = live.pods.get(podName(network.name, member.name));
   const node = live.nodes.get(workloadName(network.name, member.name));
   const wanted = read.workloads.get(member.name);
+  const identity = read.identities.get(member.name) ?? { state: "Unknown" };
+  const mountsMadeAt = [
+    identity.state === "Present" ? identity.createdAt : undefined,
+    live.configMaps.get(genesisName(network.name))?.metadata.creationTimestamp,
+  ];
   return {
     member,
     standing: read.standings.get(member.name) ?? "Unknown",
-    identity: read.identities.get(member.name) ?? { state: "Unknown" },
+    identity,
     claim: claimOf(network, member, live),
     workload: statefulSet === undefined ? undefined : workload(statefulSet, wanted),
     wanted:
@@ -291,7 +296,7 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
             intent: intentOf(wanted.statefulSet) ?? "",
             templateHash: wanted.templateHash,
           },
-    pod: pod === undefined ? undefined : podFacts(pod, statefulSet, wanted),
+    pod: pod === undefined ? undefined : podFacts(pod, statefulSet, wanted, mountsMadeAt),
     ...answerFactsOf(
       read.parts.collector.answerOf(read.key, member.name, pod?.metadata.uid ?? ""),
       read.parts.clock.monotonicMs(),
@@ -305,7 +310,8 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
 
 /** A workload that somebody changed is as applied no longer, whatever its annotation says. */
 function workload(statefulSet: KubeObject, wanted: Workload | undefined): WorkloadFacts {
-  const facts = workloadFactsOf(statefulSet);
+  const additions = additionsTo(statefulSet).join(" and ");
+  const facts = { ...workloadFactsOf(statefulSet), ...(additions === "" ? {} : { additions }) };
   if (wanted === undefined || driftOf(wanted.statefulSet, statefulSet).length === 0) return facts;
   return { ...facts, intent: "" };
 }
@@ -314,11 +320,15 @@ function podFacts(
   pod: KubeObject,
   statefulSet: KubeObject | undefined,
   wanted: Workload | undefined,
+  mountsMadeAt: readonly (string | undefined)[],
 ): PodFacts {
   const facts = podFactsOf(pod);
   const stray = statefulSet !== undefined && isStray(pod, statefulSet);
   // An annotation of a pod can be edited, and its next container starts with it.
   const config = pod.metadata.annotations?.[CONFIG_ANNOTATION];
   const edited = facts.templateHash === wanted?.templateHash && config !== wanted.config;
-  return stray || edited || hasEditedImage(pod) ? { ...facts, templateHash: "" } : facts;
+  // The kubelet reads an immutable Secret or ConfigMap once. A pod that crashes on a wrong one never sees the right one.
+  const crashes = !facts.running && !facts.deleting && facts.restarts > 0;
+  const stale = crashes && mountsMadeAt.some((time) => Date.parse(time ?? "") > facts.createdAtMs);
+  return stray || edited || stale || hasEditedImage(pod) ? { ...facts, templateHash: "" } : facts;
 }

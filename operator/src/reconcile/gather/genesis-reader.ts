@@ -56,11 +56,16 @@ function mismatchOf(
   const wanted = termsOf(chain.profile, faultInjection, durationMs(emptyBlockInterval));
   const field = (Object.keys(terms) as (keyof Terms)[]).find((key) => terms[key] !== wanted[key]);
   if (field === undefined) return undefined;
+  return `it has ${field} ${terms[field]}, and spec.chain says ${wanted[field]}. ${mendOf({ status })}`;
+}
+
+/** The ways out where the genesis and the spec disagree. */
+function mendOf({ status }: Pick<Network, "status">): string {
   const mend =
     status.chain === undefined
       ? "Correct the spec"
       : "spec.chain is fixed by now. Restore the genesis that belongs to it";
-  return `it has ${field} ${terms[field]}, and spec.chain says ${wanted[field]}. ${mend}. To begin a new chain, delete the network, its genesis and its claims, and apply it again`;
+  return `${mend}. To begin a new chain, delete the network, its genesis and its claims, and apply it again`;
 }
 
 /**
@@ -102,7 +107,13 @@ export class GenesisReader {
   read(network: Network, { configMap, claims, foundRoster }: Found): GenesisState {
     if (configMap === undefined) {
       const remembered = this.lastOf(network)?.hash;
-      return { state: "Missing", ...(remembered === undefined ? {} : { remembered }) };
+      const [claimWithData] =
+        [...claims].find(([, claim]) => claimFactsOf(claim).signsFor !== "") ?? [];
+      return {
+        state: "Missing",
+        claimWithData,
+        ...(remembered === undefined ? {} : { remembered }),
+      };
     }
     const uid = configMap.metadata.uid ?? "";
     const kept = this.#kept.get(uid);
@@ -110,7 +121,8 @@ export class GenesisReader {
     if (kept === undefined && configMap["immutable"] === true) this.#kept.set(uid, state);
     if (state.state !== "Present") return state;
     if (state.genesis.chainId !== network.spec.chain.id) {
-      return { state: "Invalid", uid, reason: `it is of chain ${state.genesis.chainId}` };
+      const reason = `it is of chain ${state.genesis.chainId}, and spec.chain.id is ${network.spec.chain.id}. ${mendOf(network)}`;
+      return { state: "Invalid", uid, reason };
     }
     const reason = mismatchOf(network, state) ?? otherChainOf(network, state.genesis, claims);
     if (reason !== undefined) return { state: "Invalid", uid, reason };
@@ -120,7 +132,8 @@ export class GenesisReader {
     this.#last.set(placeOf(network), { text, hash, firstClaims, rosterText });
     const genesis = { ...state.genesis, roster: parseRoster(rosterText) ?? state.genesis.roster };
     const isDeleting = configMap.metadata.deletionTimestamp !== undefined;
-    return { state: "Present", genesis, ...(isDeleting ? { deleting: true } : {}) };
+    const hasData = [...claims.values()].some((claim) => claimFactsOf(claim).signsFor === hash);
+    return { state: "Present", genesis, hasData, ...(isDeleting ? { deleting: true } : {}) };
   }
 
   /** The annotation, or what it was before somebody took it away or edited it beyond recognition. */

@@ -42,7 +42,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
     running: own.some(isRunning),
     templateHash: pod.metadata.annotations?.[TEMPLATE_ANNOTATION] ?? "",
     nodeName: textIn(pod.spec, "nodeName"),
-    waiting: waitingReason([...own, ...containers], conditions),
+    waiting: waitingReason([...stuckInitContainers(pod), ...own, ...containers], conditions),
     noNode: schedulerWords(conditions),
     halted: own.some(isHalted),
     image: textIn(nodeContainerIn(pod.spec), "image"),
@@ -57,6 +57,12 @@ const isRunning = (container: JsonObject) => "running" in objectIn(container, "s
 /** Others may have been injected beside the node's container. The pod of a runner has no node. */
 const withoutSidecars = (containers: readonly JsonObject[]) =>
   containers.some(isNode) ? containers.filter(isNode) : containers;
+
+/** Others may have added them. While one is stuck, the node's container says only "PodInitializing". */
+const stuckInitContainers = (pod: KubeObject) =>
+  listIn(pod.status, "initContainerStatuses").filter(
+    (each) => !STARTING.has(textIn(objectIn(objectIn(each, "state"), "waiting"), "reason")),
+  );
 
 const nodeContainerOf = (pod: KubeObject) => listIn(pod.status, "containerStatuses").find(isNode);
 
