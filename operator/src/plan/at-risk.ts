@@ -57,6 +57,6 @@ export function riskVerdict(facts: Facts): Verdict | undefined {
   if (subjects.length === 0) return undefined;
   const objects = new Set(subjects.flatMap((member) => risksOf(facts, member)));
   const pods = subjects.map(({ pod }) => pod?.name).join(", ");
-  const message = `${[...objects].join("; ")}. What is left of it goes when its pod stops, so nothing here stops ${pods}. Do not delete or drain it before you have saved the data: docs/operations/recovery.md says how`;
+  const message = `${[...objects].join("; ")}. A pod that had it may hold the last copy, so nothing here stops ${pods}. Do not delete or drain it before you have saved the data: docs/operations/recovery.md says how`;
   return { status: "True", reason: "DataAtRisk", message };
 }

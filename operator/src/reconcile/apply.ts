@@ -11,7 +11,7 @@ import type { Manifest } from "../api/manifest.ts";
 import { quantityBytes } from "../api/quantity.ts";
 import { memberManifests, networkManifests } from "../desired/desired.ts";
 import { intentOf, sealed } from "../desired/intent-hash.ts";
-import { MEMBER_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
+import { MEMBER_LABEL, NETWORK_LABEL, SIGNS_FOR_ANNOTATION } from "../desired/labels.ts";
 import { rpcServiceName } from "../desired/names.ts";
 import { TerminalError } from "../kube/controller/controller.ts";
 import { KubeError } from "../kube/errors.ts";
@@ -158,7 +158,7 @@ async function applyOne(
   // A claim's labels are put back at once: without them the operator does not see its deletion.
   const isDue = isClaim || pace.isDue(live?.metadata.uid ?? "");
   if (!isChanged && (drift.length === 0 || !isDue)) return;
-  const sent = isClaim && live !== undefined ? asGrown(manifest, live) : manifest;
+  const sent = isClaim && live !== undefined ? withMarkOf(live, asGrown(manifest, live)) : manifest;
   const options = { fieldManager: FIELD_MANAGER, force: live !== undefined };
   const hasDrifted = drift.length > 0;
   await attempts.run(act, async () => {
@@ -242,6 +242,14 @@ export async function refuseStranger(
 /** A claim cannot shrink: one that somebody made larger than the spec says keeps its size. */
 function asGrown(manifest: Manifest, live: KubeObject): Manifest {
   return sizeBytesOf(live) <= sizeBytesOf(manifest) ? manifest : withSizeOf(live, manifest);
+}
+
+/** The plan does not see a claim that has lost its labels. The apply that puts them back must not take its mark away. */
+function withMarkOf(live: KubeObject, claim: Manifest): Manifest {
+  const mark = live.metadata.annotations?.[SIGNS_FOR_ANNOTATION];
+  if (mark === undefined) return claim;
+  const annotations = { [SIGNS_FOR_ANNOTATION]: mark, ...claim.metadata.annotations };
+  return { ...claim, metadata: { ...claim.metadata, annotations } };
 }
 
 const withSizeOf = (live: KubeObject, claim: Manifest): Manifest => ({

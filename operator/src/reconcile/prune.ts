@@ -11,7 +11,7 @@ import { isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { isAtRisk } from "../plan/at-risk.ts";
-import { lostMembers, mayHaveForeignClaims } from "../plan/custody.ts";
+import { lostMembers } from "../plan/custody.ts";
 import { isVoter } from "../plan/facts.ts";
 import { wouldLoseClaim } from "./evict.ts";
 import type { Gathered } from "./gather/gather.ts";
@@ -73,8 +73,8 @@ function isLeftOver(
 
 function mayGo({ facts, live }: Gathered, kind: WatchedKind, child: KubeObject): boolean {
   if (kind !== "PersistentVolumeClaim") return true;
-  // While validators lack their claims, that of a full node may be the last copy of the chain.
-  if (mayHaveForeignClaims(facts) || lostMembers(facts).length > 0) return false;
+  // While the genesis or claims of validators are lacking, that of a full node may be the last copy of the chain.
+  if (facts.genesis.state !== "Present" || lostMembers(facts).length > 0) return false;
   const { network } = facts;
   if (network.spec.template.storage.deletionPolicy !== "Delete") return false;
   const member = child.metadata.labels?.[MEMBER_LABEL] ?? "";

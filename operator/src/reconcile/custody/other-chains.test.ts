@@ -126,6 +126,24 @@ describe("a network that is applied again keeps its genesis for the last claim w
       claims().filter((claim) => claim !== "demo-rpc-0-data"),
     );
     expect(claims()).toEqual(["demo-rpc-0-data"]);
+    bench.remove("ConfigMap", "demo-genesis");
+    await bench.converge();
+    expect([genesisText(), claims()]).toEqual(["", ["demo-rpc-0-data"]]);
+  });
+
+  it("of a full node, where that claim has lost its labels", async () => {
+    const [genesis, uid] = [genesisText(), networkUid()];
+    bench.remove("TimeCoinNetwork", "demo");
+    await bench.collect(uid);
+    for (const claim of claims().filter((name) => name !== "demo-rpc-0-data"))
+      bench.remove("PersistentVolumeClaim", claim);
+    await bench.patchForeign("PersistentVolumeClaim", "demo-rpc-0-data", {
+      metadata: { labels: null },
+    });
+    bench.applyNetwork(WITH_FULL_NODE);
+    await bench.converge();
+    expect(genesisText()).toBe(genesis);
+    expect(bench.condition("Accepted").reason).toBe("StateLost");
   });
 
   it("of a validator that has left", async () => {
