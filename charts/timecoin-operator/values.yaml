@@ -1,4 +1,4 @@
-# Two replicas: one acts, the other waits with filled caches. One is enough for a developer's cluster.
+# Two replicas: one acts, the other reads along and takes over. One is enough for a developer's cluster.
 replicas: 1
 
 image:

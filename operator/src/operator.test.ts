@@ -9,6 +9,7 @@ import { parseConfig } from "./config.ts";
 import { startHttpServer } from "./http-server.ts";
 import { KINDS } from "./kube/kinds.ts";
 import { buildOperator } from "./operator.ts";
+import type { NodeProbe } from "./reconcile/gather/collector.ts";
 import { WATCHED } from "./reconcile/stores.ts";
 
 let fake: FakeApiServer;
@@ -22,7 +23,7 @@ afterEach(() => fake.close());
 
 const environment = { POD_NAME: "operator-0", POD_NAMESPACE: "chain" };
 
-const operatorOf = () =>
+const operatorOf = (probe: NodeProbe = cluster) =>
   buildOperator({
     config: parseConfig([], environment),
     endpoint: fake.endpoint,
@@ -30,7 +31,7 @@ const operatorOf = () =>
     onLost: () => {
       throw new Error("lost the lease");
     },
-    probe: cluster,
+    probe,
   });
 
 function networkCondition(type: string): string | undefined {
@@ -41,28 +42,114 @@ function networkCondition(type: string): string | undefined {
   return conditions?.find((each) => each.type === type)?.status;
 }
 
+/** Applies the network, and lets the cluster turn until it is Ready. */
+async function bringUp(): Promise<void> {
+  const object = networkObject();
+  const creationTimestamp = new Date().toISOString().replace(/\.\d+Z$/, "Z");
+  const metadata = { ...object.metadata, creationTimestamp };
+  fake.table.put({
+    kind: KINDS.TimeCoinNetwork,
+    object: { ...object, metadata },
+    ownership: new Map(),
+  });
+  const ready = () => {
+    cluster.turn();
+    return networkCondition("Ready");
+  };
+  await expect.poll(ready, PATIENT).toBe("True");
+}
+
+const PATIENT = { interval: 50, timeout: 60_000 };
+
+const leaseHolder = () =>
+  fake.table.row(KINDS.Lease, "chain", "timecoin-operator-default")?.object.spec?.[
+    "holderIdentity"
+  ];
+
+/** A running operator whose members can be made to hold their answers back. */
+function startOperator() {
+  const seen = { lists: 0, held: 0 };
+  const release = Promise.withResolvers<void>();
+  let isHolding = false;
+  const stop = new AbortController();
+  const done = operatorOf({
+    async status(target) {
+      if (isHolding) {
+        seen.held++;
+        await release.promise;
+      }
+      return await cluster.status(target);
+    },
+    safety: () => cluster.safety(),
+    finality: () => cluster.finality(),
+    rpc(target) {
+      seen.lists++;
+      return cluster.rpc(target);
+    },
+  }).run(stop.signal);
+  return {
+    seen,
+    stop,
+    holdAnswers() {
+      isHolding = true;
+    },
+    async end() {
+      stop.abort();
+      release.resolve();
+      await done;
+    },
+  };
+}
+
+describe("two operators", () => {
+  it("the one that stops frees the Lease while its members have not answered", async () => {
+    const leader = startOperator();
+    await bringUp();
+    leader.holdAnswers();
+    await expect.poll(() => leader.seen.held, PATIENT).toBeGreaterThan(0);
+    leader.stop.abort();
+    await expect.poll(leaseHolder, PATIENT).toBeUndefined();
+    await leader.end();
+  });
+
+  it("the new leader acts by what it asked as the standby", async () => {
+    const leader = startOperator();
+    await bringUp();
+    const standby = startOperator();
+    await expect.poll(() => standby.seen.lists, PATIENT).toBeGreaterThan(0);
+    standby.holdAnswers();
+    await leader.end();
+    const budget = () => fake.table.row(KINDS.PodDisruptionBudget, "chain", "demo-validators");
+    fake.table.remove(budget() ?? expect.unreachable());
+    await expect.poll(budget, PATIENT).toBeDefined();
+    await standby.end();
+  });
+
+  it("the standby writes nothing, also where something is to be repaired", async () => {
+    const leader = startOperator();
+    await bringUp();
+    await leader.end();
+    const lease = fake.table.row(KINDS.Lease, "chain", "timecoin-operator-default");
+    const budget = fake.table.row(KINDS.PodDisruptionBudget, "chain", "demo-validators");
+    if (lease === undefined || budget === undefined) expect.unreachable();
+    const spec = { holderIdentity: "another", leaseDurationSeconds: 3_600 };
+    fake.table.put({ ...lease, object: { ...lease.object, spec } });
+    fake.table.remove(budget);
+    fake.seen.length = 0;
+    const standby = startOperator();
+    await expect.poll(() => standby.seen.lists, PATIENT).toBeGreaterThan(0);
+    await standby.end();
+    const writes = fake.seen.filter(({ method }) => method !== "GET");
+    expect(writes.filter(({ url }) => !url.includes("selfsubjectaccessreviews"))).toEqual([]);
+  });
+});
+
 describe("the whole operator", () => {
   it("takes the Lease, brings a network up, and leaves in order", async () => {
     const operator = operatorOf();
     const stop = new AbortController();
     const done = operator.run(stop.signal);
-    const object = networkObject();
-    const creationTimestamp = new Date().toISOString().replace(/\.\d+Z$/, "Z");
-    const metadata = { ...object.metadata, creationTimestamp };
-    fake.table.put({
-      kind: KINDS.TimeCoinNetwork,
-      object: { ...object, metadata },
-      ownership: new Map(),
-    });
-    await expect
-      .poll(
-        () => {
-          cluster.turn();
-          return networkCondition("Ready");
-        },
-        { interval: 50, timeout: 60_000 },
-      )
-      .toBe("True");
+    await bringUp();
     expect(operator.isReady()).toBe(true);
     const metrics = await operator.metrics.text();
     expect(metrics).toContain('timecoin_operator_network_quorum_margin{network="chain/demo"}');
@@ -70,8 +157,7 @@ describe("the whole operator", () => {
     expect(metrics).toContain('timecoin_operator_watch_age_seconds{kind="Pod"}');
     stop.abort();
     await done;
-    const lease = fake.table.row(KINDS.Lease, "chain", "timecoin-operator-default")?.object;
-    expect(lease?.spec?.["holderIdentity"]).toBeUndefined();
+    expect(leaseHolder()).toBeUndefined();
     // Nothing that left the process holds a seed, but for the Secrets themselves.
     const secrets = fake.table.all(KINDS.Secret).map(({ data = {} }) => {
       const file = Buffer.from(

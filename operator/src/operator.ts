@@ -1,9 +1,10 @@
 /**
  * The composition root: builds every part of the operator from its settings and an API server, and runs
- * them. Tests build the same operator on the fake API server. Order of start: caches, then leadership,
- * then workers; of the end: workers, then the Lease, so that the next leader finds nobody at work.
+ * them. Tests build the same operator on the fake API server. Order of start: caches and the standby's reads, then
+ * leadership, then workers. Order of the end: workers, then the Lease, so that the next leader finds nobody at work.
  */
 import { randomBytes, randomUUID } from "node:crypto";
+import { once } from "node:events";
 import type { Logger } from "pino";
 import { experimentReconcile, experimentSources } from "./chaos/experiment.ts";
 import { latencyReconcile } from "./chaos/latency.ts";
@@ -21,6 +22,7 @@ import { OperatorMetrics } from "./metrics.ts";
 import { httpProbe, NodeCollector, type NodeProbe } from "./reconcile/gather/collector.ts";
 import { networkReconcile } from "./reconcile/network.ts";
 import { makeParts, type ReconcileParts } from "./reconcile/parts.ts";
+import { standbyReconcile } from "./reconcile/standby.ts";
 import { makeReflectors, type Reflectors, sourcesOf } from "./reconcile/stores.ts";
 
 export interface OperatorParts {
@@ -46,15 +48,9 @@ export interface Operator {
 export function buildOperator(parts: OperatorParts): Operator {
   const { config, endpoint, logger, clock = systemClock, random = Math.random } = parts;
   const base = { endpoint, clock, random };
-  const leading = Promise.withResolvers<void>();
-  const elector = electorOf(parts, {
-    ...base,
-    onStarted: () => {
-      logger.info({ instance: config.instance }, "leads: it acts on networks from now on");
-      leading.resolve();
-    },
-  });
-  if (!config.leaderElection) leading.resolve();
+  const standbyEnd = new AbortController();
+  const elector = electorOf(parts, { ...base, onStarted: () => standbyEnd.abort() });
+  if (!config.leaderElection) standbyEnd.abort();
   const metrics: OperatorMetrics = new OperatorMetrics({
     watchAges: () => watchAges(reflectors, clock),
     isLeader: () => !config.leaderElection || elector.isLeader(),
@@ -94,8 +90,9 @@ export function buildOperator(parts: OperatorParts): Operator {
     collector,
     events,
     controllers: [controller, ...chaosControllers(reconcileParts, shared)],
+    standby: standbyController(reconcileParts, shared, standbyEnd.signal),
+    standbyEnd,
     elector,
-    leading,
   };
   return {
     metrics,
@@ -131,6 +128,21 @@ const networkController = (reconcileParts: ReconcileParts, shared: Shared): Cont
     reconcile: networkReconcile(reconcileParts),
   });
 
+/** Its passes are no reconciles, so the metrics do not count them. */
+const standbyController = (
+  parts: ReconcileParts,
+  { clock, random, logger }: Shared,
+  ended: AbortSignal,
+): Controller =>
+  new Controller({
+    clock,
+    random,
+    logger,
+    name: "standby",
+    sources: sourcesOf(parts.reflectors),
+    reconcile: standbyReconcile(parts, ended),
+  });
+
 const leaseOf = (config: OperatorConfig) => ({
   namespace: config.leaseNamespace,
   name: `timecoin-operator-${config.operatorClass}`,
@@ -148,7 +160,10 @@ function electorOf(
     clock,
     random,
     logger,
-    onStarted,
+    onStarted: () => {
+      logger.info({ instance: config.instance }, "leads: it acts on networks from now on");
+      onStarted();
+    },
     onLost,
   });
 }
@@ -161,8 +176,10 @@ interface Running {
   readonly collector: NodeCollector;
   readonly events: EventRecorder;
   readonly controllers: readonly Controller[];
+  readonly standby: Controller;
+  /** Aborts when this operator leads, or stops before that. */
+  readonly standbyEnd: AbortController;
   readonly elector: LeaderElector;
-  readonly leading: PromiseWithResolvers<void>;
 }
 
 /** Names what the operator's account may not do. It starts all the same: most of it may work. */
@@ -187,18 +204,19 @@ async function run(parts: Running, signal: AbortSignal): Promise<void> {
   const preflight = tellMissingRights(parts, background.signal);
   const caches = Object.values(parts.reflectors).map((each) => each.run(background.signal));
   const campaign = parts.config.leaderElection ? parts.elector.run(election.signal) : undefined;
-  const stopped = new Promise<void>((resolve) => {
-    if (signal.aborted) resolve();
-    signal.addEventListener("abort", () => resolve(), { once: true });
-  });
-  await Promise.race([parts.leading.promise, stopped]);
   const others = [parts.collector.run(background.signal), parts.events.run(background.signal)];
+  const standing = AbortSignal.any([signal, parts.standbyEnd.signal]);
+  const standby = parts.standby.run(standing);
+  if (!standing.aborted) await once(standing, "abort");
+  parts.standbyEnd.abort();
+  parts.collector.forgetOutdated();
   await Promise.all(parts.controllers.map((each) => each.run(signal)));
-  background.abort();
-  await Promise.all([preflight, ...caches, ...others]);
+  // Only workers write to a network. The Lease does not wait for the rest: a silent member holds a round for 5 s.
   election.abort();
   await campaign;
   if (campaign !== undefined) parts.logger.info("leads no more: the Lease is free");
+  background.abort();
+  await Promise.all([preflight, standby, ...caches, ...others]);
 }
 
 function watchAges(reflectors: Reflectors, clock: Clock): ReadonlyMap<string, number> {

@@ -1,5 +1,5 @@
 // operator.failover: two operators, and the one that leads goes away: by SIGKILL, by an ordinary deletion, and then
-// both. "Acts" is measured by what a user sees: a budget that was deleted at that moment is there again.
+// both. "Acts" is measured by what a user sees: a budget that was deleted is there again.
 
 import { KubeAccess, type KubeJson } from "../../tools/network/kube-access.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
@@ -12,6 +12,8 @@ import { onOwnCluster } from "./workers.ts";
 
 const KILLED_MS = 20_000;
 const STOPPED_MS = 2_000;
+/** One stop says little: a new pod starts beside each, on the same cores. The slowest counts. */
+const STOPS = 10;
 const SETTLED_MS = 180_000;
 const BUDGET = "pdb/demo-validators";
 
@@ -22,12 +24,18 @@ async function scaleOperator(operator: KubeAccess, replicas: number): Promise<vo
   });
 }
 
+/** The name of the pod that holds the Lease; "" for none. */
+async function holderOf(operator: KubeAccess): Promise<string> {
+  const lease = await operator.find("lease", "timecoin-operator-default");
+  const identity = lease?.spec?.["holderIdentity"];
+  const [holder = ""] = typeof identity === "string" ? identity.split("_", 1) : [];
+  return holder;
+}
+
 /** The pod that holds the Lease. */
 async function leaderOf(operator: KubeAccess): Promise<KubeJson> {
   return await waitFor("an operator leads", SETTLED_MS, async () => {
-    const lease = await operator.find("lease", "timecoin-operator-default");
-    const identity = lease?.spec?.["holderIdentity"];
-    const [holder = ""] = typeof identity === "string" ? identity.split("_", 1) : [];
+    const holder = await holderOf(operator);
     const pod = holder === "" ? undefined : await operator.find("pod", holder);
     return pod === undefined ? { waiting: `the Lease is of "${holder}"` } : { done: pod };
   });
@@ -41,6 +49,21 @@ async function actsAfterMs(kube: KubeAccess): Promise<number> {
     const { stdout } = await kube.run(["get", BUDGET, "--ignore-not-found", "-o", "name"]);
     return stdout.trim() === "" ? { waiting: "it is not" } : { done: undefined };
   });
+  return performance.now() - startedMs;
+}
+
+/**
+ * From before the deletion of the leader's pod until the other has acted. The budget is deleted once the leader has
+ * let go of the Lease, so that it cannot be the one that repairs it.
+ */
+async function handOverMs(operator: KubeAccess, kube: KubeAccess): Promise<number> {
+  const { name } = (await leaderOf(operator)).metadata;
+  const startedMs = performance.now();
+  await operator.run(["delete", `pod/${name}`, "--wait=false"]);
+  await waitFor("the leader has let go", SETTLED_MS, async () =>
+    (await holderOf(operator)) === name ? { waiting: "it has not" } : { done: undefined },
+  );
+  await actsAfterMs(kube);
   return performance.now() - startedMs;
 }
 
@@ -66,16 +89,18 @@ async function measureFailover(say: Say): Promise<Measurement> {
       await killPodProcesses(operator, await leaderOf(operator));
       const killedMs = await actsAfterMs(kube);
       say(`leader killed: acts again after ${seconds(killedMs)}`);
-      await scaleOperator(operator, 2);
-      const { metadata } = await leaderOf(operator);
-      await operator.run(["delete", `pod/${metadata.name}`, "--wait=false"]);
-      const stoppedMs = await actsAfterMs(kube);
-      say(`leader stopped: acts again after ${seconds(stoppedMs)}`);
+      let stoppedMs = 0;
+      for (let stop = 1; stop <= STOPS; stop++) {
+        await scaleOperator(operator, 2);
+        const ms = await handOverMs(operator, kube);
+        say(`leader stopped, ${stop} of ${STOPS}: acts again after ${seconds(ms)}`);
+        stoppedMs = Math.max(stoppedMs, ms);
+      }
       await scaleOperator(operator, 0);
       await livesAlone(network);
       say("no operator: blocks are made, and a deleted pod came back and signs");
       return {
-        figure: `killed ${seconds(killedMs)}, stopped ${seconds(stoppedMs)}`,
+        figure: `killed ${seconds(killedMs)}, stopped ${seconds(stoppedMs)} (slowest of ${STOPS})`,
         pass: killedMs <= KILLED_MS && stoppedMs <= STOPPED_MS,
         detail: "until a deleted budget is there again; the network went on without any operator",
       };

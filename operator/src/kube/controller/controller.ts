@@ -72,6 +72,8 @@ export class Controller {
   readonly #queue: WorkQueue;
   readonly #stopping = new AbortController();
   #overdue = 0;
+  /** The signal of `run`. */
+  #end: AbortSignal | undefined;
 
   constructor(options: ControllerOptions) {
     const { name, metrics, clock, maxKeys } = options;
@@ -88,12 +90,14 @@ export class Controller {
 
   /** Asks for a reconcile of `key`, for sources that are not collections (a poller, a timer). */
   enqueue(key: string): void {
+    if (this.#end?.aborted === true) return;
     if (!this.#queue.add(key)) this.#options.logger.debug({ key }, "key refused by the queue");
   }
 
   /** Works from the first sync of all sources until `signal` aborts and the workers have finished. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, drainMs = 10_000, sources, workers = 2 } = this.#options;
+    this.#end = signal;
     const aborted = Promise.withResolvers<void>();
     const stop = () => aborted.resolve();
     if (signal.aborted) return;

@@ -1,5 +1,8 @@
+import { membersDigest } from "@timecoin/node/members-digest";
+import type { RpcClient } from "@timecoin/node/rpc-client";
 import { describe, expect, it } from "vitest";
-import { systemClock } from "../../kube/clock.ts";
+import { VirtualClock } from "../../../test/kube-virtual-clock.ts";
+import { type Clock, systemClock } from "../../kube/clock.ts";
 import { NodeCollector, type NodeProbe } from "./collector.ts";
 import type { NodeAnswer } from "./node-probe.ts";
 
@@ -20,10 +23,10 @@ const targets = (count: number) =>
     rpcPort: 2,
   }));
 
-function bench(probe: Partial<NodeProbe> = {}) {
+function bench(probe: Partial<NodeProbe> = {}, clock: Clock = systemClock) {
   const news: string[] = [];
   const collector = new NodeCollector({
-    clock: systemClock,
+    clock,
     probe: {
       status: async () => ANSWER,
       safety: async () => undefined,
@@ -66,6 +69,36 @@ describe("NodeCollector", () => {
     heights.fill(60);
     await collector.askRound("n");
     expect(collector.answerOf("n", "val-3", "uid-3")?.firstHeight).toBe(50);
+  });
+
+  it("keeps a list for a new leader only while members confirm it", async () => {
+    const list = {
+      height: 1,
+      members: [],
+      validatorBond: { satoshi: "1" },
+      minValidators: 1,
+      setChanges: 0,
+      maxSetChanges: 1,
+      nextEpoch: 61,
+    };
+    const clock = new VirtualClock();
+    let isReached = true;
+    const { collector } = bench(
+      {
+        status: async () => (isReached ? { ...ANSWER, membersHash: membersDigest([]) } : undefined),
+        rpc: (): RpcClient => ({ url: "", call: async () => list }),
+      },
+      clock,
+    );
+    collector.track("n", targets(4));
+    await collector.askRound("n");
+    collector.forgetOutdated();
+    expect(collector.listOf("n")).toMatchObject(list);
+    isReached = false;
+    await clock.advance(11_000);
+    await collector.askRound("n");
+    collector.forgetOutdated();
+    expect([collector.listOf("n"), collector.hasAsked("n")]).toEqual([undefined, false]);
   });
 
   it("gives no answer of another pod of the member", async () => {

@@ -97,6 +97,9 @@ const BUDGET_MS: Readonly<Record<Attention, number>> = {
   Arbiter: 2_000,
 };
 
+/** Two rounds of a network at rest. */
+const CURRENT_MS = 2 * PERIOD_MS.Relaxed;
+
 const RPC_MS = 3_000;
 
 /** Probes over HTTP. */
@@ -157,6 +160,18 @@ export class NodeCollector {
 
   forget(networkKey: string): void {
     this.#networks.delete(networkKey);
+  }
+
+  /**
+   * Forgets each network whose list of validators no current answers confirm. For a new leader: the one before may
+   * have changed the validators while this operator could not reach them.
+   */
+  forgetOutdated(): void {
+    const sinceMs = this.#options.clock.monotonicMs() - CURRENT_MS;
+    for (const [key, tracked] of this.#networks) {
+      const [teller] = tellersIn(tracked, sinceMs);
+      if (teller?.status.membersHash !== tracked.list?.hash) this.forget(key);
+    }
   }
 
   /** The last answer of a member's pod; undefined where that very pod was not asked yet. */
@@ -253,10 +268,10 @@ export class NodeCollector {
   }
 }
 
-const tellersIn = ({ targets, answers }: Tracked) =>
+const tellersIn = ({ targets, answers }: Tracked, sinceMs = Number.NEGATIVE_INFINITY) =>
   tellersOf(targets, ({ member, podUID }) => {
     const answer = answers.get(member);
-    return answer?.podUID === podUID ? answer.status : undefined;
+    return answer?.podUID === podUID && answer.askedAtMs >= sinceMs ? answer.status : undefined;
   });
 
 type Answer = Omit<CollectedAnswer, "signedAtMs" | "firstHeight">;

@@ -1,0 +1,41 @@
+/**
+ * The pass of an operator that waits for the Lease. It derives the public keys and has the collector ask the members,
+ * so that its first pass as the leader waits for neither. It writes nothing and judges nothing. The leader goes by the
+ * age of each key and answer. Source: docs/adr/0047-a-standby-that-reads.md.
+ */
+import { parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
+import type { Reconcile } from "../kube/controller/controller.ts";
+import { isToldRefused } from "../plan/spec-checks.ts";
+import { type GatherParts, gather, targetsOf } from "./gather/gather.ts";
+import { GenesisReader } from "./gather/genesis-reader.ts";
+
+interface StandbyParts extends GatherParts {
+  readonly operatorClass: string;
+}
+
+/** The reconcile function of the standby. Once `ended` has aborted, the collector is the leader's alone. */
+export function standbyReconcile(parts: StandbyParts, ended: AbortSignal): Reconcile {
+  const { collector, reflectors, operatorClass } = parts;
+  // A reader remembers a genesis to put it back. This operator does not learn when the leader gives one up.
+  const reading = { ...parts, genesisReader: new GenesisReader() };
+  return async (key) => {
+    if (ended.aborted) return {};
+    const parsed = parseNetwork(reflectors.TimeCoinNetwork.store.get(key));
+    if (!parsed.ok || !isServed(parsed.network, operatorClass)) {
+      collector.forget(key);
+      return {};
+    }
+    const gathered = await gather(reading, parsed.network, "Everything");
+    if (ended.aborted) return {};
+    collector.track(key, targetsOf(gathered));
+    collector.attend(key, isAtRest(parsed.network) ? "Relaxed" : "Attentive");
+    return {};
+  };
+}
+
+const isServed = (network: TimeCoinNetwork, operatorClass: string): boolean =>
+  !network.deleting && network.spec.operatorClass === operatorClass && !isToldRefused(network);
+
+/** By what the leader has written. */
+const isAtRest = ({ status }: TimeCoinNetwork): boolean =>
+  status.conditions?.find(({ type }) => type === "Progressing")?.status === "False";
