@@ -2714,7 +2714,7 @@ spec:
                     updated:
                       type: integer
                       minimum: 0
-                      description: Of these, pods that run the current spec
+                      description: Of these, pods that run the current spec, are ready and sign
                   required:
                     - active
                     - ready
@@ -2750,7 +2750,7 @@ spec:
                       updated:
                         type: integer
                         minimum: 0
-                        description: Pods that run the current spec
+                        description: Pods that run the current spec, are ready, and sign where they have a vote
                     required:
                       - name
                       - role
@@ -2977,7 +2977,15 @@ spec:
                     - down
                   description: The permit of the experiment that runs. Rollouts, scaling and drains wait for it
                 conditions:
-                  description: What the operator found, one entry for each question
+                  description: "Ready: Is the network as its spec wants it, and does it decide blocks? True while all
+                    is well. Accepted: Can the spec be acted on, with what there is? True while all
+                    is well. Quorate: Are blocks decided? True while all is well. FaultTolerant:
+                    Does the chain go on if one more validator fails, or one machine? True while all
+                    is well. Progressing: Is the operator bringing members to the current spec?
+                    False while all is well. DisruptionBlocked: Does a change wait because no member
+                    may be stopped now? False while all is well. ScaleRefused: Does something keep
+                    the chain from the number of validators that the spec asks for? False while all
+                    is well."
                   maxItems: 16
                   type: array
                   items:

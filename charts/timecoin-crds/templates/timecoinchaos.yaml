@@ -780,7 +780,10 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: What the operator found, one entry for each question
+                  description: "Accepted: May the experiment run on its network? True while all is well. Injected: Did
+                    every fault have its effect, and is it gone? True while all is well. Complete:
+                    Is there a verdict? True while all is well. Passed: Did the network do what its
+                    protocol promises? True while all is well."
           required:
             - spec
           x-kubernetes-validations:

@@ -107,7 +107,8 @@ spec:
                   type: string
                   maxLength: 400
                 conditions:
-                  description: What the operator found, one entry for each question
+                  description: "Ready: Does the member serve, and is it caught up? True while all is well. Signing:
+                    Does the validator sign? True while all is well."
                   maxItems: 16
                   type: array
                   items:

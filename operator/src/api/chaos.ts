@@ -8,6 +8,7 @@ import { faultsOf } from "@timecoin/node/types/errors";
 import { z } from "zod";
 import { CHAOS_CONDITIONS } from "./chaos-conditions.ts";
 import { ConditionsSchema } from "./condition.ts";
+import { conditionsHelp } from "./conditions.ts";
 import { readStatus } from "./read-status.ts";
 import { dateTime, rules } from "./schema-parts.ts";
 
@@ -44,7 +45,7 @@ export const ChaosStatusSchema = z
     reportRef: z
       .object({ configMap: name("ConfigMap with junit.xml, report.json.gz and chart.svg") })
       .describe("The report. It is deleted with this object"),
-    conditions: ConditionsSchema.describe("What the operator found, one entry for each question"),
+    conditions: ConditionsSchema.describe(conditionsHelp(CHAOS_CONDITIONS)),
   })
   .partial();
 

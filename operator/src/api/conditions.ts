@@ -191,6 +191,12 @@ export type Reason =
   | ReasonsOf<typeof NODE_CONDITIONS>
   | ReasonsOf<typeof CHAOS_CONDITIONS>;
 
+/** What `kubectl explain` says of the conditions of a kind: the question of each, and its good answer. */
+export const conditionsHelp = (laws: Readonly<Record<string, ConditionLaw>>): string =>
+  Object.entries(laws)
+    .map(([type, { question, good }]) => `${type}: ${question} ${good} while all is well.`)
+    .join(" ");
+
 /** docs/reference/conditions.md as Markdown. */
 export function conditionsReference(): string {
   return [
@@ -198,7 +204,7 @@ export function conditionsReference(): string {
     "",
     "Generated from operator/src/api/conditions.ts; do not edit.",
     "",
-    "Every condition of a kind is always there. `Ready` gives the first reason that keeps the network from it. Where a question does not arise, the status is Unknown and the reason NotApplicable. A turn for the worse is told once it has lasted half a minute to a minute, so that a slow machine does not page anybody; a turn for the better at once. `status.observedAt` moves at least once a minute: an older one says that no operator looks after the network, and that the rest of the status is stale.",
+    "Every condition of a kind is always there. `Ready` gives the first reason that keeps the network from it. Where a question does not arise, the status is Unknown and the reason NotApplicable. A turn for the worse is told once it has lasted half a minute to a minute, so that a slow machine does not page anybody; a turn for the better at once. With more than 31 validators, `Ready`, `Quorate` and `FaultTolerant` stay for at least a minute after one of them has turned for the worse. `status.observedAt` moves at least once a minute: an older one says that no operator looks after the network, and that the rest of the status is stale.",
     "",
     "A column of `kubectl get` only shows a field, so it cannot say that READY is stale. The column SEEN of `kubectl get tcn` is the age of `status.observedAt`. Believe the other columns only while it is under 150 s. That holds for `kubectl get tcnode` and `kubectl wait`, too. `kubectl timecoin status` says stale in words. A network of a class that no operator has ever served has no status, so READY and SEEN are empty.",
     "",

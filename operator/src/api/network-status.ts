@@ -4,6 +4,7 @@
  */
 import { z } from "zod";
 import { ConditionsSchema } from "./condition.ts";
+import { conditionsHelp, NETWORK_CONDITIONS } from "./conditions.ts";
 import { ExperimentPermitSchema } from "./network-chaos.ts";
 import { dateTime } from "./schema-parts.ts";
 import { UpgradeStatusSchema } from "./upgrade-status.ts";
@@ -71,7 +72,7 @@ export const NetworkStatusSchema = z.object({
     .object({
       active: count("Members that vote, as the chain says"),
       ready: count("Of these, pods that are ready"),
-      updated: count("Of these, pods that run the current spec"),
+      updated: count("Of these, pods that run the current spec, are ready and sign"),
     })
     .optional()
     .describe("The validators, counted"),
@@ -82,7 +83,9 @@ export const NetworkStatusSchema = z.object({
         role: z.enum(["Validator", "FullNode"]).describe("What its members do"),
         desired: count("Members that the spec asks for"),
         ready: count("Pods that are ready"),
-        updated: count("Pods that run the current spec"),
+        updated: count(
+          "Pods that run the current spec, are ready, and sign where they have a vote",
+        ),
       }),
     )
     .max(17)
@@ -111,9 +114,7 @@ export const NetworkStatusSchema = z.object({
     )
     .meta({ "x-kubernetes-list-type": "atomic" }),
   experiment: ExperimentPermitSchema.optional(),
-  conditions: ConditionsSchema.optional().describe(
-    "What the operator found, one entry for each question",
-  ),
+  conditions: ConditionsSchema.optional().describe(conditionsHelp(NETWORK_CONDITIONS)),
 });
 
 export type NetworkStatus = z.output<typeof NetworkStatusSchema>;

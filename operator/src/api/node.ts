@@ -4,7 +4,7 @@
  */
 import { z } from "zod";
 import { ConditionsSchema } from "./condition.ts";
-import { NODE_CONDITIONS } from "./conditions.ts";
+import { conditionsHelp, NODE_CONDITIONS } from "./conditions.ts";
 import { readStatus } from "./read-status.ts";
 
 export const NODE_KIND = "TimeCoinNode";
@@ -36,9 +36,7 @@ export const NodeStatusSchema = z.object({
     .describe("UID of the claim with the chain data and the sign state"),
   podUID: z.string().max(64).optional().describe("UID of the pod"),
   image: z.string().max(400).optional().describe("Image of the running pod"),
-  conditions: ConditionsSchema.optional().describe(
-    "What the operator found, one entry for each question",
-  ),
+  conditions: ConditionsSchema.optional().describe(conditionsHelp(NODE_CONDITIONS)),
 });
 
 export type NodeRole = z.output<typeof NodeSpecSchema>["role"];

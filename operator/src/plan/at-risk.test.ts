@@ -52,6 +52,16 @@ describe("a member whose data goes with its pod", () => {
     ],
   ];
 
+  it("may be a full node whose key is being deleted", () => {
+    const facts = healthyFacts({ spec: { fullNodes: [{ name: "rpc", replicas: 1 }] } });
+    const leaving = withMembers(facts, (each) =>
+      each.member.name === "rpc-0" ? outdated(keyLeaves(each)) : each,
+    );
+    const { verdicts, disruptions } = plan(leaving);
+    expect(verdicts.DisruptionBlocked.message).toContain("demo-rpc-0-keys is being deleted");
+    expect(disruptions).toEqual([]);
+  });
+
   it.each(losses)("is told at once where %s", (_, change, object) => {
     const { DisruptionBlocked } = plan(changing(healthyFacts(), change)).verdicts;
     expect(DisruptionBlocked).toMatchObject({ status: "True", reason: "DataAtRisk" });

@@ -18,12 +18,22 @@ export function risksOf(facts: Facts, subject: MemberFacts): readonly string[] {
   const nodeText = `TimeCoinNode ${workloadName(name, member.name)}`;
   const ofNode =
     node?.deleting === true ? [`${nodeText} is being deleted, and a finalizer holds it`] : [];
-  if (!isVoter(subject)) return ofNode;
+  // A full node can do with a new key, but not with one that is half gone.
+  if (!isVoter(subject)) return [...ofNode, ...leavingMounts(facts, subject)];
   return [
     ...ofNode,
     ...(claim === undefined ? [`${claimText} is gone`] : []),
     ...keyRisk(facts, subject),
     ...genesisRisk(facts),
+  ];
+}
+
+function leavingMounts(facts: Facts, subject: MemberFacts): readonly string[] {
+  const { identity } = subject;
+  const { genesis } = facts;
+  return [
+    ...(identity.state === "Present" && identity.deleting === true ? keyRisk(facts, subject) : []),
+    ...(genesis.state === "Present" ? genesisRisk(facts) : []),
   ];
 }
 

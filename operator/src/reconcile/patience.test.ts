@@ -28,3 +28,18 @@ it("does not delay the first Ready of a large network, nor any of a small one", 
   expect(toldOf(32, "x.")).toEqual(["False", "True"]);
   expect(toldOf(31, ".x.")).toEqual(["True", "False", "True"]);
 });
+
+it.each([
+  [32, ["True", "False", "False", "False", "True"]],
+  [31, ["True", "False", "True", "True", "True"]],
+])("with %i validators, a short standstill is told as %j", (replicas, told) => {
+  const well = plan(healthyFacts({ spec: { validators: { replicas } } }));
+  const Quorate = { status: "False", reason: "NoRecentCommit", message: "no block" } as const;
+  const halted = { ...well, verdicts: { ...well.verdicts, Quorate } };
+  const patience = new Patience();
+  const statuses = [well, halted, well, well, well].map(
+    (decision, pass) =>
+      patience.told("chain/demo", decision, pass * 20_000).verdicts.Quorate.status,
+  );
+  expect(statuses).toEqual(told);
+});

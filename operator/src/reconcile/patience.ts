@@ -2,7 +2,7 @@
  * A member that comes back and a probe that is late hold up every rollout and every change of the validators for some
  * seconds. That something waits is told once it has done so for a minute without a step. What needs a person is told
  * at once. In a large network under load one member after the other fails for a moment. So it becomes Ready again only
- * after two minutes in which none has failed. Bound: the networks that are served.
+ * after two minutes in which none has failed. Its turns for the worse stand for a minute. Bound: the networks that are served.
  */
 import { FAST_VALIDATORS } from "@timecoin/node/genesis";
 import type { Verdict } from "../api/condition.ts";
@@ -33,11 +33,21 @@ const SOON: Verdict = { status: "False", reason: "None", message: "nothing waits
 
 const PATIENT = ["DisruptionBlocked", "ScaleRefused"] as const;
 
+const STEADY = ["Ready", "Quorate", "FaultTolerant"] as const;
+
+/** What a large network was told last, and when one of the steady conditions last ceased to be True. */
+interface Told {
+  readonly verdicts: Decision["verdicts"];
+  readonly worseAtMs: number;
+}
+
 export class Patience {
   readonly #waitingSinceMs = new Map<string, number>();
 
   /** Of large networks that have been Ready: when a member was last seen to fail. */
   readonly #failedAtMs = new Map<string, number>();
+
+  readonly #told = new Map<string, Told>();
 
   /** The decision as it is told at `nowMs` (monotonic). */
   told(network: string, decision: Decision, nowMs: number): Decision {
@@ -46,7 +56,27 @@ export class Patience {
       return [type, this.#isNews(`${type} ${network}`, verdict, nowMs) ? verdict : SOON];
     });
     const Ready = this.#ready(network, decision, nowMs);
-    return { ...decision, verdicts: { ...decision.verdicts, ...Object.fromEntries(told), Ready } };
+    const verdicts = { ...decision.verdicts, ...Object.fromEntries(told), Ready };
+    const isLarge = decision.health.total > FAST_VALIDATORS;
+    return { ...decision, verdicts: isLarge ? this.#steady(network, verdicts, nowMs) : verdicts };
+  }
+
+  #steady(network: string, now: Decision["verdicts"], nowMs: number): Decision["verdicts"] {
+    const last = this.#told.get(network) ?? { verdicts: now, worseAtMs: -Infinity };
+    const wasTrue = (type: (typeof STEADY)[number]) => last.verdicts[type].status === "True";
+    const isWorse = STEADY.some((type) => wasTrue(type) && now[type].status !== "True");
+    const worseAtMs = isWorse ? nowMs : last.worseAtMs;
+    const verdicts = { ...now };
+    for (const type of STEADY) {
+      if (wasTrue(type) || now[type].status !== "True" || nowMs - worseAtMs >= PATIENCE_MS)
+        continue;
+      verdicts[type] = {
+        ...last.verdicts[type],
+        message: "this has passed. A large network tells it for at least a minute",
+      };
+    }
+    this.#told.set(network, { verdicts, worseAtMs });
+    return verdicts;
   }
 
   #ready(network: string, { health, verdicts: { Ready } }: Decision, nowMs: number): Verdict {
@@ -72,6 +102,7 @@ export class Patience {
 
   forget(network: string): void {
     this.#failedAtMs.delete(network);
+    this.#told.delete(network);
     for (const type of PATIENT) this.#waitingSinceMs.delete(`${type} ${network}`);
   }
 }

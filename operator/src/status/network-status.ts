@@ -11,6 +11,7 @@ import { rfc3339 } from "../api/rfc3339.ts";
 import { endpointsOf } from "../desired/access/endpoints.ts";
 import { hasEnded } from "../plan/custody.ts";
 import { type Facts, isStopped, isVoter, type MemberFacts } from "../plan/facts.ts";
+import { takesPart } from "../plan/failing.ts";
 import { quorumFigures } from "../plan/health.ts";
 import { expiryMsOf } from "../plan/lifecycle.ts";
 import type { Decision } from "../plan/plan.ts";
@@ -42,9 +43,9 @@ export function networkStatus(facts: Facts, decision: Decision): NetworkStatus {
     validators: {
       active: validators.length,
       ready: validators.filter(isReady).length,
-      updated: validators.filter((each) => isUpdated(facts, each)).length,
+      updated: validators.filter((each) => worksUpdated(facts, decision, each)).length,
     },
-    groups: groupsOf(facts),
+    groups: groupsOf(facts, decision),
     version: {
       current: currentVersion(members.filter((each) => !isStopped(facts, each))),
       target: network.spec.image.tag,
@@ -74,6 +75,9 @@ export function unjudgedStatus(
 }
 
 const isReady = ({ pod }: MemberFacts) => pod?.ready === true;
+
+const worksUpdated = (facts: Facts, { health }: Decision, subject: MemberFacts) =>
+  isUpdated(facts, subject) && takesPart(health, subject);
 
 /**
  * The CRD lets spec.chain be corrected until this is written. So it is there before the genesis is, and
@@ -106,7 +110,7 @@ function quorumStatus({ health, verdicts }: Decision): NonNullable<NetworkStatus
   };
 }
 
-function groupsOf(facts: Facts): NonNullable<NetworkStatus["groups"]> {
+function groupsOf(facts: Facts, decision: Decision): NonNullable<NetworkStatus["groups"]> {
   const { network, members } = facts;
   const groups = [
     {
@@ -128,7 +132,7 @@ function groupsOf(facts: Facts): NonNullable<NetworkStatus["groups"]> {
       role,
       desired,
       ready,
-      updated: own.filter((each) => isUpdated(facts, each)).length,
+      updated: own.filter((each) => worksUpdated(facts, decision, each)).length,
     };
   });
 }

@@ -53,6 +53,17 @@ describe("the network's status", () => {
     expect(next.chain?.height).toBe(settled.network.status.chain?.height);
   });
 
+  it("counts a member as updated only where its pod is ready and signs", () => {
+    const facts = withMembers(healthyFacts(), (each) => {
+      const { member, pod, answer } = each;
+      if (member.name === "val-0") return { ...each, pod: pod && { ...pod, ready: false } };
+      const silent = answer && { ...answer, lastSignedHeight: undefined, signedAgeMs: undefined };
+      return member.name === "val-1" ? { ...each, answer: silent } : each;
+    });
+    const { validators, groups } = statusOf(facts);
+    expect([validators, groups?.[0]?.updated]).toEqual([{ active: 4, ready: 3, updated: 2 }, 2]);
+  });
+
   it("counts what it sees", () => {
     const status = statusOf(healthyFacts({ spec: { fullNodes: [{ name: "rpc", replicas: 2 }] } }));
     expect(status.quorum).toEqual({

@@ -1,6 +1,6 @@
 /**
  * When a status is worth a write. What programs wait for is, at once: a condition that turns, a permit, the
- * generation that was seen. Counts, messages and the height move all the time; they are written once a
+ * generation that was seen, the number of validators. Other counts, messages and the height move all the time; they are written once a
  * minute at rest, and every five seconds while something is in progress and people watch. The write once a
  * minute is also the heartbeat: `observedAt` tells a status that nobody keeps from one that does not change.
  */
@@ -28,6 +28,7 @@ export const nodeStatusIsDue = (previous: NodeStatus, next: NodeStatus): boolean
 
 const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   observedGeneration: rest.observedGeneration,
+  validators: rest.quorum?.total,
   version: rest.version,
   upgrade: rest.upgrade,
   disruptions: rest.disruptions,

@@ -175,22 +175,29 @@ async function removeGenesis(
   });
 }
 
-/** By name: an object that has lost its label is there all the same. */
+/**
+ * Not by the stores: an object that has lost its label is there all the same.
+ * @throws TerminalError where a claim that the plan does not see holds data of the chain.
+ */
 async function anythingLeft(
   { http }: ReconcileParts,
   { facts }: Gathered,
   { hash }: GenesisFacts,
 ): Promise<boolean> {
   const { name: network, namespace } = facts.network;
+  const { items: claims } = await http.list({ kind: KINDS.PersistentVolumeClaim, namespace });
+  const holder = claims.find((claim) => claimFactsOf(claim).signsFor === hash);
+  if (holder !== undefined) {
+    throw new TerminalError(
+      `PersistentVolumeClaim ${holder.metadata.name} holds data of chain ${hash}, and no validator has a claim. Restore their claims to go on with that chain. To begin a new one, delete this claim`,
+    );
+  }
   let isLeft = false;
-  await eachLimited(facts.members, PARALLEL, async ({ member }) => {
-    const claim = { kind: KINDS.PersistentVolumeClaim, name: claimName(network, member.name) };
-    const pod = { kind: KINDS.Pod, name: podName(network, member.name) };
-    const kept = await readIfThere(http, { ...claim, namespace });
-    if (kept !== undefined && claimFactsOf(kept).signsFor === hash) isLeft = true;
-    if (member.role !== "Validator") return;
-    if (kept !== undefined) isLeft = true;
-    const found = await readIfThere(http, { ...pod, namespace });
+  await eachLimited(facts.members.filter(isValidator), PARALLEL, async ({ member }) => {
+    const name = claimName(network, member.name);
+    if (claims.some(({ metadata }) => metadata.name === name)) isLeft = true;
+    const pod = { kind: KINDS.Pod, namespace, name: podName(network, member.name) };
+    const found = await readIfThere(http, pod);
     if (found !== undefined && runsAnything(found)) isLeft = true;
   });
   return isLeft;

@@ -131,20 +131,26 @@ describe("a network that is applied again keeps its genesis for the last claim w
     expect([genesisText(), claims()]).toEqual(["", ["demo-rpc-0-data"]]);
   });
 
-  it("of a full node, where that claim has lost its labels", async () => {
-    const [genesis, uid] = [genesisText(), networkUid()];
-    bench.remove("TimeCoinNetwork", "demo");
-    await bench.collect(uid);
-    for (const claim of claims().filter((name) => name !== "demo-rpc-0-data"))
-      bench.remove("PersistentVolumeClaim", claim);
-    await bench.patchForeign("PersistentVolumeClaim", "demo-rpc-0-data", {
-      metadata: { labels: null },
-    });
-    bench.applyNetwork(WITH_FULL_NODE);
-    await bench.converge();
-    expect(genesisText()).toBe(genesis);
-    expect(bench.condition("Accepted").reason).toBe("StateLost");
-  });
+  it.each([
+    ["names", WITH_FULL_NODE, "StateLost"],
+    ["does not name", {}, "Refused"],
+  ])(
+    "of a full node that the spec %s, where that claim has lost its labels",
+    async (_, fields, reason) => {
+      const [genesis, uid] = [genesisText(), networkUid()];
+      bench.remove("TimeCoinNetwork", "demo");
+      await bench.collect(uid);
+      for (const claim of claims().filter((name) => name !== "demo-rpc-0-data"))
+        bench.remove("PersistentVolumeClaim", claim);
+      await bench.patchForeign("PersistentVolumeClaim", "demo-rpc-0-data", {
+        metadata: { labels: null },
+      });
+      bench.applyNetwork(fields);
+      await bench.converge();
+      expect(genesisText()).toBe(genesis);
+      expect(bench.condition("Accepted").reason).toBe(reason);
+    },
+  );
 
   it("of a validator that has left", async () => {
     const five = { spec: { validators: { replicas: 5 } } };
