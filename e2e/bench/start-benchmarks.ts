@@ -10,7 +10,7 @@ import { seconds } from "./benchmark.ts";
 import { RunningCommand } from "./processes.ts";
 
 const COLD_MS = 13 * 60_000;
-const WARM_MS = 60_000;
+const WARM_MS = 10_000;
 
 async function must(
   command: string,
@@ -69,7 +69,7 @@ export const START_BENCHMARKS: readonly Benchmark[] = [
   },
   {
     name: "start.warm",
-    bar: "< 60 s",
+    bar: "< 10 s",
     what: "npm start again, nothing changed",
     measure: measureWarm,
   },

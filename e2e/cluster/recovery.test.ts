@@ -150,14 +150,18 @@ describe("a network that loses parts of itself", () => {
     await network().waitForCondition("Ready", "True", WAIT_MS);
   });
 
-  it("gives a validator that finds no node an empty claim", async () => {
-    const claimUid = async () =>
-      (await fixture().kube.find("pvc", "demo-val-2-data"))?.metadata.uid;
-    const before = await claimUid();
-    await follow("A drain that does not end", "val-2");
-    await signsAgain("demo-val-2-0");
-    expect(await claimUid()).not.toBe(before);
-  });
+  // operator.drain runs both on several workers, the second with one that is switched off.
+  it.each(["A drain that does not end", "A worker that is gone"])(
+    "gives a validator an empty claim: %s",
+    async (heading) => {
+      const claimUid = async () =>
+        (await fixture().kube.find("pvc", "demo-val-2-data"))?.metadata.uid;
+      const before = await claimUid();
+      await follow(heading, "val-2");
+      await signsAgain("demo-val-2-0");
+      expect(await claimUid()).not.toBe(before);
+    },
+  );
 
   it("keeps its cluster from being made anew, although no Secret has a label", async () => {
     const { kube } = fixture();

@@ -17,6 +17,7 @@ import { onOwnCluster, SETTLED_MS } from "./workers.ts";
 const WATCHED_MS = 600_000;
 const MEMBERS = 50;
 const STARTED_MS = 1_800_000;
+const FLAP_MS = 60_000;
 const SAMPLE_MS = 2_000;
 /** One worker only: on a small machine each further kubelet takes CPU that the members need to start. */
 const STARVED_CLUSTER = { name: "timecoin-starved", workers: 1 };
@@ -122,12 +123,12 @@ const conditionsOf = async (network: NetworkHandle): Promise<ReadonlyMap<string,
   return new Map((status?.conditions ?? []).map(({ type, status }) => [type, status]));
 };
 
-/** How often a condition of the starved network turns. */
+/** How often a condition of the starved network turns, and how often within a minute of its last turn. */
 async function starved(
   { kube, say }: { readonly kube: KubeAccess; readonly say: Say },
   product: InstalledProduct,
   { watchedMs, members }: { readonly watchedMs: number; readonly members: number },
-): Promise<number> {
+): Promise<{ readonly changes: number; readonly flaps: number }> {
   const network = new NetworkHandle(kube, NAME);
   const size = { validators: members, fullNodes: 0 };
   await kube.apply(stressNetwork(size, new Payer(), { product, isPrepared: true }));
@@ -136,18 +137,25 @@ async function starved(
   await limitWorker(STARVED_MS);
   try {
     const endMs = performance.now() + watchedMs;
-    let changes = 0;
+    let [changes, flaps] = [0, 0];
+    const turnedAtMs = new Map<string, number>();
     let before = await conditionsOf(network);
     while (performance.now() < endMs) {
       await delay(SAMPLE_MS);
       const now = await conditionsOf(network);
       const turned = [...now].filter(([type, status]) => before.get(type) !== status);
-      for (const [type, status] of turned) say(`${type} turned ${status}`);
+      for (const [type, status] of turned) {
+        const stoodMs = performance.now() - (turnedAtMs.get(type) ?? -Infinity);
+        // Each turn is seen up to one sample late.
+        if (stoodMs < FLAP_MS - SAMPLE_MS) flaps++;
+        say(`${type} turned ${status}${turnedAtMs.has(type) ? ` after ${seconds(stoodMs)}` : ""}`);
+        turnedAtMs.set(type, performance.now());
+      }
       changes += turned.length;
       before = now;
     }
     say((await kube.run(["get", "tcn"])).stdout);
-    return changes;
+    return { changes, flaps };
   } finally {
     await limitWorker(undefined);
   }
@@ -183,14 +191,14 @@ async function measureStarved(say: Say, scale: number): Promise<Measurement> {
     const members = Math.max(4, Math.round(MEMBERS * scale));
     const volumes = await PreparedVolumes.make(kube, members);
     try {
-      const changes = await starved({ kube, say }, product, { watchedMs, members });
+      const { changes, flaps } = await starved({ kube, say }, product, { watchedMs, members });
       say(`${changes} changes; the worker has all CPU again`);
       const fedAtMs = performance.now();
       await new NetworkHandle(kube, NAME).waitForCondition("Quorate", "True", STARTED_MS);
       const back = `Quorate ${seconds(performance.now() - fedAtMs)} after that`;
       return {
-        figure: `${changes} changes`,
-        pass: scale === 1 && changes < CHANGES,
+        figure: `${changes} changes, ${flaps} within a minute of the last one`,
+        pass: scale === 1 && changes < CHANGES && flaps === 0,
         detail: `conditions of ${members} members on a worker with ${STARVED_MS} % of one CPU, in ${seconds(watchedMs)}; ${back}`,
       };
     } finally {
@@ -215,7 +223,7 @@ export const OPERATOR_CALM_BENCHMARKS: readonly Benchmark[] = [
   },
   {
     name: "operator.starved",
-    bar: "< 10 condition changes in 10 minutes",
+    bar: "< 10 condition changes in 10 minutes, and no condition twice in a minute",
     what: "50 members on a worker that has too little CPU for them",
     measure: measureStarved,
   },

@@ -17,6 +17,7 @@ import { onNode, restoreAfter, withoutParts } from "./control-plane-node.ts";
 import { isReady, onOwnCluster, SETTLED_MS, SpreadNetwork } from "./workers.ts";
 
 const AWAY_MS = 600_000;
+const INTERVAL_MS = 5_000;
 
 interface Scene {
   readonly network: SpreadNetwork;
@@ -25,21 +26,33 @@ interface Scene {
   readonly say: Say;
 }
 
-/** How many blocks were made while nobody could reach the API server. */
+/** Changes where a pod is replaced or its container starts again. */
+async function livesOf(network: NetworkHandle): Promise<string> {
+  const lives = (await network.pods()).map(({ metadata, status }) => {
+    const containers = (status?.["containerStatuses"] ?? []) as readonly { restartCount: number }[];
+    return [metadata.uid, containers.map(({ restartCount }) => restartCount)];
+  });
+  return JSON.stringify(lives);
+}
+
+/** The longest time between two blocks while nobody could reach the API server, and until all was well again. */
 async function apiServerAway({ network, say }: Scene, awayMs: number): Promise<number> {
+  const [lives, height] = [await livesOf(network), await network.height()];
   const [pod] = await network.pods();
   const { podIP } = (pod?.status ?? {}) as { podIP?: string };
   const askNode = async () => {
     const text = await onNode("curl", "-s", `http://${podIP}:${OPS_PORT}/status`);
     return (JSON.parse(text) as { height: number }).height;
   };
-  return await withoutParts(network.kube, ["kube-apiserver"], async () => {
+  await withoutParts(network.kube, ["kube-apiserver"], async () => {
     const before = await askNode();
     await delay(awayMs);
     const blocks = (await askNode()) - before;
     say(`without an API server for ${seconds(awayMs)}: ${blocks} blocks`);
-    return blocks;
   });
+  await network.isWell();
+  if ((await livesOf(network)) !== lives) throw new Error("a member was stopped without need");
+  return await network.longestIntervalMs(height);
 }
 
 const change = async (network: NetworkHandle, cpu: string): Promise<void> => {
@@ -78,11 +91,11 @@ async function cutOff({ network, operator, say }: Scene): Promise<void> {
     await operator.run(["rollout", "status", "deployment/timecoin-operator"], {
       timeoutMs: SETTLED_MS,
     });
-    const lives = async () => JSON.stringify((await network.pods()).map((pod) => pod.metadata.uid));
-    const before = await lives();
+    const before = await livesOf(network);
     await change(network, "54m");
     const blocked = await network.waitForCondition("DisruptionBlocked", "True", SETTLED_MS);
-    if ((await lives()) !== before) throw new Error("a member was stopped by who could not ask it");
+    if ((await livesOf(network)) !== before)
+      throw new Error("a member was stopped by who could not ask it");
     say(`the operator reaches no pod: it stops nobody, and says ${blocked.reason}`);
   } finally {
     await operator.run(["delete", "networkpolicy", metadata.name]);
@@ -157,8 +170,7 @@ async function measureControlPlane(say: Say, scale: number): Promise<Measurement
     await cutOff(scene);
     const mostAway = await twoOperators(scene);
     await olderState(scene);
-    const blocks = await apiServerAway(scene, AWAY_MS * scale);
-    await network.isWell();
+    const longestMs = await apiServerAway(scene, AWAY_MS * scale);
     const height = await network.height();
     await namespaceDeleted(scene);
     await definitionsDeleted(scene);
@@ -166,8 +178,8 @@ async function measureControlPlane(say: Say, scale: number): Promise<Measurement
     const isKept = (await network.treasures()) === before;
     return {
       figure: isKept ? "nothing lost" : "something lost",
-      pass: scale === 1 && isKept && blocks > 0 && mostAway <= 1,
-      detail: `${blocks} blocks without an API server, at most ${mostAway} member away with two operators, nobody stopped by an operator that reaches no pod, the same keys, claims and genesis at the end`,
+      pass: scale === 1 && isKept && longestMs <= INTERVAL_MS && mostAway <= 1,
+      detail: `without an API server nobody stopped and the longest interval was ${seconds(longestMs)}, at most ${mostAway} member away with two operators, nobody stopped by an operator that reaches no pod, the same keys, claims and genesis at the end`,
     };
   });
 }

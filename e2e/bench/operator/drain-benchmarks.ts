@@ -1,6 +1,8 @@
 // operator.drain: one of three workers is drained and comes back, as for an update of its kernel. Then with a validator
-// that serves and signs nothing: its own worker can be drained, and no other, because the rest is needed.
+// that serves and signs nothing: its own worker can be drained, and no other, because the rest is needed. At the end
+// a worker is switched off, and its validator is moved as the guide says.
 
+import { docker } from "../../tools/cluster/docker.ts";
 import { followGuide } from "../../tools/network/guides.ts";
 import { KubeAccess } from "../../tools/network/kube-access.ts";
 import { OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
@@ -75,6 +77,26 @@ async function emptyCrowded(network: SpreadNetwork, say: Say): Promise<void> {
   await network.isWell();
 }
 
+async function loseWorker(network: SpreadNetwork, say: Say): Promise<void> {
+  const [worker = ""] = await network.workersWith(1);
+  const [pod] = (await network.byWorker()).get(worker) ?? [];
+  const member = pod?.metadata.labels?.["timecoin.dev/member"] ?? "";
+  await docker(["kill", worker], { timeoutMs: DRAINED_MS });
+  try {
+    const { message } = await network.waitForCondition("Ready", "False", SETTLED_MS);
+    const startedMs = performance.now();
+    await followGuide(network.kube, "A worker that is gone", { member, timeoutMs: SETTLED_MS });
+    await network.isWell();
+    const took = seconds(performance.now() - startedMs);
+    say(`a worker is off (${message}): all sign ${took} after the guide's commands began`);
+  } finally {
+    await docker(["start", worker], { timeoutMs: DRAINED_MS });
+  }
+  await network.kube.run(["wait", "--for=condition=Ready", `node/${worker}`, "--timeout=120s"], {
+    timeoutMs: SETTLED_MS,
+  });
+}
+
 async function measureDrain(say: Say): Promise<Measurement> {
   const measure = async (kube: KubeAccess, product: Parameters<SpreadNetwork["start"]>[0]) => {
     const network = new SpreadNetwork(kube, "demo");
@@ -108,6 +130,7 @@ async function measureDrain(say: Say): Promise<Measurement> {
     await network.uncordon(worker);
     await network.isWell();
     await emptyCrowded(network, say);
+    await loseWorker(network, say);
     const longestMs = await network.longestIntervalMs(height);
     return {
       figure: `longest interval ${seconds(longestMs)}`,

@@ -1,20 +1,24 @@
 // operator.drift: everything that somebody can do to the parts of a running network with kubectl, one edit at a time,
 // first on a network at rest, then while its members are replaced. Each must be refused by the API server or put
-// back. Meanwhile a watcher looks for a network that says Ready beside a member that is not.
+// back. Then come three losses that only a person can mend: each must be told, and is mended as the guide says. Meanwhile a watcher looks for a network that says Ready beside a member that is not.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { EDITS, partsOf } from "../../tools/network/edits.ts";
+import { followGuide } from "../../tools/network/guides.ts";
 import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
-import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import type { NetworkHandle } from "../../tools/network/network-handle.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
-import { isReady, onOwnCluster } from "./workers.ts";
+import { isReady, onOwnCluster, SpreadNetwork } from "./workers.ts";
 
 const LIMIT_MS = 60_000;
 const SETTLED_MS = 300_000;
 /** How often the watcher looks. */
 const SAMPLE_MS = 1_000;
+
+/** The words of the API server's validation and of the chart's admission policies. */
+const REFUSAL = /is invalid|denied request/;
 
 interface Outcome {
   readonly edit: string;
@@ -40,8 +44,12 @@ async function tryEdit(
   edit: readonly string[],
 ): Promise<Outcome> {
   const name = edit.join(" ").slice(0, 110);
-  const { exitCode } = await kube.run(edit, { allowFailure: true });
-  if (exitCode !== 0) return { edit: name, repairedAfterMs: undefined };
+  // A rollout may have taken the pod away just now.
+  const isRefused = await waitFor(`${name} is taken or refused`, LIMIT_MS, async () => {
+    const { exitCode, stderr } = await kube.run(edit, { allowFailure: true });
+    return exitCode === 0 || REFUSAL.test(stderr) ? { done: exitCode !== 0 } : { waiting: stderr };
+  });
+  if (isRefused) return { edit: name, repairedAfterMs: undefined };
   const startedMs = performance.now();
   await waitFor(`${name} is put back`, SETTLED_MS, async () => {
     const changed = changedParts(before, await partsOf(kube));
@@ -89,17 +97,88 @@ class FalseReady {
 }
 
 /** Starts a rollout where none is on its way. */
-async function keepRolling(network: NetworkHandle, round: number): Promise<void> {
+async function keepRolling(network: NetworkHandle): Promise<void> {
   if ((await network.condition("Progressing"))?.status === "True") return;
-  const resources = { requests: { cpu: `${51 + (round % 9)}m`, memory: "96Mi" } };
+  const generation = (await network.object())?.metadata.generation ?? 0;
+  const resources = { requests: { cpu: `${51 + (generation % 9)}m`, memory: "96Mi" } };
   const change = JSON.stringify({ spec: { template: { resources } } });
   await network.kube.run(["patch", `tcn/${network.name}`, "--type=merge", "-p", change]);
   await network.waitForCondition("Progressing", "True", LIMIT_MS);
 }
 
+interface Loss {
+  readonly what: string;
+  /** Arguments of kubectl, one call each. */
+  readonly calls: (member: string) => readonly (readonly string[])[];
+  /** The condition and the reason that tell of it. */
+  readonly told: readonly [string, string];
+  readonly mend: (kube: KubeAccess, member: string) => Promise<unknown>;
+}
+
+const confirmedDeletion = (object: string) => [
+  ["annotate", object, "timecoin.dev/confirm-deletion=true"],
+  ["delete", object, "--wait=false"],
+];
+const byGuide = (heading: string) => (kube: KubeAccess, member: string) =>
+  followGuide(kube, heading, { member, timeoutMs: SETTLED_MS });
+const NO_NODE = JSON.stringify({ spec: { template: { spec: { nodeSelector: { no: "node" } } } } });
+
+const LOSSES: readonly Loss[] = [
+  {
+    what: "a key is deleted",
+    calls: (member) => confirmedDeletion(`secret/demo-${member}-keys`),
+    told: ["Accepted", "KeyMissing"],
+    mend: byGuide("A key"),
+  },
+  {
+    what: "a claim is deleted",
+    calls: (member) => confirmedDeletion(`pvc/demo-${member}-data`),
+    told: ["DisruptionBlocked", "DataAtRisk"],
+    mend: byGuide("A claim that is being deleted"),
+  },
+  {
+    what: "an added field keeps a pod from every node",
+    calls: (member) => [
+      ["patch", `sts/demo-${member}`, "-p", NO_NODE],
+      ["delete", `pod/demo-${member}-0`, "--wait=false"],
+    ],
+    told: ["Ready", "MemberFailing"],
+    mend: (kube, member) => kube.run(["delete", `sts/demo-${member}`]),
+  },
+];
+
+/** How long it takes until the loss is told. It hits a member that holds no permit. */
+async function toldAfterMs(network: SpreadNetwork, { calls, told, mend }: Loss): Promise<number> {
+  const permits = JSON.stringify((await network.object())?.status?.["disruptions"]);
+  const member = permits.includes("val-1") ? "val-3" : "val-1";
+  const startedMs = performance.now();
+  for (const call of calls(member)) await network.kube.run(call);
+  await waitFor(told.join(" says "), SETTLED_MS, async () => {
+    const { reason = "" } = (await network.condition(told[0])) ?? {};
+    return reason === told[1] ? { done: undefined } : { waiting: reason };
+  });
+  const tookMs = performance.now() - startedMs;
+  await mend(network.kube, member);
+  await network.isWell();
+  return tookMs;
+}
+
+async function tryLosses(network: SpreadNetwork, say: Say): Promise<readonly number[]> {
+  const times: number[] = [];
+  for (const isRolling of [false, true]) {
+    for (const loss of LOSSES) {
+      if (isRolling) await keepRolling(network);
+      const ms = await toldAfterMs(network, loss);
+      say(`${isRolling ? "rolling, " : ""}${loss.what}: told after ${seconds(ms)}`);
+      times.push(ms);
+    }
+  }
+  return times;
+}
+
 async function measureDrift(say: Say, scale: number): Promise<Measurement> {
   return await onOwnCluster("drift-figures", async (kube, product) => {
-    const network = new NetworkHandle(kube, "demo");
+    const network = new SpreadNetwork(kube, "demo");
     await kube.apply(smallNetwork("demo", product));
     await network.waitForCondition("Ready", "True", SETTLED_MS);
     await waitFor("the first starts are over", SETTLED_MS, async () => {
@@ -107,14 +186,15 @@ async function measureDrift(say: Say, scale: number): Promise<Measurement> {
       return sets.includes("--init") ? { waiting: "a first start" } : { done: undefined };
     });
     const before = await partsOf(kube);
+    const treasures = await network.treasures();
     const pods = (await network.pods()).map(({ metadata }) => metadata.name);
     const lies = new FalseReady(network);
     const watching = lies.watch(pods);
     const outcomes: Outcome[] = [];
     const edits = EDITS.slice(0, Math.ceil(EDITS.length * scale));
     for (const isRolling of [false, true]) {
-      for (const [round, edit] of edits.entries()) {
-        if (isRolling) await keepRolling(network, round);
+      for (const edit of edits) {
+        if (isRolling) await keepRolling(network);
         const outcome = await tryEdit(kube, before, edit);
         const { repairedAfterMs } = outcome;
         const what =
@@ -125,31 +205,36 @@ async function measureDrift(say: Say, scale: number): Promise<Measurement> {
       await network.waitForCondition("Ready", "True", SETTLED_MS);
       await network.waitForCondition("Progressing", "False", SETTLED_MS);
     }
+    const toldMs = await tryLosses(network, say);
     lies.end();
     await watching;
-    return verdictOf(outcomes, lies.found, scale);
+    if ((await network.treasures()) !== treasures)
+      throw new Error("a key, claim or genesis is lost");
+    return verdictOf({ outcomes, toldMs, lies: lies.found }, scale);
   });
 }
 
-function verdictOf(
-  outcomes: readonly Outcome[],
-  lies: readonly string[],
-  scale: number,
-): Measurement {
+interface Findings {
+  readonly outcomes: readonly Outcome[];
+  readonly toldMs: readonly number[];
+  readonly lies: readonly string[];
+}
+
+function verdictOf({ outcomes, toldMs, lies }: Findings, scale: number): Measurement {
   const times = outcomes.map(({ repairedAfterMs }) => repairedAfterMs ?? 0);
   const refused = outcomes.filter(({ repairedAfterMs }) => repairedAfterMs === undefined).length;
-  const worstMs = Math.max(...times);
+  const worstMs = Math.max(...times, ...toldMs);
   return {
     figure: `max ${seconds(worstMs)}`,
     pass: scale === 1 && worstMs <= LIMIT_MS && lies.length === 0,
-    detail: `${outcomes.length} edits and deletions: ${refused} refused, ${outcomes.length - refused} put back; Ready beside a failing member: ${lies.length} times; every key, claim and genesis is there`,
+    detail: `${outcomes.length} edits and deletions: ${refused} refused, ${outcomes.length - refused} put back; ${toldMs.length} losses told; Ready beside a failing member: ${lies.length} times; every key, claim and genesis is there`,
   };
 }
 
 export const OPERATOR_DRIFT_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.drift",
-    bar: "each refused or put back within 60 s, never Ready beside a failing member, nothing lost",
+    bar: "each refused, put back or told within 60 s, never Ready beside a failing member, nothing lost",
     what: "edits and deletions of a network's parts, at rest and during rollouts",
     measure: measureDrift,
   },

@@ -58,13 +58,16 @@ async function actsAfterMs(kube: KubeAccess): Promise<number> {
  */
 async function handOverMs(operator: KubeAccess, kube: KubeAccess): Promise<number> {
   const { name } = (await leaderOf(operator)).metadata;
+  const pods = (await operator.list("pods")).map(({ metadata }) => metadata.name);
   const startedMs = performance.now();
   await operator.run(["delete", `pod/${name}`, "--wait=false"]);
   await waitFor("the leader has let go", SETTLED_MS, async () =>
     (await holderOf(operator)) === name ? { waiting: "it has not" } : { done: undefined },
   );
   await actsAfterMs(kube);
-  return performance.now() - startedMs;
+  const tookMs = performance.now() - startedMs;
+  if (!pods.includes(await holderOf(operator))) throw new Error("a new pod leads, not the standby");
+  return tookMs;
 }
 
 /** Whether blocks are made and a deleted pod comes back while no operator runs. */

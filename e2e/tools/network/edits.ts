@@ -6,7 +6,7 @@ import type { KubeAccess, KubeJson } from "./kube-access.ts";
 const NETWORK_LABEL = "timecoin.dev/network";
 
 const KINDS =
-  "statefulsets,services,serviceaccounts,poddisruptionbudgets,networkpolicies,configmaps,persistentvolumeclaims,timecoinnodes,secrets,pods";
+  "statefulsets,services,serviceaccounts,poddisruptionbudgets,networkpolicies,configmaps,persistentvolumeclaims,timecoinnodes,secrets,pods,timecoinnetworks";
 
 const mine = { app: "mine" };
 const sleeping = { containers: [{ name: "timed", command: ["sleep", "1000"] }] };
@@ -93,20 +93,30 @@ export const EDITS: readonly (readonly string[])[] = [
 export async function partsOf(kube: KubeAccess): Promise<ReadonlyMap<string, string>> {
   const { stdout } = await kube.run(["get", KINDS, "-o", "json"]);
   const { items } = JSON.parse(stdout) as { items: readonly KubeJson[] };
-  const own = items.filter(({ metadata }) => metadata.name.startsWith("demo-"));
-  const pods = own.filter(({ kind }) => kind === "Pod");
-  const strays = pods.filter(({ metadata }) => metadata.labels?.[NETWORK_LABEL] !== "demo");
-  const parts = own.filter((each) => !pods.includes(each));
-  return new Map([
-    ...parts.map(
-      (each) => [`${String(each["kind"])}/${each.metadata.name}`, partOf(each)] as const,
-    ),
-    ["pods without their label", strays.map(({ metadata }) => metadata.name).join()],
-  ]);
+  const own = items.filter(({ metadata }) => /^demo(-|$)/.test(metadata.name));
+  return new Map(
+    own.map((each) => [`${String(each["kind"])}/${each.metadata.name}`, partOf(each)]),
+  );
+}
+
+function partOf(object: KubeJson): string {
+  if (object["kind"] === "TimeCoinNetwork") return statusOf(object);
+  if (object["kind"] !== "Pod") return childOf(object);
+  const { labels, annotations } = object.metadata;
+  return JSON.stringify([labels?.[NETWORK_LABEL], annotations?.["timecoin.dev/config"]]);
+}
+
+/** What the edits write into the network's status. */
+function statusOf({ status }: KubeJson): string {
+  const { quorum, disruptions } = status as {
+    quorum: { total: number };
+    disruptions: readonly { id: string }[];
+  };
+  return JSON.stringify([quorum.total, disruptions.some(({ id }) => id === permit.id)]);
 }
 
 /** What the operator decides of an object; the rest is the server's and other controllers'. */
-function partOf(object: KubeJson): string {
+function childOf(object: KubeJson): string {
   const { metadata, spec, status: _, ...rest } = object;
   const { labels, ownerReferences } = metadata as KubeJson["metadata"] & {
     ownerReferences?: unknown;
