@@ -90,6 +90,12 @@ export class MemoryHub {
     this.scheduler.startTimer(arrivalMs - nowMs, arrive);
   }
 
+  /** What has not left yet; 0 where the link carries any number of bytes at once. */
+  waitingBytes(route: Route): number {
+    const waitMs = route.freeAtMs - this.scheduler.monotonicMs();
+    return waitMs <= 0 ? 0 : Math.floor(waitMs * (this.#bytesPerMs(route.from, route.to) ?? 0));
+  }
+
   /** When the last byte of a frame that is sent now leaves: after those that wait before it. */
   #sentAtMs(route: Route, sizeBytes: number): number {
     const nowMs = this.scheduler.monotonicMs();

@@ -105,9 +105,9 @@ export class MemoryTransport implements Transport {
     this.#tellEnd(entry, banMs > 0 ? "PEER_BANNED" : "PEER_DISCONNECTED");
   }
 
-  /** A link takes all at once. */
-  queuedBytes(): number {
-    return 0;
+  queuedBytes(peerId: string): number {
+    const entry = this.#entries.get(peerId);
+    return entry === undefined ? 0 : this.#hub.waitingBytes(entry.route);
   }
 
   workWaitMs(peerId: string): number {

@@ -97,7 +97,7 @@ export class PeerMessages {
     this.#parts.repair.disconnected(peer.id);
     this.#parts.clocks.disconnected(peer.id);
     this.#parts.relay.disconnected(peer.id);
-    this.#parts.outbound.questions.disconnected(peer.id);
+    this.#parts.outbound.disconnected(peer.id);
   }
 
   /**

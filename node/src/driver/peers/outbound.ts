@@ -5,6 +5,7 @@ import { encodeFrame, type Message } from "../../codec/frames.ts";
 import type { Metrics, Transport } from "../../ports.ts";
 import { OpenQuestions } from "./open-questions.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
+import { QueuedProposals } from "./queued-proposals.ts";
 
 export class Outbound {
   /** What peers have been asked. */
@@ -12,22 +13,29 @@ export class Outbound {
   readonly #transport: Transport;
   readonly #peers: PeerBook;
   readonly #metrics: Metrics;
+  readonly #queued: QueuedProposals;
 
   constructor(transport: Transport, peers: PeerBook, metrics: Metrics) {
     this.#transport = transport;
     this.#peers = peers;
     this.#metrics = metrics;
+    this.#queued = new QueuedProposals(transport);
   }
 
-  /** False where the peer is gone or its buffer full. */
+  disconnected(peerId: string): void {
+    this.questions.disconnected(peerId);
+    this.#queued.disconnected(peerId);
+  }
+
+  /** False where the peer is gone, its buffer is full, or the buffer holds this proposal already. */
   to(peerId: string, message: Message): boolean {
     return this.measured(peerId, message) > 0;
   }
 
-  /** The bytes that the link took; 0 where the peer is gone or its buffer full. */
+  /** The bytes that the link took; 0 where `to` says false. */
   measured(peerId: string, message: Message): number {
     const frame = encodeFrame(message);
-    if (!this.#send(peerId, frame, message.type)) return 0;
+    if (!this.#send(peerId, frame, message)) return 0;
     this.questions.asked(peerId, message);
     return frame.length;
   }
@@ -36,17 +44,20 @@ export class Outbound {
   toValidators(message: Message): void {
     const frame = encodeFrame(message);
     for (const { peer, isVoter } of this.#peers.all())
-      if (isVoter) this.#send(peer.id, frame, message.type);
+      if (isVoter) this.#send(peer.id, frame, message);
   }
 
   toEach(peers: readonly PeerState[], message: Message): void {
     const frame = encodeFrame(message);
-    for (const { peer } of peers) this.#send(peer.id, frame, message.type);
+    for (const { peer } of peers) this.#send(peer.id, frame, message);
   }
 
-  #send(peerId: string, frame: Uint8Array, type: string): boolean {
+  #send(peerId: string, frame: Uint8Array, message: Message): boolean {
+    if (this.#queued.has(peerId, message)) return false;
+    const { type } = message;
     const sent = this.#transport.send(peerId, frame);
     if (sent) {
+      this.#queued.sent(peerId, message, frame.length);
       this.#metrics.count("p2p_messages_total", { direction: "out", type });
       this.#metrics.count("p2p_bytes_total", { direction: "out", type }, frame.length);
     } else this.#metrics.count("p2p_dropped_total", { reason: "sendBuffer" });
