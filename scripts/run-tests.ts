@@ -181,6 +181,7 @@ const LEVELS: Readonly<Record<string, readonly Level[]>> = {
       name: "long simulation",
       run: () => tool("", "node", "node/sim/main.ts", "--runs", "100000", "--jobs", "all").run(),
     },
+    tool("sim.coverage", "node", "e2e/bench/main.ts", "sim.coverage"),
     // The first start with official images: each takes about ten minutes.
     tool("start.mishaps", "node", "e2e/bench/main.ts", "start.mishaps"),
     tool("start.obstacles", "node", "e2e/bench/main.ts", "start.obstacles"),

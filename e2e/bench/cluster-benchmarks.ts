@@ -71,7 +71,7 @@ const NETWORKS = 10;
 const KILLED_WITHIN_MS = 15_000;
 const GOES_ON_MS = 180_000;
 
-/** A new network; a validator is killed within 15 s of the first one's start. How long until all sign again. */
+/** A new network; a validator is killed for good within 15 s of the first one's start. How long until the others go on. */
 async function firstMinute(network: NetworkHandle, product: InstalledProduct, seed: number) {
   const rng = newRng(seed, "first-minute");
   await network.kube.apply(smallNetwork(network.name, product));
@@ -79,21 +79,27 @@ async function firstMinute(network: NetworkHandle, product: InstalledProduct, se
     const found = (await network.pods()).find(({ status }) => status?.["phase"] === "Running");
     return found === undefined ? { waiting: "none does" } : { done: found };
   });
+  // Else the operator would start the victim again, and a network that needs it would pass.
+  const pause = JSON.stringify({ spec: { paused: true } });
+  await network.kube.run(["patch", `tcn/${network.name}`, "--type=merge", "-p", pause]);
   await delay(rng.int(KILLED_WITHIN_MS));
   const running = (await network.pods()).filter(({ status }) => status?.["phase"] === "Running");
   const victim = rng.pick(running.length === 0 ? [runs] : running);
   await killPodProcesses(network.kube, victim);
   const killedMs = performance.now();
+  const { name } = victim.metadata;
+  await network.kube.run(["scale", `sts/${name.replace(/-0$/, "")}`, "--replicas=0"]);
+  await network.kube.run(["wait", "--for=delete", `pod/${name}`], { timeoutMs: GOES_ON_MS });
   const statuses = [...(await network.nodeStatuses()).values()];
   const height = Math.max(0, ...statuses.map((status) => status.height));
-  await waitFor(`${network.name}: all sign above ${height + 5}`, GOES_ON_MS, async () => {
+  await waitFor(`${network.name}: the others sign above ${height + 5}`, GOES_ON_MS, async () => {
     const signed = [...(await network.nodeStatuses()).values()].map(
       (one) => one.self.lastSignedHeight,
     );
-    const isOn = signed.length === VALIDATORS && signed.every((last) => last > height + 5);
+    const isOn = signed.length === VALIDATORS - 1 && signed.every((last) => last > height + 5);
     return isOn ? { done: undefined } : { waiting: `last signed heights: ${signed.join(", ")}` };
   });
-  return { victim: victim.metadata.name, height, goesOnMs: performance.now() - killedMs };
+  return { victim: name, height, goesOnMs: performance.now() - killedMs };
 }
 
 async function measureFirstMinutes(say: Say, scale: number): Promise<Measurement> {
@@ -103,14 +109,16 @@ async function measureFirstMinutes(say: Say, scale: number): Promise<Measurement
     for (let seed = 1; seed <= count; seed++) {
       const network = new NetworkHandle(kube, `minute-${seed}`);
       const { victim, height, goesOnMs } = await firstMinute(network, product, seed);
-      say(`${victim} killed at height ${height}: all sign again after ${seconds(goesOnMs)}`);
+      say(
+        `${victim} killed at height ${height}: the others have signed five more after ${seconds(goesOnMs)}`,
+      );
       times.push(goesOnMs);
       await network.delete();
     }
     return {
       figure: `${times.length} of ${count} go on`,
       pass: times.length === NETWORKS,
-      detail: `all four sign five more blocks after ${seconds(Math.max(...times))} at most`,
+      detail: `the three others sign five more blocks after ${seconds(Math.max(...times))} at most`,
     };
   });
 }

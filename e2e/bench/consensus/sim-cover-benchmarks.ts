@@ -105,7 +105,7 @@ async function measureConnectivity(say: Say, scale: number): Promise<Measurement
   return {
     figure: `${stuck} stuck of ${runs} runs${atScale(scale)}`,
     pass: scale === 1 && stuck === 0 && unsafe === 0,
-    detail: `random connected graphs, rings, stars, links cut one way, f silent; of the full mesh's pace: ${shares.join("; ")}`,
+    detail: `random connected graphs, rings, stars, links cut one way; f silent in six runs of ten, and 0 to f in the others; of the full mesh's pace: ${shares.join("; ")}`,
   };
 }
 
@@ -125,7 +125,7 @@ export const SIM_COVER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "sim.connectivity",
     bar: "0 stuck",
-    what: "20,000 runs with links dead for good and f silent, n = 4 to 34",
+    what: "20,000 runs with links dead for good and up to f silent, n = 4 to 34",
     measure: measureConnectivity,
   },
 ];
