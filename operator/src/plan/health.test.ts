@@ -9,6 +9,7 @@ import {
 import { networkStatus } from "../status/network-status.ts";
 import { nodeStatus } from "../status/node-status.ts";
 import type { AnswerFacts, Facts } from "./facts.ts";
+import { healthOf, standsStill } from "./health.ts";
 import { plan } from "./plan.ts";
 import { canEverStopOne, neededBeside, quorumOf, reserveOf, toleratedFaults } from "./quorum.ts";
 
@@ -164,4 +165,16 @@ describe("FaultTolerant", () => {
     const { FaultTolerant } = plan(healthyFacts({ spec: { validators } })).verdicts;
     expect(FaultTolerant.reason).toBe("TooFewValidators");
   });
+});
+
+it("a chain that decides blocks does not stand still, though its status says so for a minute", () => {
+  const told = {
+    type: "Quorate",
+    status: "False",
+    reason: "NoRecentCommit",
+    message: "",
+    lastTransitionTime: "2026-11-22T09:59:15Z",
+  } as const;
+  const facts = healthyFacts({ status: { conditions: [told] } });
+  expect(standsStill(facts, healthOf(facts))).toBe(false);
 });

@@ -150,12 +150,14 @@ export function quorateVerdict(facts: Facts, health: Health, patienceMs = 0): Ve
 }
 
 /** Whether the chain has decided nothing for a while. Members that are ready and do not answer may well decide. */
-export function standsStill(facts: Facts, { needed }: Health): boolean {
+export function standsStill(facts: Facts, health: Health): boolean {
+  // The status of a large network tells of a standstill for a minute, however short it was.
+  if (quorateVerdict(facts, health, PATIENCE_MS).status === "True") return false;
   const told = facts.network.status.conditions?.find(({ type }) => type === "Quorate");
   if (told === undefined || told.status === "True") return false;
   if (facts.nowMs - Date.parse(told.lastTransitionTime) < PATIENCE_MS) return false;
   const ready = facts.members.filter((each) => isVoter(each) && each.pod?.ready === true).length;
-  return told.status === "False" || ready + (facts.chain?.others ?? 0) < needed;
+  return told.status === "False" || ready + (facts.chain?.others ?? 0) < health.needed;
 }
 
 /** A chain of which no block was ever seen. */

@@ -121,7 +121,8 @@ async function act(parts: ReconcileParts, gathered: Gathered, work: Work): Promi
   const { decision, object, refusals } = work;
   const { key, facts } = gathered;
   const { uid, generation, spec } = facts.network;
-  const intent = `${uid}/${generation}`;
+  // What was refused for one state of the genesis is tried at once in another.
+  const intent = `${uid}/${generation}/${decision.genesis.kind}`;
   const attempt = (what: string, step: () => Promise<void>) =>
     refusals.isDone(parts.attempts.run({ what: `${what} of network ${key}`, intent }, step));
   if (spec.paused || decision.verdicts.Accepted.status !== "True")

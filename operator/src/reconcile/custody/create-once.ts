@@ -16,6 +16,7 @@ import {
   genesisFileOf,
   isTreasuryFunded,
 } from "../../desired/genesis-config-map.ts";
+import { MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL } from "../../desired/labels.ts";
 import { claimName, genesisName, podName, workloadName } from "../../desired/names.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { isAlreadyExists, isNotFound } from "../../kube/errors.ts";
@@ -186,10 +187,11 @@ async function anythingLeft(
 ): Promise<boolean> {
   const { name: network, namespace } = facts.network;
   const { items: claims } = await http.list({ kind: KINDS.PersistentVolumeClaim, namespace });
-  const holder = claims.find((claim) => claimFactsOf(claim).signsFor === hash);
-  if (holder !== undefined) {
+  const holders = claims.filter((claim) => claimFactsOf(claim).signsFor === hash);
+  if (holders.length > 0) {
+    const names = holders.map(({ metadata }) => metadata.name).join(", ");
     throw new TerminalError(
-      `PersistentVolumeClaim ${holder.metadata.name} holds data of chain ${hash}, and no validator has a claim. Restore their claims to go on with that chain. To begin a new one, delete this claim`,
+      `the claims ${names} hold data of chain ${hash}, and lack the labels of this network. Give each the labels ${NETWORK_LABEL}=${network} and ${MANAGED_BY_LABEL}=${MANAGED_BY}`,
     );
   }
   let isLeft = false;

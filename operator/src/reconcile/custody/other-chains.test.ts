@@ -152,6 +152,23 @@ describe("a network that is applied again keeps its genesis for the last claim w
     },
   );
 
+  it("of all members, without labels, and goes on once they have those that it names", async () => {
+    const [genesis, uid] = [genesisText(), networkUid()];
+    const label = async (labels: Record<string, string> | null) => {
+      for (const claim of claims())
+        await bench.patchForeign("PersistentVolumeClaim", claim, { metadata: { labels } });
+    };
+    bench.remove("TimeCoinNetwork", "demo");
+    await bench.collect(uid);
+    await label(null);
+    bench.applyNetwork();
+    await bench.converge();
+    const named = bench.condition("Accepted").message.matchAll(/(\S+)=(\S+)/g);
+    await label(Object.fromEntries([...named].map(([, name = "", value = ""]) => [name, value])));
+    await bench.converge();
+    expect([genesisText(), bench.condition("Ready").status]).toEqual([genesis, "True"]);
+  });
+
   it("of a validator that has left", async () => {
     const five = { spec: { validators: { replicas: 5 } } };
     await applyAnew(five, claims());
