@@ -188,6 +188,13 @@ async function anythingLeft(
   const { name: network, namespace } = facts.network;
   const { items: claims } = await http.list({ kind: KINDS.PersistentVolumeClaim, namespace });
   const holders = claims.filter((claim) => claimFactsOf(claim).signsFor === hash);
+  for (const { metadata } of holders) {
+    const owner = metadata.labels?.[NETWORK_LABEL] ?? network;
+    if (owner === network) continue;
+    throw new TerminalError(
+      `claim ${metadata.name} holds data of chain ${hash} and belongs to network ${owner}. ConfigMap ${genesisName(network)} is the genesis of that chain. To begin a new chain here, save that ConfigMap and delete it`,
+    );
+  }
   if (holders.length > 0) {
     const names = holders.map(({ metadata }) => metadata.name).join(", ");
     throw new TerminalError(

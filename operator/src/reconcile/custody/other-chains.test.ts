@@ -169,6 +169,22 @@ describe("a network that is applied again keeps its genesis for the last claim w
     expect([genesisText(), bench.condition("Ready").status]).toEqual([genesis, "True"]);
   });
 
+  it("of another network, and does not advise taking that claim", async () => {
+    const genesis = genesisText();
+    await bench.patchForeign("PersistentVolumeClaim", "demo-rpc-0-data", {
+      metadata: { labels: { "timecoin.dev/network": "moved" } },
+    });
+    const uid = networkUid();
+    bench.remove("TimeCoinNetwork", "demo");
+    await bench.collect(uid);
+    for (const claim of claims().filter((name) => name !== "demo-rpc-0-data"))
+      bench.remove("PersistentVolumeClaim", claim);
+    bench.applyNetwork();
+    await bench.converge();
+    expect(genesisText()).toBe(genesis);
+    expect(bench.condition("Accepted").message).toContain("belongs to network moved");
+  });
+
   it("of a validator that has left", async () => {
     const five = { spec: { validators: { replicas: 5 } } };
     await applyAnew(five, claims());
