@@ -1,6 +1,7 @@
 // operator.drift: everything that somebody can do to the parts of a running network with kubectl, one edit at a time,
 // first on a network at rest, then while its members are replaced. Each must be refused by the API server or put
-// back. Then come three losses that only a person can mend: each must be told, and is mended as the guide says. Meanwhile a watcher looks for a network that says Ready beside a member that is not.
+// back. Then come three losses that only a person can mend: each must be told, and is mended as the guide says.
+// Meanwhile a watcher looks for a network that says Ready beside a member that is not.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { EDITS, partsOf } from "../../tools/network/edits.ts";

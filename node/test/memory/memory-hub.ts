@@ -21,7 +21,7 @@ export interface MemoryHubOptions {
     to: string,
     frame: Uint8Array | undefined,
   ) => number | undefined;
-  /** What a link carries, in bytes a millisecond, or undefined: any number at once. */
+  /** The bandwidth of a link in bytes per millisecond. Undefined means no limit. */
   readonly bytesPerMs?: (from: string, to: string) => number | undefined;
   /** True: a frame may overtake an earlier one of its link. Default false. */
   readonly reorder?: boolean;
@@ -90,7 +90,7 @@ export class MemoryHub {
     this.scheduler.startTimer(arrivalMs - nowMs, arrive);
   }
 
-  /** What has not left yet; 0 where the link carries any number of bytes at once. */
+  /** What has not left yet; 0 on a link without a limit. */
   waitingBytes(route: Route): number {
     const waitMs = route.freeAtMs - this.scheduler.monotonicMs();
     return waitMs <= 0 ? 0 : Math.floor(waitMs * (this.#bytesPerMs(route.from, route.to) ?? 0));

@@ -2,7 +2,8 @@
  * A member that comes back and a probe that is late hold up every rollout and every change of the validators for some
  * seconds. That something waits is told once it has done so for a minute without a step. What needs a person is told
  * at once. In a large network under load one member after the other fails for a moment. So it becomes Ready again only
- * after two minutes in which none has failed. Its turns for the worse stand for a minute. Bound: the networks that are served.
+ * after two minutes in which none has failed. When Ready, Quorate or FaultTolerant of a large network ceases to be
+ * True, none of them turns True for a minute. Bound: the networks that are served.
  */
 import { FAST_VALIDATORS } from "@timecoin/node/genesis";
 import type { Verdict } from "../api/condition.ts";
@@ -72,7 +73,8 @@ export class Patience {
         continue;
       verdicts[type] = {
         ...last.verdicts[type],
-        message: "this has passed. A large network tells it for at least a minute",
+        message:
+          "the cause is gone. In a large network this condition turns True again after a minute",
       };
     }
     this.#told.set(network, { verdicts, worseAtMs });

@@ -1,7 +1,7 @@
 /**
- * The pass of an operator that waits for the Lease. It derives the public keys and has the collector ask the members,
- * so that its first pass as the leader waits for neither. It writes nothing and judges nothing. The leader goes by the
- * age of each key and answer. Source: docs/adr/0047-a-standby-that-reads.md.
+ * The pass of an operator that waits for the Lease. It derives the public keys, and it lets the collector ask the
+ * members. So its first pass as the leader is fast. It writes nothing and judges nothing. As the leader it checks how
+ * old each key and answer is. Source: docs/adr/0047-a-standby-that-reads.md.
  */
 import { parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
 import type { Reconcile } from "../kube/controller/controller.ts";
@@ -16,7 +16,8 @@ interface StandbyParts extends GatherParts {
 /** The reconcile function of the standby. Once `ended` has aborted, the collector is the leader's alone. */
 export function standbyReconcile(parts: StandbyParts, ended: AbortSignal): Reconcile {
   const { collector, reflectors, operatorClass } = parts;
-  // A reader remembers a genesis to put it back. This operator does not learn when the leader gives one up.
+  // A GenesisReader remembers each genesis, so that a deleted one can be restored. The present leader may delete one
+  // on purpose. So the standby has its own reader, and what that remembers is never restored.
   const reading = { ...parts, genesisReader: new GenesisReader() };
   return async (key) => {
     if (ended.aborted) return {};

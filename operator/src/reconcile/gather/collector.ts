@@ -191,7 +191,7 @@ export class NodeCollector {
     return [...answers].map(({ status }) => status?.signedRecently ?? []);
   }
 
-  /** A member that knows the chain as well as any; undefined while too few agree on it. */
+  /** A client for the member with the most blocks, among those that agree on the validators. Undefined while too few agree. */
   clientOf(networkKey: string): RpcClient | undefined {
     const tracked = this.#networks.get(networkKey);
     const [teller] = tracked === undefined ? [] : tellersIn(tracked);
