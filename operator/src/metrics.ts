@@ -7,7 +7,7 @@ import type { RequestSample } from "./kube/connection/http-caller.ts";
 import type { ControllerMetrics, ReconcileSample } from "./kube/controller/controller.ts";
 import { quorumFigures } from "./plan/health.ts";
 import type { Decision } from "./plan/plan.ts";
-import type { NetworkObserver } from "./reconcile/parts.ts";
+import type { NetworkObserver } from "./reconcile/options.ts";
 
 /** What is read at the time of a scrape. */
 export interface ScrapeSources {

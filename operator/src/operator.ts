@@ -21,11 +21,11 @@ import { leaseRights, missingRights } from "./kube/rights.ts";
 import { OperatorMetrics } from "./metrics.ts";
 import { httpProbe, NodeCollector, type NodeProbe } from "./reconcile/gather/collector.ts";
 import { networkReconcile } from "./reconcile/network.ts";
-import { makeParts, type ReconcileParts } from "./reconcile/parts.ts";
+import { type ReconcileOptions, reconcileOptionsOf } from "./reconcile/options.ts";
 import { standbyReconcile } from "./reconcile/standby.ts";
 import { makeReflectors, type Reflectors, sourcesOf } from "./reconcile/stores.ts";
 
-export interface OperatorParts {
+export interface OperatorOptions {
   readonly config: OperatorConfig;
   readonly endpoint: Endpoint;
   readonly logger: Logger;
@@ -45,11 +45,11 @@ export interface Operator {
   run(signal: AbortSignal): Promise<void>;
 }
 
-export function buildOperator(parts: OperatorParts): Operator {
-  const { config, endpoint, logger, clock = systemClock, random = Math.random } = parts;
+export function buildOperator(options: OperatorOptions): Operator {
+  const { config, endpoint, logger, clock = systemClock, random = Math.random } = options;
   const base = { endpoint, clock, random };
   const standbyEnd = new AbortController();
-  const elector = electorOf(parts, { ...base, onStarted: () => standbyEnd.abort() });
+  const elector = electorOf(options, { ...base, onStarted: () => standbyEnd.abort() });
   if (!config.leaderElection) standbyEnd.abort();
   const metrics: OperatorMetrics = new OperatorMetrics({
     watchAges: () => watchAges(reflectors, clock),
@@ -63,10 +63,10 @@ export function buildOperator(parts: OperatorParts): Operator {
   const reflectors = makeReflectors({ http, namespace, clock, random, logger });
   const collector: NodeCollector = new NodeCollector({
     clock,
-    probe: parts.probe ?? httpProbe(),
+    probe: options.probe ?? httpProbe(),
     onNews: (key) => controller.enqueue(key),
   });
-  const reconcileParts = makeParts(
+  const reconcileOptions = reconcileOptionsOf(
     {
       http,
       events,
@@ -81,7 +81,7 @@ export function buildOperator(parts: OperatorParts): Operator {
     { logger, pauses: clock, memory: clock },
   );
   const shared = { clock, random, logger, metrics, workers: config.workers };
-  const controller: Controller = networkController(reconcileParts, shared);
+  const controller: Controller = networkController(reconcileOptions, shared);
   const running = {
     config,
     http,
@@ -89,8 +89,8 @@ export function buildOperator(parts: OperatorParts): Operator {
     reflectors,
     collector,
     events,
-    controllers: [controller, ...chaosControllers(reconcileParts, shared)],
-    standby: standbyController(reconcileParts, shared, standbyEnd.signal),
+    controllers: [controller, ...chaosControllers(reconcileOptions, shared)],
+    standby: standbyController(reconcileOptions, shared, standbyEnd.signal),
     standbyEnd,
     elector,
   };
@@ -103,34 +103,37 @@ export function buildOperator(parts: OperatorParts): Operator {
 
 type Shared = Omit<ControllerOptions, "name" | "sources" | "reconcile">;
 
-const chaosControllers = (reconcileParts: ReconcileParts, shared: Shared): Controller[] => [
+const chaosControllers = (reconcileOptions: ReconcileOptions, shared: Shared): Controller[] => [
   new Controller({
     ...shared,
     name: "experiment",
-    sources: experimentSources(reconcileParts.reflectors),
-    reconcile: experimentReconcile({ ...reconcileParts, askRunner }),
+    sources: experimentSources(reconcileOptions.reflectors),
+    reconcile: experimentReconcile({ ...reconcileOptions, askRunner }),
   }),
   new Controller({
     ...shared,
     name: "latency",
     sources: [
-      { reflector: reconcileParts.reflectors.TimeCoinNetwork, keysOf: (object) => [keyOf(object)] },
+      {
+        reflector: reconcileOptions.reflectors.TimeCoinNetwork,
+        keysOf: (object) => [keyOf(object)],
+      },
     ],
-    reconcile: latencyReconcile(reconcileParts),
+    reconcile: latencyReconcile(reconcileOptions),
   }),
 ];
 
-const networkController = (reconcileParts: ReconcileParts, shared: Shared): Controller =>
+const networkController = (reconcileOptions: ReconcileOptions, shared: Shared): Controller =>
   new Controller({
     ...shared,
     name: "network",
-    sources: sourcesOf(reconcileParts.reflectors),
-    reconcile: networkReconcile(reconcileParts),
+    sources: sourcesOf(reconcileOptions.reflectors),
+    reconcile: networkReconcile(reconcileOptions),
   });
 
 /** Its passes are no reconciles, so the metrics do not count them. */
 const standbyController = (
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   { clock, random, logger }: Shared,
   ended: AbortSignal,
 ): Controller =>
@@ -139,8 +142,8 @@ const standbyController = (
     random,
     logger,
     name: "standby",
-    sources: sourcesOf(parts.reflectors),
-    reconcile: standbyReconcile(parts, ended),
+    sources: sourcesOf(options.reflectors),
+    reconcile: standbyReconcile(options, ended),
   });
 
 const leaseOf = (config: OperatorConfig) => ({
@@ -150,7 +153,7 @@ const leaseOf = (config: OperatorConfig) => ({
 
 /** The elector, with a client of its own, so that renewals never queue behind reconciles. */
 function electorOf(
-  { config, endpoint, logger, onLost, identity }: OperatorParts,
+  { config, endpoint, logger, onLost, identity }: OperatorOptions,
   { clock, random, onStarted }: { clock: Clock; random: Random; onStarted: () => void },
 ): LeaderElector {
   return new LeaderElector({
@@ -198,23 +201,23 @@ async function tellMissingRights(
   }
 }
 
-async function run(parts: Running, signal: AbortSignal): Promise<void> {
+async function run(options: Running, signal: AbortSignal): Promise<void> {
   const background = new AbortController();
   const election = new AbortController();
-  const preflight = tellMissingRights(parts, background.signal);
-  const caches = Object.values(parts.reflectors).map((each) => each.run(background.signal));
-  const campaign = parts.config.leaderElection ? parts.elector.run(election.signal) : undefined;
-  const others = [parts.collector.run(background.signal), parts.events.run(background.signal)];
-  const standing = AbortSignal.any([signal, parts.standbyEnd.signal]);
-  const standby = parts.standby.run(standing);
+  const preflight = tellMissingRights(options, background.signal);
+  const caches = Object.values(options.reflectors).map((each) => each.run(background.signal));
+  const campaign = options.config.leaderElection ? options.elector.run(election.signal) : undefined;
+  const others = [options.collector.run(background.signal), options.events.run(background.signal)];
+  const standing = AbortSignal.any([signal, options.standbyEnd.signal]);
+  const standby = options.standby.run(standing);
   if (!standing.aborted) await once(standing, "abort");
-  parts.standbyEnd.abort();
-  parts.collector.forgetOutdated();
-  await Promise.all(parts.controllers.map((each) => each.run(signal)));
+  options.standbyEnd.abort();
+  options.collector.forgetOutdated();
+  await Promise.all(options.controllers.map((each) => each.run(signal)));
   // Only workers write to a network. The Lease does not wait for the rest: a silent member holds a round for 5 s.
   election.abort();
   await campaign;
-  if (campaign !== undefined) parts.logger.info("leads no more: the Lease is free");
+  if (campaign !== undefined) options.logger.info("leads no more: the Lease is free");
   background.abort();
   await Promise.all([preflight, standby, ...caches, ...others]);
 }

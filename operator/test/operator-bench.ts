@@ -18,7 +18,7 @@ import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject, ObjectRef } from "../src/kube/types.ts";
 import { NodeCollector } from "../src/reconcile/gather/collector.ts";
 import { networkReconcile } from "../src/reconcile/network.ts";
-import { makeParts, type ReconcileParts } from "../src/reconcile/parts.ts";
+import { type ReconcileOptions, reconcileOptionsOf } from "../src/reconcile/options.ts";
 import { isChildKind, makeReflectors, type Reflectors, WATCHED } from "../src/reconcile/stores.ts";
 import { type NetworkFields, networkObject } from "./facts-fixture.ts";
 import type { Verb } from "./fake-apiserver/faults.ts";
@@ -79,12 +79,12 @@ export class OperatorBench {
   #aheadMs = 0;
   #stop = new AbortController();
   #reflectors: Reflectors;
-  #parts: ReconcileParts;
+  #options: ReconcileOptions;
 
   private constructor(fake: FakeApiServer) {
     this.fake = fake;
     this.cluster = new PretendedCluster(fake);
-    [this.#reflectors, this.#parts] = this.#operator();
+    [this.#reflectors, this.#options] = this.#operator();
   }
 
   static async start(): Promise<OperatorBench> {
@@ -100,7 +100,7 @@ export class OperatorBench {
   restart(): void {
     this.#stop.abort();
     this.#stop = new AbortController();
-    [this.#reflectors, this.#parts] = this.#operator();
+    [this.#reflectors, this.#options] = this.#operator();
   }
 
   /** Puts a network in, or changes its spec. */
@@ -216,17 +216,17 @@ export class OperatorBench {
     await this.#caughtUp();
     this.#passedMs += PASS_MS;
     const before = this.writes;
-    const reconcile = networkReconcile(this.#parts);
+    const reconcile = networkReconcile(this.#options);
     const signal = this.#stop.signal;
     await reconcile(`${NAMESPACE}/${name}`, { signal, logger: silent });
-    await this.#parts.collector.askRound(`${NAMESPACE}/${name}`);
+    await this.#options.collector.askRound(`${NAMESPACE}/${name}`);
     return this.writes - before;
   }
 
   /** One pass of another controller of this operator. */
-  async passOf(build: (parts: ReconcileParts) => Reconcile, name: string): Promise<void> {
+  async passOf(build: (options: ReconcileOptions) => Reconcile, name: string): Promise<void> {
     await this.#caughtUp();
-    await build(this.#parts)(`${NAMESPACE}/${name}`, {
+    await build(this.#options)(`${NAMESPACE}/${name}`, {
       signal: this.#stop.signal,
       logger: silent,
     });
@@ -280,16 +280,16 @@ export class OperatorBench {
     }
   }
 
-  #operator(): [Reflectors, ReconcileParts] {
-    const options = { clock: hurried, ratePerSecond: 10_000, burst: 10_000 };
-    const http = this.#counted(clientOf(this.fake, options));
+  #operator(): [Reflectors, ReconcileOptions] {
+    const unlimited = { clock: hurried, ratePerSecond: 10_000, burst: 10_000 };
+    const http = this.#counted(clientOf(this.fake, unlimited));
     const base = { clock: systemClock, random: Math.random, logger: silent };
     const reflectors = makeReflectors({ http, namespace: undefined, ...base });
     for (const reflector of Object.values(reflectors)) void reflector.run(this.#stop.signal);
     const clock: Clock = { ...systemClock, monotonicMs: () => this.#passedMs };
     const monotonicMs = () => this.#passedMs + this.#aheadMs;
     const memory: Clock = { ...systemClock, monotonicMs };
-    const parts = makeParts(
+    const options = reconcileOptionsOf(
       {
         http,
         reflectors,
@@ -307,7 +307,7 @@ export class OperatorBench {
       },
       { logger: this.logger, pauses: this.pauses, memory },
     );
-    return [reflectors, parts];
+    return [reflectors, options];
   }
 
   /** Counts writes, and ends the operator right after the one that `crashAt` names. */

@@ -12,7 +12,7 @@ import { faultsOf, reasonOf } from "../types/errors.ts";
 import { readPlainFile } from "./bounded-read.ts";
 import { errorCodeOf } from "./disk.ts";
 
-export interface SavedFileParts<S extends z.ZodType> {
+export interface SavedFileOptions<S extends z.ZodType> {
   readonly path: string;
   readonly schema: S;
   readonly maxBytes: number;
@@ -27,20 +27,20 @@ export interface SavedFileParts<S extends z.ZodType> {
 const OWNER_ONLY = 0o600;
 
 export class SavedFile<S extends z.ZodType> {
-  readonly #parts: SavedFileParts<S>;
+  readonly #options: SavedFileOptions<S>;
   #timer: Timer | undefined;
   /** The write in progress, or the last one. */
   #writing: Promise<void> = Promise.resolve();
   #isDirty = false;
   #hasFailed = false;
 
-  constructor(parts: SavedFileParts<S>) {
-    this.#parts = parts;
+  constructor(options: SavedFileOptions<S>) {
+    this.#options = options;
   }
 
   /** What an earlier process wrote; undefined where there is nothing usable. */
   read(): z.output<S> | undefined {
-    const { path, schema, maxBytes, log } = this.#parts;
+    const { path, schema, maxBytes, log } = this.#options;
     try {
       return schema.parse(JSON.parse(readPlainFile(path, maxBytes).toString("utf8")));
     } catch (error) {
@@ -56,7 +56,7 @@ export class SavedFile<S extends z.ZodType> {
   /** Writes soon. */
   changed(): void {
     this.#isDirty = true;
-    this.#timer ??= this.#parts.clock.startTimer(this.#parts.delayMs, () => this.#write());
+    this.#timer ??= this.#options.clock.startTimer(this.#options.delayMs, () => this.#write());
   }
 
   /** Writes what is not written yet; `done` when no write is under way any more. */
@@ -70,7 +70,7 @@ export class SavedFile<S extends z.ZodType> {
     this.#timer = undefined;
     if (!this.#isDirty) return;
     this.#isDirty = false;
-    const { path, contents, log } = this.#parts;
+    const { path, contents, log } = this.#options;
     const text = `${JSON.stringify(contents(), null, 1)}\n`;
     this.#writing = this.#writing
       .then(() => replaceFile(path, text))

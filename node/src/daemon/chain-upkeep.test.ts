@@ -4,9 +4,9 @@ import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";
 import type { Height } from "../types/chain.ts";
 import type { SnapshotManifest } from "../types/snapshot.ts";
-import { ChainUpkeep, type ChainUpkeepParts } from "./chain-upkeep.ts";
+import { ChainUpkeep, type ChainUpkeepOptions } from "./chain-upkeep.ts";
 
-type Made = Parameters<ChainUpkeepParts["store"]["makeSnapshot"]>[1];
+type Made = Parameters<ChainUpkeepOptions["store"]["makeSnapshot"]>[1];
 const ignore = (): void => {};
 
 /** A node that makes a snapshot every 200 blocks and keeps 600; snapshots are ready when the test says so. */
@@ -53,7 +53,7 @@ class World {
     one.done(undefined, { height: one.height, chunks: [] } as unknown as SnapshotManifest);
   }
 
-  #shelf(): ChainUpkeepParts["store"]["snapshots"] {
+  #shelf(): ChainUpkeepOptions["store"]["snapshots"] {
     const oldest = () => this.#oldest;
     return {
       newest: () => undefined,

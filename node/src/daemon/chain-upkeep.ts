@@ -8,7 +8,7 @@ import type { Clock, Log, Metrics } from "../ports.ts";
 import type { Height } from "../types/chain.ts";
 import { CodedError } from "../types/errors.ts";
 
-export interface ChainUpkeepParts {
+export interface ChainUpkeepOptions {
   readonly config: Pick<NodeConfig, "store">;
   readonly store: Pick<LevelStore, "head" | "base" | "makeSnapshot" | "prune" | "snapshots">;
   readonly clock: Pick<Clock, "monotonicMs">;
@@ -24,20 +24,20 @@ const LEAST_AGE_MS = 30_000;
 const BELOW_SNAPSHOT = 100;
 
 export class ChainUpkeep {
-  readonly #parts: ChainUpkeepParts;
+  readonly #options: ChainUpkeepOptions;
   #madeAtMs = -LEAST_AGE_MS;
   /** The height of the snapshot in the making. */
   #making: Height | undefined;
 
-  constructor(parts: ChainUpkeepParts) {
-    this.#parts = parts;
-    parts.metrics.gauge("store_base_height", parts.store.base());
-    parts.metrics.gauge("snapshot_height", 0);
+  constructor(options: ChainUpkeepOptions) {
+    this.#options = options;
+    options.metrics.gauge("store_base_height", options.store.base());
+    options.metrics.gauge("snapshot_height", 0);
   }
 
   /** The block of `height` is durable. */
   committed(height: Height): void {
-    const { config, store, metrics, onFatal } = this.#parts;
+    const { config, store, metrics, onFatal } = this.#options;
     const { snapshotEveryBlocks, retainBlocks } = config.store;
     // Of several blocks in one write only the last one's state can be read.
     const isHead = store.head()?.height === height;
@@ -53,7 +53,7 @@ export class ChainUpkeep {
   }
 
   #snapshot(): void {
-    const { store, clock, log, metrics, onFatal } = this.#parts;
+    const { store, clock, log, metrics, onFatal } = this.#options;
     const head = store.head();
     if (head === undefined || this.#making !== undefined) return;
     const startedAtMs = clock.monotonicMs();

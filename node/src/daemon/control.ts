@@ -15,7 +15,7 @@ import { ok, type Result } from "../types/errors.ts";
 import { openAdmin } from "./listeners.ts";
 import { ConfigReload } from "./reload.ts";
 
-export interface ControlParts {
+export interface ControlOptions {
   readonly config: NodeConfig;
   readonly readConfig: () => Result<NodeConfig>;
   readonly log: NodeLog;
@@ -33,13 +33,13 @@ export interface Control {
 }
 
 /** @throws CodedError ADMIN_TOKEN_FILE, and what opening a listener throws. */
-export async function openControl(parts: ControlParts): Promise<Control> {
-  const { config, log, identity, faults } = parts;
-  const configuration = new ConfigReload(parts);
+export async function openControl(options: ControlOptions): Promise<Control> {
+  const { config, log, identity, faults } = options;
+  const configuration = new ConfigReload(options);
   const reload = (): Result<Reloaded> => configuration.reload();
   const { token } = configuration;
   if (token === undefined) return { admin: undefined, reload };
-  const facts = adminFacts(parts, reload);
+  const facts = adminFacts(options, reload);
   // A reload may bring another token, never none.
   const current = () => configuration.token ?? token;
   const admin = await openAdmin({ config, log, identity, facts, faults, token: current });
@@ -49,8 +49,8 @@ export async function openControl(parts: ControlParts): Promise<Control> {
 /** The source of an address in the address book, when that source is not a peer. */
 const OPERATOR = "operator";
 
-function adminFacts(parts: ControlParts, reload: () => Result<Reloaded>): AdminFacts {
-  const { log, transport, driver, lifecycle } = parts;
+function adminFacts(options: ControlOptions, reload: () => Result<Reloaded>): AdminFacts {
+  const { log, transport, driver, lifecycle } = options;
   return {
     bans: transport.bans,
     logLevel: () => log.level(),

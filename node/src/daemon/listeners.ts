@@ -24,14 +24,14 @@ interface Tools {
   readonly metrics: PromMetrics;
 }
 
-interface OpsParts {
+interface OpsOptions {
   readonly status: () => NodeStatus;
   readonly isStarted: () => boolean;
 }
 
 export async function openOps(
   { config, log, metrics }: Tools,
-  { status, isStarted }: OpsParts,
+  { status, isStarted }: OpsOptions,
 ): Promise<HttpListener> {
   const { contentType } = metrics;
   const text = (): Promise<string> => {
@@ -46,14 +46,14 @@ export async function openOps(
   return await listenHttp(app, { what: "operations", ...config.ops });
 }
 
-interface RpcParts extends Tools {
+interface RpcOptions extends Tools {
   readonly facts: NodeFacts;
   readonly crash: (error: InvariantError) => void;
 }
 
-export async function openRpc({ config, log, ...parts }: RpcParts): Promise<HttpListener> {
+export async function openRpc({ config, log, ...options }: RpcOptions): Promise<HttpListener> {
   const app = createRpcApp({
-    ...parts,
+    ...options,
     ...config.rpc,
     log: log.child({ part: "rpc" }),
     monotonicMs: () => systemClock.monotonicMs(),
@@ -62,7 +62,7 @@ export async function openRpc({ config, log, ...parts }: RpcParts): Promise<Http
   return await listenHttp(app, { what: "RPC", ...config.rpc });
 }
 
-interface AdminParts {
+interface AdminListenerOptions {
   readonly config: NodeConfig;
   readonly log: NodeLog;
   readonly identity: NodeIdentity;
@@ -72,8 +72,8 @@ interface AdminParts {
 }
 
 /** Its certificate is the one of the peer links: a client that knows the node id knows whom it talks to. */
-export async function openAdmin(parts: AdminParts): Promise<HttpListener> {
-  const { config, log, identity, facts, token, faults } = parts;
+export async function openAdmin(options: AdminListenerOptions): Promise<HttpListener> {
+  const { config, log, identity, facts, token, faults } = options;
   // It brings express, 1.2 MB of code that a node without an admin token does not need.
   const { createAdminApp } = await import("../ops/admin-app.ts");
   const app = createAdminApp({

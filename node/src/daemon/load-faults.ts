@@ -9,14 +9,14 @@ import type { Faults } from "../faults/open-faults.ts";
 import type { Log, Metrics } from "../ports.ts";
 import type { OpenChain } from "./open-chain.ts";
 
-export interface LoadFaultsParts {
+export interface LoadFaultsOptions {
   readonly config: Pick<NodeConfig, "admin" | "keys">;
   readonly log: Log;
   readonly metrics: Metrics;
 }
 
 export async function loadFaults(
-  { config, log, metrics }: LoadFaultsParts,
+  { config, log, metrics }: LoadFaultsOptions,
   { genesis, genesisHash }: Pick<OpenChain, "genesis" | "genesisHash">,
 ): Promise<Faults | undefined> {
   if (!genesis.parameters.faultInjection || config.admin.tokenFile === undefined) return undefined;

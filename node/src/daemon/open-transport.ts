@@ -13,7 +13,7 @@ import type { Faults } from "../faults/open-faults.ts";
 import type { Metrics } from "../ports.ts";
 import type { OpenChain } from "./open-chain.ts";
 
-export interface OpenTransportParts extends Pick<OpenChain, "genesis" | "genesisHash"> {
+export interface OpenTransportOptions extends Pick<OpenChain, "genesis" | "genesisHash"> {
   readonly config: NodeConfig;
   readonly log: NodeLog;
   readonly metrics: Metrics;
@@ -23,8 +23,8 @@ export interface OpenTransportParts extends Pick<OpenChain, "genesis" | "genesis
 }
 
 /** @throws CodedError P2P_PORT_IN_USE, P2P_LISTEN_FAILED, PEER_ADDRESS_INVALID, PEER_SELF. */
-export async function openTransport(parts: OpenTransportParts): Promise<WsTransport> {
-  const { config, log, metrics, genesis, genesisHash, identity, isValidator, faults } = parts;
+export async function openTransport(options: OpenTransportOptions): Promise<WsTransport> {
+  const { config, log, metrics, genesis, genesisHash, identity, isValidator, faults } = options;
   const { host, port, advertise, peers, refuse, clusterRanges, ...limits } = config.p2p;
   return await openWsTransport({
     identity,

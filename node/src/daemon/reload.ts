@@ -16,7 +16,7 @@ const MAX_TOKEN_FILE_BYTES = 1024;
 const LEVEL = "log.level";
 const TOKEN = "admin.tokenFile";
 
-export interface ReloadParts {
+export interface ReloadOptions {
   /** What the node was started with. */
   readonly config: NodeConfig;
   readonly readConfig: () => Result<NodeConfig>;
@@ -24,13 +24,13 @@ export interface ReloadParts {
 }
 
 export class ConfigReload {
-  readonly #parts: ReloadParts;
+  readonly #options: ReloadOptions;
   #token: BearerToken | undefined;
 
   /** @throws CodedError ADMIN_TOKEN_FILE where the file that is configured holds no token. */
-  constructor(parts: ReloadParts) {
-    this.#parts = parts;
-    const { tokenFile } = parts.config.admin;
+  constructor(options: ReloadOptions) {
+    this.#options = options;
+    const { tokenFile } = options.config.admin;
     if (tokenFile === undefined) return;
     this.#token = orThrow(this.#read(tokenFile));
   }
@@ -41,7 +41,7 @@ export class ConfigReload {
   }
 
   reload(): Result<Reloaded> {
-    const { config, log } = this.#parts;
+    const { config, log } = this.#options;
     const reloaded = this.#apply();
     if (!reloaded.ok) {
       log.error({ code: reloaded.code }, `${reloaded.reason}; the node goes on as it was`);
@@ -58,7 +58,7 @@ export class ConfigReload {
   }
 
   #apply(): Result<Reloaded> {
-    const { config, log, readConfig } = this.#parts;
+    const { config, log, readConfig } = this.#options;
     const next = readConfig();
     if (!next.ok) return next;
     const changed = changedLeaves(config, next.value);
@@ -84,7 +84,7 @@ export class ConfigReload {
   /** Warns of a file that everybody can read. */
   #read(path: string): Result<BearerToken, "ADMIN_TOKEN_FILE"> {
     const token = readToken(path);
-    if (token.ok) warnOfOpenFile(path, "ADMIN_TOKEN_FILE", this.#parts.log);
+    if (token.ok) warnOfOpenFile(path, "ADMIN_TOKEN_FILE", this.#options.log);
     return token;
   }
 }

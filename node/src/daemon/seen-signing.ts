@@ -10,7 +10,7 @@ import type { Store, Wal } from "../ports.ts";
 import type { Certificate, Height } from "../types/chain.ts";
 import { CodedError, invariant } from "../types/errors.ts";
 
-export interface SeenSigningParts {
+export interface SeenSigningOptions {
   /** 32 bytes. */
   readonly publicKey: Uint8Array;
   readonly store: Pick<Store, "base" | "head" | "block">;
@@ -23,15 +23,15 @@ export interface SeenSigningParts {
  * The highest height at which the key is seen to have signed; 0 where it is not.
  * @throws CodedError STORE_CORRUPT where a block that may show it is lost.
  */
-export function seenSigning(parts: SeenSigningParts): Height {
-  return Math.max(seenInStore(parts), seenInLog(parts));
+export function seenSigning(options: SeenSigningOptions): Height {
+  return Math.max(seenInStore(options), seenInLog(options));
 }
 
-function seenInStore(parts: SeenSigningParts): Height {
-  const { store, lastBlocks } = parts;
+function seenInStore(options: SeenSigningOptions): Height {
+  const { store, lastBlocks } = options;
   const head = store.head()?.height ?? 0;
   const signed = (found: Certificate | undefined): boolean =>
-    found?.signers[placeAt(found.height, parts)] === true;
+    found?.signers[placeAt(found.height, options)] === true;
   const lowest = Math.max(store.base(), head - lastBlocks + 1);
   for (let height = head; height >= lowest; height--) {
     const certified = store.block(height);
@@ -49,9 +49,9 @@ const lost = (height: Height): CodedError =>
     `block ${height} is lost, one of the last blocks, in which a validator looks for its own signatures before it starts`,
   );
 
-function seenInLog(parts: SeenSigningParts): Height {
-  const { wal } = parts;
-  const self = placeAt(wal.height, parts);
+function seenInLog(options: SeenSigningOptions): Height {
+  const { wal } = options;
+  const self = placeAt(wal.height, options);
   const isOwn = wal
     .replay(wal.height)
     .some((record) => signerOf(decodeWalRecord(record).input) === self);
@@ -59,7 +59,7 @@ function seenInLog(parts: SeenSigningParts): Height {
 }
 
 /** The key's place in the set of a height, up to two above the store's head; -1 where it is not in it. */
-function placeAt(height: Height, { publicKey, store }: SeenSigningParts): number {
+function placeAt(height: Height, { publicKey, store }: SeenSigningOptions): number {
   const head = store.head();
   invariant(head !== undefined, "the store holds a genesis");
   return validatorsAt(head, height).findIndex((one) => equalBytes(one.publicKey, publicKey));

@@ -20,7 +20,7 @@ const LEAST_BLOCKS = 16;
 /** A node that follows from block 1 has that block much sooner, also over slow links. */
 const NO_BLOCKS_MS = 30_000;
 
-export interface JoinParts {
+export interface JoinOptions {
   readonly config: NodeConfig;
   readonly chain: Pick<OpenChain, "genesisHash" | "store">;
   readonly trust: TrustedBlock;
@@ -40,8 +40,8 @@ export interface JoinParts {
  * stop. A store that has blocks already is not replaced.
  * @throws CodedError TRUST_MISMATCH, STORE_*.
  */
-export async function joinBySnapshot(parts: JoinParts): Promise<LevelStore> {
-  const { config, chain, log } = parts;
+export async function joinBySnapshot(options: JoinOptions): Promise<LevelStore> {
+  const { config, chain, log } = options;
   const { store, genesisHash } = chain;
   const head = store.head();
   if (head === undefined || head.height > 0) return store;
@@ -50,7 +50,7 @@ export async function joinBySnapshot(parts: JoinParts): Promise<LevelStore> {
   const sink = new DatabaseSink(await RestoredDatabase.begin(directory, genesisHash), () =>
     RestoredDatabase.begin(directory, genesisHash),
   );
-  const outcome = await runToItsEnd(parts, sink, head).catch(async (error: unknown) => {
+  const outcome = await runToItsEnd(options, sink, head).catch(async (error: unknown) => {
     // What cannot be removed now is removed at the next start; why it ended is what must be said.
     await sink.abandon().catch(() => undefined);
     throw error;
@@ -83,7 +83,7 @@ export function waitForBlocks(
 
 /** Undefined where the node is to stop. */
 function runToItsEnd(
-  { config, chain, stopping, tells, ...parts }: JoinParts,
+  { config, chain, stopping, tells, ...options }: JoinOptions,
   sink: SnapshotSink,
   genesis: ChainHead,
 ): Promise<StateSyncOutcome | undefined> {
@@ -91,7 +91,7 @@ function runToItsEnd(
     const keepBlocks = Math.max(LEAST_BLOCKS, config.consensus.doubleSignCheckHeight);
     const context = { genesisHash: chain.genesisHash, verify: verifySignature };
     const sync = new StateSync({
-      ...parts,
+      ...options,
       refuseFirst: (certified) => refuseFirstBlock(certified, genesis, context),
       keepBlocks,
       sink,

@@ -20,7 +20,7 @@ import { VoteRelay } from "./effects/vote-relay.ts";
 import { CompactProposals } from "./intake/compact-proposals.ts";
 import { Inbound } from "./intake/inbound.ts";
 import { KnownMessages } from "./intake/known-messages.ts";
-import { PeerMessages, type PeerMessagesParts } from "./intake/peer-messages.ts";
+import { PeerMessages, type PeerMessagesOptions } from "./intake/peer-messages.ts";
 import { VoterLinks } from "./intake/voter-links.ts";
 import { WorkOrder } from "./intake/work-order.ts";
 import { AnswerQuota } from "./peers/blocks/answer-quota.ts";
@@ -315,7 +315,7 @@ function openWork(
 function openMessages(
   options: DriverOptions,
   { loop, links, course, watches }: Made,
-  made: Pick<PeerMessagesParts, "catchUp" | "compact" | "relay"> & Pick<DriverCalls, "compared">,
+  made: Pick<PeerMessagesOptions, "catchUp" | "compact" | "relay"> & Pick<DriverCalls, "compared">,
 ): PeerMessages {
   const { clock, store, snapshots, transport, chain, pool, log, metrics } = options;
   const { peers, outbound, punish, answers, reach, forwarding } = links;

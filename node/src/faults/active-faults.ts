@@ -22,7 +22,7 @@ export type Effects = {
   readonly [K in FaultKind]: (specs: readonly SpecOf<K>[], lastsMs: number) => void;
 };
 
-export interface ActiveFaultsParts {
+export interface ActiveFaultsOptions {
   /** The true one, whatever faults do to the clock of the node. */
   readonly clock: Clock;
   readonly log: Log;
@@ -40,11 +40,11 @@ interface Entry {
 }
 
 export class ActiveFaults {
-  readonly #parts: ActiveFaultsParts;
+  readonly #options: ActiveFaultsOptions;
   readonly #entries = new Map<string, Entry>();
 
-  constructor(parts: ActiveFaultsParts) {
-    this.#parts = parts;
+  constructor(options: ActiveFaultsOptions) {
+    this.#options = options;
     for (const kind of Object.keys(FAULT_KINDS) as FaultKind[]) this.#count(kind);
   }
 
@@ -54,7 +54,7 @@ export class ActiveFaults {
 
   /** Begins a fault, in the place of the one with the same id. */
   begin(id: string, { ttlMs, fault }: FaultRequest): Result<ListedFault, "FAULT_REFUSED"> {
-    const { clock, log, refusal } = this.#parts;
+    const { clock, log, refusal } = this.#options;
     const reason = refusal(fault);
     if (reason !== undefined) return fail("FAULT_REFUSED", reason);
     const before = this.#entries.get(id);
@@ -86,7 +86,7 @@ export class ActiveFaults {
 
   #listed(begun: Entry["begun"]): ListedFault {
     const spec = begun.fault[kindOf(begun.fault)];
-    return { ...begun, hits: spec === undefined ? 0 : this.#parts.hits.of(spec) };
+    return { ...begun, hits: spec === undefined ? 0 : this.#options.hits.of(spec) };
   }
 
   #remove(id: string, why: string): boolean {
@@ -95,7 +95,7 @@ export class ActiveFaults {
     entry.end.cancel();
     this.#entries.delete(id);
     const { fault, hits } = this.#listed(entry.begun);
-    this.#parts.log.warn({ id, why, hits }, "fault ends");
+    this.#options.log.warn({ id, why, hits }, "fault ends");
     this.#apply(fault);
     return true;
   }
@@ -103,14 +103,14 @@ export class ActiveFaults {
   /** Tells the effect of this fault's kind what holds now. */
   #apply(changed: Fault): void {
     const kind = kindOf(changed);
-    this.#tell(kind, this.#parts.effects[kind]);
+    this.#tell(kind, this.#options.effects[kind]);
     this.#count(kind);
   }
 
   #tell<K extends FaultKind>(kind: K, effect: Effects[K]): void {
     const ofKind = this.list().filter(({ fault }) => kindOf(fault) === kind);
     const endsAtMs = Math.max(0, ...ofKind.map((listed) => listed.endsAtMs));
-    effect(this.#specs(kind), endsAtMs - this.#parts.clock.nowMs());
+    effect(this.#specs(kind), endsAtMs - this.#options.clock.nowMs());
   }
 
   #specs<K extends FaultKind>(kind: K): readonly SpecOf<K>[] {
@@ -121,6 +121,6 @@ export class ActiveFaults {
   }
 
   #count(kind: FaultKind): void {
-    this.#parts.metrics.gauge("faults", this.#specs(kind).length, { kind });
+    this.#options.metrics.gauge("faults", this.#specs(kind).length, { kind });
   }
 }

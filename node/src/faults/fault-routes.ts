@@ -11,12 +11,12 @@ import type { MeasuredLink } from "./link-probe.ts";
 
 const FaultId = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/);
 
-export interface FaultRoutesParts {
+export interface FaultRoutesOptions {
   readonly faults: ActiveFaults;
   readonly links: () => Promise<readonly MeasuredLink[]>;
 }
 
-export function addFaultRoutes(app: Express, { faults, links }: FaultRoutesParts): void {
+export function addFaultRoutes(app: Express, { faults, links }: FaultRoutesOptions): void {
   app.get("/faults", (_request, response) => {
     response.json({ faults: faults.list() });
   });

@@ -17,7 +17,7 @@ import {
   rulesOf,
 } from "./link-rules.ts";
 
-export interface FaultyTransportParts {
+export interface FaultyTransportOptions {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly hits: Hits;
@@ -33,7 +33,7 @@ interface FaultyLink {
 const FULL = "more waits on the link than it holds, because of a fault";
 
 export class FaultyTransport implements Transport {
-  readonly #parts: FaultyTransportParts;
+  readonly #options: FaultyTransportOptions;
   readonly #inner: Transport;
   readonly #probe: LinkProbe;
   /** Only those that have faults, or had some a moment ago. */
@@ -42,11 +42,11 @@ export class FaultyTransport implements Transport {
   #events: TransportEvents | undefined;
   #liar: Liar | undefined;
 
-  constructor(parts: FaultyTransportParts) {
-    this.#parts = parts;
-    this.#inner = parts.transport;
+  constructor(options: FaultyTransportOptions) {
+    this.#options = options;
+    this.#inner = options.transport;
     const send = (peerId: string, frame: Uint8Array): boolean => this.send(peerId, frame);
-    this.#probe = new LinkProbe({ clock: parts.clock, send });
+    this.#probe = new LinkProbe({ clock: options.clock, send });
   }
 
   /** These hold from now on, and no others. */
@@ -170,8 +170,8 @@ export class FaultyTransport implements Transport {
   #open(peer: Peer): FaultyLink {
     const lane = (direction: Direction, arrive: (frame: Uint8Array) => void): Lane => {
       const acted = (act: LinkAct): void =>
-        this.#parts.hits.add(askersOf(this.#faults, peer.id, direction, act));
-      return new Lane({ ...this.#parts, arrive, acted });
+        this.#options.hits.add(askersOf(this.#faults, peer.id, direction, act));
+      return new Lane({ ...this.#options, arrive, acted });
     };
     return {
       egress: lane("Egress", (frame) => void this.#inner.send(peer.id, frame)),
@@ -198,7 +198,7 @@ export class FaultyTransport implements Transport {
 
   /** The link has counted no work for a frame that it handed over at once. */
   #deliverLate(peer: Peer, frame: Uint8Array): void {
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     const startMs = clock.monotonicMs();
     this.#deliver(peer, frame);
     this.#inner.worked(peer.id, clock.monotonicMs() - startMs);

@@ -31,7 +31,7 @@ interface Travelling {
   readonly dueMs: number;
 }
 
-export interface LaneParts {
+export interface LaneOptions {
   readonly clock: Clock;
   /** From 0 to 1. */
   readonly chance: () => number;
@@ -41,7 +41,7 @@ export interface LaneParts {
 }
 
 export class Lane {
-  readonly #parts: LaneParts;
+  readonly #options: LaneOptions;
   readonly #urgent = new FrameQueue();
   readonly #bulk = new FrameQueue();
   /** In the order in which they are due. */
@@ -54,8 +54,8 @@ export class Lane {
   #wakeAtMs = Infinity;
   #timer: Timer | undefined;
 
-  constructor(parts: LaneParts) {
-    this.#parts = parts;
+  constructor(options: LaneOptions) {
+    this.#options = options;
   }
 
   /** Without faults and empty: frames may go around it. */
@@ -72,7 +72,7 @@ export class Lane {
   follow(rules: LinkRules): void {
     const { bytesPerSecond } = rules;
     if (bytesPerSecond !== this.#rules.bytesPerSecond) {
-      const nowMs = this.#parts.clock.monotonicMs();
+      const nowMs = this.#options.clock.monotonicMs();
       this.#budget = Number.isFinite(bytesPerSecond)
         ? new TokenBucket(bytesPerSecond, 0, nowMs)
         : undefined;
@@ -86,7 +86,7 @@ export class Lane {
     const heldBytes = this.waitingBytes + this.#travellingBytes;
     const mostBytes = this.#rules.isCut ? MAX_CUT_BYTES : MAX_LANE_BYTES;
     if (heldBytes + frame.length + FRAME_OVERHEAD_BYTES > mostBytes) return false;
-    if (this.#rules.isCut) this.#parts.acted("isCut");
+    if (this.#rules.isCut) this.#options.acted("isCut");
     (isUrgent(frame) ? this.#urgent : this.#bulk).push(frame);
     this.#move();
     return true;
@@ -104,7 +104,7 @@ export class Lane {
 
   /** Lets everything leave and arrive whose time has come. */
   #move(): void {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     const nextLeavesMs = this.#leave(nowMs);
     if (!this.#rules.isCut) this.#arrive(nowMs);
     const nextDueMs = this.#rules.isCut ? Infinity : (this.#travelling[0]?.dueMs ?? Infinity);
@@ -119,14 +119,14 @@ export class Lane {
       const frame = this.#urgent.shift() ?? this.#bulk.shift();
       if (frame === undefined) break;
       const wireMs = this.#budget?.take(frame.length, nowMs) ?? 0;
-      if (wireMs > 0) this.#parts.acted("bytesPerSecond");
+      if (wireMs > 0) this.#options.acted("bytesPerSecond");
       this.#travel(frame, nowMs + wireMs);
     }
     return Infinity;
   }
 
   #travel(frame: Uint8Array, leftMs: number): void {
-    const { chance, acted } = this.#parts;
+    const { chance, acted } = this.#options;
     const { delayMs, jitterMs, loss, duplicate, reorder } = this.#rules;
     const againMs = sentAgainMs(frame, loss, chance);
     const travelMs = delayMs + (2 * chance() - 1) * jitterMs + againMs;
@@ -155,7 +155,7 @@ export class Lane {
       if (next.dueMs > nowMs + EARLY_MS) return;
       this.#travelling.shift();
       this.#travellingBytes -= next.frame.length + FRAME_OVERHEAD_BYTES;
-      this.#parts.arrive(next.frame);
+      this.#options.arrive(next.frame);
     }
   }
 
@@ -163,7 +163,7 @@ export class Lane {
     if (atMs >= this.#wakeAtMs) return;
     this.#timer?.cancel();
     this.#wakeAtMs = atMs;
-    this.#timer = this.#parts.clock.startTimer(atMs - nowMs, () => {
+    this.#timer = this.#options.clock.startTimer(atMs - nowMs, () => {
       this.#wakeAtMs = Infinity;
       this.#move();
     });

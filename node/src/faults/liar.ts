@@ -20,7 +20,7 @@ type Behaviour = SpecOf<"byzantine">["behaviour"];
 /** Its peers fall into two halves, which can be told different things. */
 export type Half = 0 | 1;
 
-export interface LiarParts {
+export interface LiarOptions {
   readonly genesisHash: Uint8Array;
   readonly key: Pick<SigningKey, "sign">;
   readonly clock: Clock;
@@ -52,15 +52,15 @@ const isConsensus = (frame: Uint8Array): boolean => ((frame[0] ?? 0) & 0xf0) ===
 const isStatus = (frame: Uint8Array): boolean => frame[0] === 0x20;
 
 export class Liar {
-  readonly #parts: LiarParts;
+  readonly #options: LiarOptions;
   readonly #specs: readonly SpecOf<"byzantine">[];
   /** By own block and half of the peers: the hash of the block that they were shown in its place. */
   readonly #shown = new BoundedMap<string, Uint8Array>(MAX_SHOWN);
   /** One frame goes to many peers. */
   readonly #said = new WeakMap<Uint8Array, Partial<Record<Half, Said>>>();
 
-  constructor(parts: LiarParts, specs: readonly SpecOf<"byzantine">[]) {
-    this.#parts = parts;
+  constructor(options: LiarOptions, specs: readonly SpecOf<"byzantine">[]) {
+    this.#options = options;
     this.#specs = specs;
   }
 
@@ -76,7 +76,7 @@ export class Liar {
     const isLate = isConsensus(frame) && this.#does("Delay");
     if (isLate) this.#acted("Delay");
     for (const one of frames) {
-      if (isLate) this.#parts.clock.startTimer(LATE_MS, () => send(one));
+      if (isLate) this.#options.clock.startTimer(LATE_MS, () => send(one));
       else send(one);
     }
     return true;
@@ -87,7 +87,7 @@ export class Liar {
   }
 
   #acted(behaviour: Behaviour): void {
-    this.#parts.hits.add(this.#specs.filter((spec) => spec.behaviour === behaviour));
+    this.#options.hits.add(this.#specs.filter((spec) => spec.behaviour === behaviour));
   }
 
   #instead(frame: Uint8Array, half: Half): Said {
@@ -157,27 +157,27 @@ export class Liar {
     const blockHash = blockHashOf(header);
     this.#shown.set(toHex(proposal.blockHash) + half, blockHash);
     const body = { ...proposal, blockHash };
-    const signature = this.#sign(proposalSignBytes(this.#parts.genesisHash, body));
+    const signature = this.#sign(proposalSignBytes(this.#options.genesisHash, body));
     return { proposal: { ...body, signature }, block: { ...block, header }, polc };
   }
 
   #signed(vote: Vote, blockHash: Uint8Array): Vote {
     const body = { ...vote, blockHash };
-    return { ...body, signature: this.#sign(voteSignBytes(this.#parts.genesisHash, body)) };
+    return { ...body, signature: this.#sign(voteSignBytes(this.#options.genesisHash, body)) };
   }
 
   #sign(message: Uint8Array): Uint8Array {
-    return this.#parts.key.sign(message);
+    return this.#options.key.sign(message);
   }
 
   /** Signatures are deterministic, and messages of others pass here, too. */
   #isOwnVote(vote: Vote): boolean {
-    const own = this.#sign(voteSignBytes(this.#parts.genesisHash, vote));
+    const own = this.#sign(voteSignBytes(this.#options.genesisHash, vote));
     return equalBytes(own, vote.signature);
   }
 
   #isOwnProposal({ proposal }: ProposalMessage): boolean {
-    const own = this.#sign(proposalSignBytes(this.#parts.genesisHash, proposal));
+    const own = this.#sign(proposalSignBytes(this.#options.genesisHash, proposal));
     return equalBytes(own, proposal.signature);
   }
 }

@@ -28,13 +28,13 @@ interface Measuring {
   heard: boolean;
 }
 
-export interface LinkProbeParts {
+export interface LinkProbeOptions {
   readonly clock: Clock;
   readonly send: (peerId: string, frame: Uint8Array) => boolean;
 }
 
 export class LinkProbe {
-  readonly #parts: LinkProbeParts;
+  readonly #options: LinkProbeOptions;
   #sent = 0;
   /** When each ping left that is not answered yet, by nonce. */
   readonly #open = new Map<number, number>();
@@ -42,8 +42,8 @@ export class LinkProbe {
   #running: Promise<readonly MeasuredLink[]> | undefined;
   #answered: (() => void) | undefined;
 
-  constructor(parts: LinkProbeParts) {
-    this.#parts = parts;
+  constructor(options: LinkProbeOptions) {
+    this.#options = options;
   }
 
   /** A caller that asks while a measurement runs gets its result. */
@@ -68,7 +68,7 @@ export class LinkProbe {
     const sentAtMs = this.#open.get(nonce);
     if (sentAtMs === undefined) return true;
     this.#open.delete(nonce);
-    link.samplesMs.push(this.#parts.clock.monotonicMs() - sentAtMs);
+    link.samplesMs.push(this.#options.clock.monotonicMs() - sentAtMs);
     if (this.#open.size === 0) this.#answered?.();
     return true;
   }
@@ -90,15 +90,15 @@ export class LinkProbe {
 
   #ping(peerId: string): void {
     const nonce = FIRST_NONCE + (this.#sent++ % NONCES);
-    const sentAtMs = this.#parts.clock.monotonicMs();
-    if (this.#parts.send(peerId, encodeFrame({ type: "ping", nonce })))
+    const sentAtMs = this.#options.clock.monotonicMs();
+    if (this.#options.send(peerId, encodeFrame({ type: "ping", nonce })))
       this.#open.set(nonce, sentAtMs);
   }
 
   /** Ends after so long, or when what `early` is given is called. */
   #pause(ms: number, early?: (end: () => void) => void): Promise<void> {
     return new Promise((resolve) => {
-      const timer: Timer = this.#parts.clock.startTimer(ms, resolve);
+      const timer: Timer = this.#options.clock.startTimer(ms, resolve);
       early?.(() => {
         timer.cancel();
         resolve();

@@ -16,7 +16,7 @@ import { isApart, type LinkFaults } from "./link-rules.ts";
 import { type MachinePorts, NodeFaults } from "./node-faults.ts";
 import { Stress } from "./stress.ts";
 
-export interface FaultParts {
+export interface OpenFaultsOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Metrics;
@@ -26,7 +26,7 @@ export interface FaultParts {
 }
 
 export class Faults {
-  readonly #parts: FaultParts;
+  readonly #options: OpenFaultsOptions;
   /** What the admin API begins and ends. */
   readonly active: ActiveFaults;
   readonly #hits = new Hits();
@@ -34,15 +34,15 @@ export class Faults {
   #links: LinkFaults = { network: [], partition: [] };
   #transport: FaultyTransport | undefined;
 
-  constructor(parts: FaultParts) {
-    this.#parts = parts;
-    this.#machine = new NodeFaults(parts.clock, this.#hits);
+  constructor(options: OpenFaultsOptions) {
+    this.#options = options;
+    this.#machine = new NodeFaults(options.clock, this.#hits);
     const refusal = ({ byzantine }: Fault): string | undefined =>
-      byzantine !== undefined && parts.key === undefined
+      byzantine !== undefined && options.key === undefined
         ? "this node has no validator key, so it has nothing to lie with"
         : undefined;
     this.active = new ActiveFaults({
-      ...parts,
+      ...options,
       refusal,
       hits: this.#hits,
       effects: this.#effects(),
@@ -64,7 +64,7 @@ export class Faults {
   /** What the node is to use in the place of its transport. */
   transport(inner: Transport): Transport {
     const chance = (): number => Math.random();
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     this.#transport = new FaultyTransport({ transport: inner, clock, chance, hits: this.#hits });
     this.#transport.follow(this.#links);
     return this.#transport;
@@ -92,12 +92,12 @@ export class Faults {
 
   close(): void {
     this.active.endAll();
-    this.#parts.key?.destroy();
+    this.#options.key?.destroy();
   }
 
   #effects(): Effects {
     const machine = this.#machine;
-    const stress = new Stress(this.#parts.log, this.#hits);
+    const stress = new Stress(this.#options.log, this.#hits);
     return {
       network: (network) => this.#changeLinks({ network }),
       partition: (partition) => this.#changeLinks({ partition }),
@@ -116,9 +116,9 @@ export class Faults {
   }
 
   #lie(specs: readonly SpecOf<"byzantine">[]): void {
-    const { key } = this.#parts;
+    const { key } = this.#options;
     const isHonest = specs.length === 0 || key === undefined;
-    const parts = { ...this.#parts, hits: this.#hits };
-    this.#transport?.lie(isHonest ? undefined : new Liar({ ...parts, key }, specs));
+    const options = { ...this.#options, hits: this.#hits };
+    this.#transport?.lie(isHonest ? undefined : new Liar({ ...options, key }, specs));
   }
 }

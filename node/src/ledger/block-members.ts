@@ -36,7 +36,7 @@ const KEY_USED = "one of its keys is or was a validator's or its node's";
 const byKey = (a: Member, b: Member): number =>
   compareBytes(a.validator.publicKey, b.validator.publicKey);
 
-export interface BlockMembersParts {
+export interface BlockMembersOptions {
   readonly head: ChainHead;
   /** The unspent outputs as of `head`: the marks of used keys are among them. */
   readonly view: UtxoView;
@@ -57,7 +57,7 @@ export interface MembersAfter {
 }
 
 export class BlockMembers {
-  readonly #parts: BlockMembersParts;
+  readonly #options: BlockMembersOptions;
   readonly #height: Height;
   /** Validators of the height after the next, as evidence leaves them. */
   readonly #staying: number;
@@ -67,10 +67,10 @@ export class BlockMembers {
   #joins = 0;
   #exits = 0;
 
-  constructor(parts: BlockMembersParts) {
-    const { head, culprits } = parts;
+  constructor(options: BlockMembersOptions) {
+    const { head, culprits } = options;
     const { members, nextValidators } = head.validatorState;
-    this.#parts = parts;
+    this.#options = options;
     this.#height = head.height + 1;
     this.#members = members;
     for (const culprit of culprits) this.#convict(culprit);
@@ -95,7 +95,7 @@ export class BlockMembers {
 
   after(): MembersAfter {
     const isPast = (until: Height): boolean =>
-      until + this.#parts.params.maxEvidenceAgeBlocks <= this.#height;
+      until + this.#options.params.maxEvidenceAgeBlocks <= this.#height;
     const gone = this.#members.filter(({ until }) => isPast(until));
     const isChanged = ({ until, former }: Member): boolean =>
       !isPast(until) && former !== undefined && isPast(former.until);
@@ -149,7 +149,7 @@ export class BlockMembers {
       until: NEVER,
       leadsFrom: leadsFrom(this.#height),
       convictedAt: 0,
-      bond: this.#parts.params.validatorBond,
+      bond: this.#options.params.validatorBond,
       owner,
     };
     this.#members = [...this.#members, member].sort(byKey);
@@ -157,7 +157,7 @@ export class BlockMembers {
   }
 
   #ready({ publicKey, blockHash }: ReadyRequest): Verdict {
-    const { blockHash: parentHash, validatorState } = this.#parts.head;
+    const { blockHash: parentHash, validatorState } = this.#options.head;
     const member = this.#memberOf(publicKey);
     if (member === undefined) return refused("its key is not registered");
     if (member.from !== NEVER || member.until !== NEVER)
@@ -177,7 +177,7 @@ export class BlockMembers {
     if (member === undefined) return refused("its key is no validator's");
     if (member.until !== NEVER) return refused("its validator leaves already, or has left");
     if (member.from !== NEVER) {
-      const { minValidators } = this.#parts.params;
+      const { minValidators } = this.#options.params;
       const left = this.#staying - this.#exits - 1;
       if (left < minValidators)
         return refused(`${left} validators would be left, fewer than ${minValidators}`);
@@ -208,12 +208,12 @@ export class BlockMembers {
 
   /** In the epoch of this height. */
   get #setChanges(): number {
-    const before = beginsEpoch(this.#height) ? 0 : this.#parts.head.validatorState.setChanges;
+    const before = beginsEpoch(this.#height) ? 0 : this.#options.head.validatorState.setChanges;
     return before + this.#joins + this.#exits;
   }
 
   get #mostChanges(): number {
-    return mostChanges(this.#parts.head.validatorState, this.#parts.params);
+    return mostChanges(this.#options.head.validatorState, this.#options.params);
   }
 
   #tooMany(): Verdict {
@@ -234,7 +234,7 @@ export class BlockMembers {
 
   /** With the first block of an epoch, one of those that have signed nothing for too long. It loses nothing. */
   #letSilentGo(): void {
-    const { head, params } = this.#parts;
+    const { head, params } = this.#options;
     if (params.maxSilentBlocks === 0 || !beginsEpoch(this.#height)) return;
     const voting = this.#members.filter((member) => isMemberAt(member, this.#height + 2));
     if (voting.length <= params.minValidators) return;
@@ -263,16 +263,16 @@ export class BlockMembers {
   #isUsed(key: Uint8Array): boolean {
     const isOf = (member: Member): boolean =>
       [...keysOf(member), member.validator.nodeKey].some((one) => equalBytes(one, key));
-    return this.#members.some(isOf) || this.#parts.view.utxo(markOf(key)) !== undefined;
+    return this.#members.some(isOf) || this.#options.view.utxo(markOf(key)) !== undefined;
   }
 }
 
 /** Why the next block could not do what is asked for; undefined where it could. */
 export function refuseRequest(
   request: MemberRequest,
-  parts: Omit<BlockMembersParts, "culprits">,
+  options: Omit<BlockMembersOptions, "culprits">,
 ): string | undefined {
-  const taken = new BlockMembers({ ...parts, culprits: [] }).take(request);
+  const taken = new BlockMembers({ ...options, culprits: [] }).take(request);
   return taken.ok ? undefined : taken.reason;
 }
 

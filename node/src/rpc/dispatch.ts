@@ -15,7 +15,7 @@ import { MAX_BODY_VALUES } from "./raw-ids.ts";
 import { type Request, type RequestId, readBody, readRequest, type Version } from "./request.ts";
 import type { Turns } from "./turns.ts";
 
-export interface DispatchParts {
+export interface DispatchOptions {
   readonly facts: NodeFacts;
   readonly log: Log;
   readonly metrics: Metrics;
@@ -86,7 +86,7 @@ async function outcomeOf(
   method: RpcMethod,
   params: unknown,
   context: RequestContext,
-  { facts, log }: DispatchParts,
+  { facts, log }: DispatchOptions,
 ): Promise<Outcome> {
   try {
     return { result: await method.call(facts, params, context) };
@@ -107,13 +107,13 @@ async function run(
   method: RpcMethod,
   request: Request,
   context: RequestContext,
-  dependencies: DispatchParts,
+  options: DispatchOptions,
 ): Promise<string> {
-  const { metrics, monotonicMs, turns } = dependencies;
+  const { metrics, monotonicMs, turns } = options;
   const startMs = monotonicMs();
   const work = async (): Promise<{ readonly outcome: Outcome; readonly text: string }> => {
     const obstacle = obstacleTo(context);
-    const outcome = obstacle ?? (await outcomeOf(method, request.params, context, dependencies));
+    const outcome = obstacle ?? (await outcomeOf(method, request.params, context, options));
     return { outcome, text: bounded(request, outcome, context) };
   };
   const { outcome, text } = await turns.run(context.client, work, method.waits);
@@ -126,7 +126,7 @@ async function run(
 async function answer(
   value: unknown,
   context: RequestContext,
-  dependencies: DispatchParts,
+  options: DispatchOptions,
 ): Promise<string | undefined> {
   const request = readRequest(value);
   if ("reason" in request) {
@@ -135,13 +135,13 @@ async function answer(
   const method = methodNamed(request.method);
   if (method === undefined) {
     const outcome = unknownMethod(request.method);
-    dependencies.metrics.count("rpc_requests_total", {
+    options.metrics.count("rpc_requests_total", {
       method: "unknown",
       result: "RPC_METHOD_UNKNOWN",
     });
     return request.isNotification ? undefined : textOf(request.version, request.id, outcome);
   }
-  const text = await run(method, request, context, dependencies);
+  const text = await run(method, request, context, options);
   return request.isNotification ? undefined : text;
 }
 
@@ -149,12 +149,12 @@ async function answer(
 async function batch(
   values: readonly unknown[],
   context: RequestContext,
-  dependencies: DispatchParts,
+  options: DispatchOptions,
 ): Promise<string | undefined> {
   const answers: string[] = [];
   for (const value of values) {
     if (context.signal.aborted) break;
-    const text = await answer(value, context, dependencies);
+    const text = await answer(value, context, options);
     if (text !== undefined) answers.push(text);
   }
   return answers.length === 0 ? undefined : `[${answers.join(",")}]`;
@@ -164,16 +164,16 @@ async function batch(
 export async function dispatch(
   body: string,
   context: RequestContext,
-  dependencies: DispatchParts,
+  options: DispatchOptions,
 ): Promise<string | undefined> {
-  const { maxBatch, turns } = dependencies;
+  const { maxBatch, turns } = options;
   const isSmall = body.length <= SMALL_BODY_CHARACTERS;
   const read = isSmall
     ? readBody(body)
     : await turns.run(context.client, () => readBody(body), false);
   if ("refused" in read) return textOf("2", null, REFUSED_BODIES[read.refused]);
   const { value } = read;
-  if (!Array.isArray(value)) return await answer(value, context, dependencies);
+  if (!Array.isArray(value)) return await answer(value, context, options);
   if (value.length === 0) {
     return textOf("2", null, refusal("RPC_INVALID_REQUEST", "a batch holds at least one request"));
   }
@@ -181,5 +181,5 @@ export async function dispatch(
     const reason = `${value.length} requests in a batch, at most ${maxBatch} allowed`;
     return textOf("2", null, refusal("RPC_BATCH_TOO_LARGE", reason));
   }
-  return await batch(value, context, dependencies);
+  return await batch(value, context, options);
 }

@@ -6,12 +6,12 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { type ErrorCode, InvariantError } from "../types/errors.ts";
 import { ANSWER_LIMITS, type AnswerLimits, AnswerRoom } from "./answer-room.ts";
-import { type DispatchParts, dispatch, type RequestContext } from "./dispatch.ts";
+import { type DispatchOptions, dispatch, type RequestContext } from "./dispatch.ts";
 import { errorObject } from "./error-numbers.ts";
 import { BodyReader } from "./read-body.ts";
 import { Turns } from "./turns.ts";
 
-export interface RpcAppOptions extends Omit<DispatchParts, "turns"> {
+export interface RpcAppOptions extends Omit<DispatchOptions, "turns"> {
   readonly maxBodyBytes: number;
   /** Of all bodies on their way together; by default 64 MiB. */
   readonly maxReadingBytes?: number;
@@ -71,7 +71,7 @@ export function createRpcApp(options: RpcAppOptions): RequestListener {
   const bodies = new BodyReader({ maxBodyBytes, maxReadingBytes });
   const room = new AnswerRoom(options.answerLimits ?? ANSWER_LIMITS);
   const takeWaitingPlace = places(options.maxWaiting ?? MAX_WAITING);
-  const dependencies = { ...options, turns: new Turns(options.cpuMs) };
+  const dispatchOptions = { ...options, turns: new Turns(options.cpuMs) };
 
   const post = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const gone = new AbortController();
@@ -87,7 +87,7 @@ export function createRpcApp(options: RpcAppOptions): RequestListener {
     }
     const client = request.socket.remoteAddress ?? "";
     const context: RequestContext = { client, signal: gone.signal, takeWaitingPlace, answers };
-    const answer = await dispatch(body.text, context, dependencies);
+    const answer = await dispatch(body.text, context, dispatchOptions);
     if (answer !== undefined) send(response, 200, answer);
     else if (!response.destroyed) response.writeHead(204).end();
   };

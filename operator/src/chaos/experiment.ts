@@ -17,7 +17,7 @@ import { experimentRefusal } from "../plan/experiments.ts";
 import { applyStatus } from "../reconcile/apply-status.ts";
 import { isRefusal, wordsOf } from "../reconcile/failures/attempts.ts";
 import type { Reflectors } from "../reconcile/stores.ts";
-import { type ChaosParts, endRunner, followRunner, type Run, startRunner } from "./runner.ts";
+import { type ChaosOptions, endRunner, followRunner, type Run, startRunner } from "./runner.ts";
 import {
   inconclusive,
   type RunState,
@@ -42,28 +42,28 @@ export const experimentSources = (reflectors: Reflectors): Source[] => [
   { reflector: reflectors.TimeCoinNetwork, keysOf: () => [] },
 ];
 
-export function experimentReconcile(parts: ChaosParts): Reconcile {
+export function experimentReconcile(options: ChaosOptions): Reconcile {
   return async (key) => {
-    const object = parts.reflectors.TimeCoinChaos.store.get(key);
+    const object = options.reflectors.TimeCoinChaos.store.get(key);
     const chaos = parseChaos(object);
     if (object === undefined || chaos === undefined) return {};
-    const networks = networksFor(parts.reflectors, chaos);
+    const networks = networksFor(options.reflectors, chaos);
     const isForeign = ({ network }: ParsedNetwork) =>
-      network?.spec.operatorClass !== parts.operatorClass;
+      network?.spec.operatorClass !== options.operatorClass;
     if (networks.length > 0 && networks.every(isForeign)) return {};
-    if (chaos.status.verdict !== undefined) return afterVerdict(parts, chaos, object);
-    const state = await nextState(parts, chaos, networks);
-    const status = statusOf(chaos, state, rfc3339(parts.clock.epochMs()));
+    if (chaos.status.verdict !== undefined) return afterVerdict(options, chaos, object);
+    const state = await nextState(options, chaos, networks);
+    const status = statusOf(chaos, state, rfc3339(options.clock.epochMs()));
     if (!isDeepStrictEqual(status, chaos.status)) {
       const { resourceVersion = "" } = object.metadata;
       const metadata = { name: chaos.name, namespace: chaos.namespace, resourceVersion };
-      await applyStatus(parts.http, KINDS.TimeCoinChaos, {
+      await applyStatus(options.http, KINDS.TimeCoinChaos, {
         apiVersion: API_VERSION,
         kind: CHAOS_KIND,
         metadata,
         status,
       });
-      announce(parts, object, chaos.status, state);
+      announce(options, object, chaos.status, state);
     }
     return { requeueAfterMs: FOLLOW_MS };
   };
@@ -71,18 +71,18 @@ export function experimentReconcile(parts: ChaosParts): Reconcile {
 
 /** The status is final, so an Event tells of a runner that cannot be ended. */
 async function afterVerdict(
-  parts: ChaosParts,
+  options: ChaosOptions,
   chaos: TimeCoinChaos,
   regarding: KubeObject,
 ): Promise<ReconcileResult> {
   try {
-    await endRunner(parts, chaos);
+    await endRunner(options, chaos);
     return {};
   } catch (error) {
     if (!isRefusal(error)) throw error;
     const note = `Job ${chaos.status.job} cannot be deleted, so its faults may go on. Delete it by hand: ${wordsOf(error)}`;
     const event = { type: "Warning", reason: "RunnerNotEnded", action: "EndRunner" } as const;
-    parts.events.record({ regarding, note, ...event });
+    options.events.record({ regarding, note, ...event });
     return { requeueAfterMs: END_AGAIN_MS };
   }
 }
@@ -99,7 +99,7 @@ function networksFor(reflectors: Reflectors, chaos: TimeCoinChaos): readonly Par
 }
 
 async function nextState(
-  parts: ChaosParts,
+  options: ChaosOptions,
   chaos: TimeCoinChaos,
   networks: readonly ParsedNetwork[],
 ): Promise<RunState> {
@@ -117,14 +117,14 @@ async function nextState(
         ? `namespace ${namespace} has no TimeCoinNetwork ${spec.networkRef?.name ?? "to run on"}`
         : `network ${parsed.network?.name} cannot be read: ${parsed.reason}`;
     const Accepted = { status: "Unknown", reason: "NetworkMissing", message } as const;
-    return withVerdicts(withoutPermit(parts, chaos, spec, message), { Accepted });
+    return withVerdicts(withoutPermit(options, chaos, spec, message), { Accepted });
   }
   const { network } = parsed;
-  const state = await stateOn(parts, { chaos, spec, network });
+  const state = await stateOn(options, { chaos, spec, network });
   return { ...state, fields: { ...state.fields, network: network.name } };
 }
 
-async function stateOn(parts: ChaosParts, run: Run): Promise<RunState> {
+async function stateOn(options: ChaosOptions, run: Run): Promise<RunState> {
   const { chaos, spec, network } = run;
   const hasStarted = chaos.status.startTime !== undefined;
   const refusal = experimentRefusal(network, spec);
@@ -132,10 +132,10 @@ async function stateOn(parts: ChaosParts, run: Run): Promise<RunState> {
     return hasStarted ? inconclusive("PermitLost", refusal.message) : refused(refusal);
   if (network.status.experiment?.uid !== chaos.uid || (spec.abort && !hasStarted)) {
     const lost = `network ${network.name} took its permit back: its time was over, it was paused, suspended, fenced or changed, or a member's data is at risk`;
-    return withoutPermit(parts, chaos, spec, hasStarted ? lost : whyNoPermit(network));
+    return withoutPermit(options, chaos, spec, hasStarted ? lost : whyNoPermit(network));
   }
   try {
-    return await (hasStarted ? followRunner(parts, run) : startRunner(parts, run));
+    return await (hasStarted ? followRunner(options, run) : startRunner(options, run));
   } catch (error) {
     // A quota or an admission policy may refuse the Job or the report.
     if (!isRefusal(error)) throw error;
@@ -147,7 +147,7 @@ async function stateOn(parts: ChaosParts, run: Run): Promise<RunState> {
 }
 
 function withoutPermit(
-  { clock }: ChaosParts,
+  { clock }: ChaosOptions,
   chaos: TimeCoinChaos,
   spec: ExperimentSpec,
   why: string,
@@ -160,7 +160,7 @@ function withoutPermit(
 }
 
 function announce(
-  { events }: ChaosParts,
+  { events }: ChaosOptions,
   regarding: KubeObject,
   before: ChaosStatus,
   { fields, verdicts }: RunState,

@@ -21,7 +21,7 @@ import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { eachLimited } from "../reconcile/each-limited.ts";
 import type { NodeAnswer } from "../reconcile/gather/node-probe.ts";
-import type { ReconcileParts } from "../reconcile/parts.ts";
+import type { ReconcileOptions } from "../reconcile/options.ts";
 import { memberPods } from "./member-pods.ts";
 import { hostOf } from "./runner.ts";
 import { validatorsOf } from "./validators.ts";
@@ -56,7 +56,7 @@ export function latencyCalls(
 
 /** The validators that answer and do not have their rules. */
 function workOf(
-  { reflectors, collector, clock }: ReconcileParts,
+  { reflectors, collector, clock }: ReconcileOptions,
   key: string,
   network: TimeCoinNetwork,
 ) {
@@ -76,15 +76,15 @@ function workOf(
   });
 }
 
-export function latencyReconcile(parts: ReconcileParts): Reconcile {
+export function latencyReconcile(options: ReconcileOptions): Reconcile {
   return async (key) => {
     try {
-      const result = await keepLatency(parts, key);
-      parts.latencyFailures.forget(key);
+      const result = await keepLatency(options, key);
+      options.latencyFailures.forget(key);
       return result;
     } catch (error) {
       if (!(error instanceof TerminalError)) throw error;
-      parts.latencyFailures.note(key, error.message);
+      options.latencyFailures.note(key, error.message);
       // The other members keep their pace.
       return { requeueAfterMs: LOOK_MS };
     }
@@ -92,13 +92,13 @@ export function latencyReconcile(parts: ReconcileParts): Reconcile {
 }
 
 /** @throws TerminalError of the first member that did not take its rules. */
-async function keepLatency(parts: ReconcileParts, key: string): Promise<ReconcileResult> {
-  const regarding = parts.reflectors.TimeCoinNetwork.store.get(key);
+async function keepLatency(options: ReconcileOptions, key: string): Promise<ReconcileResult> {
+  const regarding = options.reflectors.TimeCoinNetwork.store.get(key);
   const parsed = parseNetwork(regarding);
   if (regarding === undefined || !parsed.ok || !hasFaultInjection(parsed.network)) return {};
   const { network } = parsed;
-  if (network.spec.operatorClass !== parts.operatorClass || network.spec.paused) return {};
-  const work = workOf(parts, key, network);
+  if (network.spec.operatorClass !== options.operatorClass || network.spec.paused) return {};
+  const work = workOf(options, key, network);
   if (work.length === 0) return { requeueAfterMs: LOOK_MS };
   const secret = {
     kind: KINDS.Secret,
@@ -108,14 +108,14 @@ async function keepLatency(parts: ReconcileParts, key: string): Promise<Reconcil
   let read: Promise<KubeObject> | undefined;
   const setLatency = async ({ name, nodeId, region, url, calls }: (typeof work)[number]) => {
     try {
-      read ??= parts.http.get(secret);
+      read ??= options.http.get(secret);
       const token = atob((await read).data?.[RUNNER_FILES.token] ?? "");
       for (const one of calls) await callAdmin({ url, nodeId, token }, one);
       const reason = region === undefined ? "the spec has no latency" : `it stands in ${region}`;
-      parts.journal.did("set the latency of a member", { network: key, member: name, reason });
+      options.journal.did("set the latency of a member", { network: key, member: name, reason });
     } catch (error) {
       const note = `${name} did not take spec.latency: ${reasonOf(error)}; tried again later`;
-      parts.events.record({
+      options.events.record({
         regarding,
         type: "Warning",
         reason: "LatencyNotSet",
@@ -128,7 +128,7 @@ async function keepLatency(parts: ReconcileParts, key: string): Promise<Reconcil
   await eachLimited(work, PARALLEL, (member) => {
     const what = `set the latency of ${member.name} of network ${key}`;
     const intent = `${member.uid}/${network.generation}`;
-    return parts.attempts.run({ what, intent }, () => setLatency(member));
+    return options.attempts.run({ what, intent }, () => setLatency(member));
   });
   return { requeueAfterMs: LOOK_MS };
 }

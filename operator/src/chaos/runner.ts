@@ -19,7 +19,7 @@ import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { permitMsOf } from "../plan/experiments.ts";
 import { podAddressOf, podFactsOf } from "../reconcile/gather/read.ts";
-import type { ReconcileParts } from "../reconcile/parts.ts";
+import type { ReconcileOptions } from "../reconcile/options.ts";
 import { readIfThere } from "../reconcile/read-if-there.ts";
 import { runnerJob, runnerName, runnerPolicy } from "./manifests.ts";
 import { endsOf, memberPods } from "./member-pods.ts";
@@ -30,9 +30,9 @@ import { validatorsOf } from "./validators.ts";
 const ASK_MS = 5_000;
 const START_MS = 180_000;
 
-export interface ChaosParts
+export interface ChaosOptions
   extends Pick<
-    ReconcileParts,
+    ReconcileOptions,
     "http" | "attempts" | "reflectors" | "events" | "clock" | "operator" | "operatorClass"
   > {
   readonly askRunner: typeof askRunner;
@@ -73,10 +73,10 @@ const actOf = (what: string, { namespace, name, uid }: TimeCoinChaos) => ({
 });
 
 export async function startRunner(
-  parts: ChaosParts,
+  options: ChaosOptions,
   { chaos, spec, network }: Run,
 ): Promise<RunState> {
-  const { http, reflectors, operator, clock } = parts;
+  const { http, reflectors, operator, clock } = options;
   const names = network.status.experiment?.members ?? [];
   const members = validatorsOf(reflectors, network).filter(({ name }) => names.includes(name));
   if (members.length < names.length)
@@ -89,7 +89,7 @@ export async function startRunner(
     if (!isAlreadyExists(error)) throw error;
   };
   const job = runnerJob(context, chaos, { members, limitMs: permitMsOf(spec) });
-  await parts.attempts.run(actOf("start the runner", chaos), async () => {
+  await options.attempts.run(actOf("start the runner", chaos), async () => {
     await http.create(KINDS.NetworkPolicy, runnerPolicy(context, chaos)).catch(unlessThere);
     await http.create(KINDS.Job, job).catch(unlessThere);
   });
@@ -100,27 +100,27 @@ export async function startRunner(
   });
 }
 
-const podOf = ({ reflectors }: ChaosParts, { uid, namespace }: TimeCoinChaos) =>
+const podOf = ({ reflectors }: ChaosOptions, { uid, namespace }: TimeCoinChaos) =>
   reflectors.Pod.store
     .byLabel(RUNNER_LABEL, uid)
     .find(({ metadata }) => metadata.namespace === namespace);
 
-export async function followRunner(parts: ChaosParts, run: Run): Promise<RunState> {
+export async function followRunner(options: ChaosOptions, run: Run): Promise<RunState> {
   const { chaos, spec, network } = run;
-  const pod = podOf(parts, chaos);
+  const pod = podOf(options, chaos);
   const address = pod && podAddressOf(pod);
-  const pods = memberPods(parts.reflectors, network);
+  const pods = memberPods(options.reflectors, network);
   const request = { order: spec.abort ? "Abort" : "Run", pods } as const;
-  const answer = address === undefined ? undefined : await parts.askRunner(address, request);
-  if (answer === undefined) return withoutAnswer(run, pod, parts.clock.epochMs());
+  const answer = address === undefined ? undefined : await options.askRunner(address, request);
+  if (answer === undefined) return withoutAnswer(run, pod, options.clock.epochMs());
   const { progress, down, result, error } = answer;
   if (error?.isRefusal === true)
     return refused({ reason: "InvalidExperiment", message: error.message });
   if (error !== undefined) return inconclusive("RunnerFailed", error.message);
   if (result === undefined)
     return unfinished("Running", "the runner answers", { ...progress, down });
-  const configMap = await parts.attempts.run(actOf("store the report", chaos), () =>
-    storeReport(parts.http, chaos, result),
+  const configMap = await options.attempts.run(actOf("store the report", chaos), () =>
+    storeReport(options.http, chaos, result),
   );
   const reportRef = { configMap };
   return finished(spec.abort ? "Aborted" : "Finished", result, { ...progress, reportRef });
@@ -155,22 +155,22 @@ const hasEnded = (pod: KubeObject): boolean =>
  * After the verdict. A runner that has a result exits, and its Job stays for the log. Any other is deleted with its
  * Job: on SIGTERM it ends its faults.
  */
-export async function endRunner(parts: ChaosParts, chaos: TimeCoinChaos): Promise<void> {
-  const pod = podOf(parts, chaos);
+export async function endRunner(options: ChaosOptions, chaos: TimeCoinChaos): Promise<void> {
+  const pod = podOf(options, chaos);
   const { job, resolved } = chaos.status;
   // A Job whose pod was refused would go on trying.
   const isOver = pod === undefined ? job === undefined || resolved !== undefined : hasEnded(pod);
   if (isOver) return;
   const address = pod && podAddressOf(pod);
   if (chaos.status.reportRef !== undefined) {
-    if (address !== undefined) await parts.askRunner(address, { order: "Exit", pods: {} });
+    if (address !== undefined) await options.askRunner(address, { order: "Exit", pods: {} });
     return;
   }
   const ref = { kind: KINDS.Job, namespace: chaos.namespace, name: runnerName(chaos) };
-  await parts.attempts.run(actOf("end the runner", chaos), async () => {
-    const uid = (await readIfThere(parts.http, ref))?.metadata.uid;
+  await options.attempts.run(actOf("end the runner", chaos), async () => {
+    const uid = (await readIfThere(options.http, ref))?.metadata.uid;
     if (uid === undefined) return;
-    await parts.http.delete(ref, { uid, propagation: "Background" }).catch((error: unknown) => {
+    await options.http.delete(ref, { uid, propagation: "Background" }).catch((error: unknown) => {
       if (!isNotFound(error)) throw error;
     });
   });

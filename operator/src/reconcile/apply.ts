@@ -37,7 +37,7 @@ import { wouldComeBack } from "./evict.ts";
 import { isRefusal } from "./failures/attempts.ts";
 import type { Refusals } from "./failures/refusals.ts";
 import { contextOf, type Gathered } from "./gather/gather.ts";
-import type { NetworkObject, ReconcileParts } from "./parts.ts";
+import type { NetworkObject, ReconcileOptions } from "./options.ts";
 import { readIfThere } from "./read-if-there.ts";
 import { type ChildKind, childrenOf } from "./stores.ts";
 
@@ -51,18 +51,18 @@ export interface Work {
 
 /** Writes what the network has once. False where something was refused that the stop of a member relies on. */
 export async function applyShared(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   { decision, object, refusals }: Work,
 ): Promise<boolean> {
   const { facts } = gathered;
   const members = membersToWrite(facts).map(({ member }) => member);
-  const shared = networkManifests(contextOf(parts, gathered), members, decision.budget);
+  const shared = networkManifests(contextOf(options, gathered), members, decision.budget);
   const isAccess = ({ kind, metadata }: Manifest) =>
     kind === "NetworkPolicy" || metadata.name === rpcServiceName(facts.network.name);
   const apply = (manifests: readonly Manifest[]) =>
     refusals.isDone(
-      eachLimited(manifests, PARALLEL_WRITES, (each) => applyOne(parts, object, each)),
+      eachLimited(manifests, PARALLEL_WRITES, (each) => applyOne(options, object, each)),
     );
   const mayStop = await apply(shared.filter((each) => !isAccess(each)));
   await apply(shared.filter(isAccess));
@@ -71,14 +71,14 @@ export async function applyShared(
 
 /** Writes what the decision allows of each member. Returns the members whose workload could not be written. */
 export async function applyMembers(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   { decision, object, refusals }: Work,
 ): Promise<ReadonlySet<string>> {
-  const context = contextOf(parts, gathered);
+  const context = contextOf(options, gathered);
   const { facts, live } = gathered;
   const genesisHash = facts.genesis.state === "Present" ? facts.genesis.genesis.hash : "";
-  const apply = (manifest: Manifest) => applyOne(parts, object, manifest);
+  const apply = (manifest: Manifest) => applyOne(options, object, manifest);
   const unwritten = new Set<string>();
   const members = membersToWrite(facts);
   const writes = eachLimited(members, PARALLEL_WRITES, async ({ member, claim: known }) => {
@@ -103,7 +103,7 @@ export async function applyMembers(
       ({ member, pod }) => member.name === name && pod !== undefined,
     );
     const stopsPod = facts.network.spec.suspend && hasPod;
-    if (stopsPod && !(await wouldComeBack(parts, gathered, name))) return;
+    if (stopsPod && !(await wouldComeBack(options, gathered, name))) return;
     const workload = gathered.workloads.get(name);
     if (workload !== undefined) await apply(workload.statefulSet);
     unwritten.delete(name);
@@ -133,12 +133,12 @@ function whyApplied(live: KubeObject | undefined, hasDrifted: boolean): string {
 }
 
 async function applyOne(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   network: NetworkObject,
   manifest: Manifest,
 ): Promise<void> {
   const kind = manifest.kind as ChildKind;
-  const { http, reflectors, attempts, pace, journal } = parts;
+  const { http, reflectors, attempts, pace, journal } = options;
   const { name = "", namespace = "", uid = "" } = network.metadata;
   const known = childrenOf(reflectors, kind, { name, namespace }).get(manifest.metadata.name);
   const what = `apply ${kind} ${namespace}/${manifest.metadata.name}`;
@@ -147,7 +147,7 @@ async function applyOne(
   // What may not be made now is not looked for either.
   if (known === undefined) attempts.refuseIfPaused(act);
   const live = known ?? (await refuseStranger(http, manifest));
-  if (live?.metadata.deletionTimestamp !== undefined) return refuseHeld(parts, live);
+  if (live?.metadata.deletionTimestamp !== undefined) return refuseHeld(options, live);
   if (live !== undefined) refuseForeign(live, uid);
   const isClaim = kind === "PersistentVolumeClaim";
   const lost =
@@ -159,18 +159,18 @@ async function applyOne(
   const isDue = isClaim || pace.isDue(live?.metadata.uid ?? "");
   if (!isChanged && (drift.length === 0 || !isDue)) return;
   const sent = isClaim && live !== undefined ? withMarkOf(live, asGrown(manifest, live)) : manifest;
-  const options = { fieldManager: FIELD_MANAGER, force: live !== undefined };
+  const asOwner = { fieldManager: FIELD_MANAGER, force: live !== undefined };
   const hasDrifted = drift.length > 0;
   await attempts.run(act, async () => {
     const patches = live === undefined ? [] : [withoutCommand(live), withoutRivals(sent, live)];
     const ref = { kind: KINDS[kind], namespace, name: sent.metadata.name };
     for (const patch of patches) if (patch !== undefined) await http.mergePatch(ref, patch);
     try {
-      await http.apply(KINDS[kind], sent, options);
+      await http.apply(KINDS[kind], sent, asOwner);
     } catch (error) {
       if (live === undefined || !(hasDrifted || hasEditor(lost)) || !isInvalid(error)) throw error;
       await http.mergePatch(ref, withoutEdit(sent, live, lost));
-      await http.apply(KINDS[kind], sent, options);
+      await http.apply(KINDS[kind], sent, asOwner);
     }
     await retireManagers(http, sent, live);
   });
@@ -180,14 +180,14 @@ async function applyOne(
     object: `${kind} ${manifest.metadata.name}`,
     reason: whyApplied(live, hasDrifted),
   });
-  if (live === undefined) return tellLoss(parts, network, manifest);
+  if (live === undefined) return tellLoss(options, network, manifest);
   if (!hasDrifted) return;
   pace.note(live.metadata.uid ?? "");
-  tellRepair(parts, network, { live, drift });
+  tellRepair(options, network, { live, drift });
 }
 
 function tellLoss(
-  { events, losses }: ReconcileParts,
+  { events, losses }: ReconcileOptions,
   network: NetworkObject,
   { apiVersion, kind, metadata: { name, namespace } }: Manifest,
 ): void {
@@ -267,7 +267,7 @@ const ClaimSpecSchema = z.object({
 });
 
 export function tellRepair(
-  { events }: ReconcileParts,
+  { events }: ReconcileOptions,
   network: NetworkObject,
   { live, drift }: { readonly live: KubeObject; readonly drift: readonly Drift[] },
 ): void {
@@ -286,7 +286,7 @@ const MAX_NAMED = 5;
 
 const DELETION_MS = 60_000;
 
-function refuseHeld({ clock }: ReconcileParts, { kind, metadata }: KubeObject): void {
+function refuseHeld({ clock }: ReconcileOptions, { kind, metadata }: KubeObject): void {
   const { name = "", deletionTimestamp = "", finalizers = [] } = metadata;
   if (clock.epochMs() - Date.parse(deletionTimestamp) < DELETION_MS) return;
   throw new TerminalError(

@@ -9,14 +9,14 @@ import { KINDS } from "../kube/kinds.ts";
 import type { Decision } from "../plan/plan.ts";
 import { isRefusal } from "./failures/attempts.ts";
 import { contextOf, type Gathered } from "./gather/gather.ts";
-import type { ReconcileParts } from "./parts.ts";
+import type { ReconcileOptions } from "./options.ts";
 
 export async function keepCheckPods(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   { upgrade: { checks = [] } }: Decision,
 ): Promise<void> {
-  const { http, journal } = parts;
+  const { http, journal } = options;
   const { facts, live, workloads } = gathered;
   const { network } = facts;
   const wanted = new Map(checks.map((check) => [checkName(network, check), check]));
@@ -32,7 +32,7 @@ export async function keepCheckPods(
     const config = workloads.get(check.member.name)?.config;
     if (live.pods.has(name) || config === undefined) continue;
     try {
-      await http.create(KINDS.Pod, checkPod(contextOf(parts, gathered), check, config));
+      await http.create(KINDS.Pod, checkPod(contextOf(options, gathered), check, config));
       const reason = "the spec names a new image";
       journal.did("made a check pod", { network: gathered.key, object: `Pod ${name}`, reason });
     } catch (error) {

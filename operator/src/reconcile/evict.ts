@@ -10,14 +10,14 @@ import type { Decision } from "../plan/plan.ts";
 import type { Refusals } from "./failures/refusals.ts";
 import type { Gathered } from "./gather/gather.ts";
 import { podFactsOf } from "./gather/read.ts";
-import type { NetworkObject, ReconcileParts } from "./parts.ts";
+import type { NetworkObject, ReconcileOptions } from "./options.ts";
 import { readIfThere } from "./read-if-there.ts";
 
 /** How long the acts of a pass may take before it stops a pod or changes the set. Another validator may have failed meanwhile. */
 const RULING_MS = 10_000;
 
 export async function evictAsDecided(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   work: {
     readonly decision: Decision;
@@ -32,28 +32,28 @@ export async function evictAsDecided(
   const refused = `eviction of ${evict.podUID}`;
   const budgetWords = `a disruption budget does not let ${evict.member} go now; tried again later`;
   // A budget lags behind every rollout for some seconds. One that keeps refusing is asked every half minute.
-  if (parts.streaks.lasts(refused) && !parts.pace.isDue(refused)) {
+  if (options.streaks.lasts(refused) && !options.pace.isDue(refused)) {
     work.refusals.noteBudget(budgetWords);
     return;
   }
-  const pod = await readIfThere(parts.http, { kind: KINDS.Pod, namespace, name });
+  const pod = await readIfThere(options.http, { kind: KINDS.Pod, namespace, name });
   const believed = gathered.facts.members.find(({ member }) => member.name === evict.member)?.pod;
   if (pod?.metadata.uid !== evict.podUID) return;
   // A pod that was to be replaced because it does not run, and meanwhile does, needs a ruling first.
   if (believed?.running === false && podFactsOf(pod).running) return;
-  if (!(await wouldComeBack(parts, gathered, evict.member))) return;
-  if (believed?.running === true) refuseOldRuling(parts, gathered, name);
+  if (!(await wouldComeBack(options, gathered, evict.member))) return;
+  if (believed?.running === true) refuseOldRuling(options, gathered, name);
   const event = { regarding: work.object, related: pod, action: "EvictPod" } as const;
   try {
-    await parts.http.evict({ namespace, name }, { uid: evict.podUID });
+    await options.http.evict({ namespace, name }, { uid: evict.podUID });
   } catch (error) {
     if (isNotFound(error) || isConflict(error)) return; // that pod is gone already
     if (!isBudgetRefusal(error)) throw error;
     work.refusals.noteBudget(budgetWords);
-    parts.streaks.failed(refused);
-    if (!parts.pace.isDue(refused)) return;
-    parts.pace.note(refused);
-    parts.events.record({
+    options.streaks.failed(refused);
+    if (!options.pace.isDue(refused)) return;
+    options.pace.note(refused);
+    options.events.record({
       ...event,
       type: "Warning",
       reason: "EvictionRefused",
@@ -62,12 +62,12 @@ export async function evictAsDecided(
     return;
   }
   const note = `stopped pod ${name} so that a current one takes its place`;
-  parts.events.record({ ...event, type: "Normal", reason: "PodEvicted", note });
+  options.events.record({ ...event, type: "Normal", reason: "PodEvicted", note });
 }
 
 /** Ends a pass whose answers are too old for an act that may cost a vote. */
 export function refuseOldRuling(
-  { clock }: ReconcileParts,
+  { clock }: ReconcileOptions,
   { readAtMs }: Gathered,
   subject: string,
 ): void {
@@ -77,19 +77,19 @@ export function refuseOldRuling(
 
 /** Whether claim, key and genesis are there to stay. Where not, the next pass says so (plan/at-risk.ts). */
 export async function wouldComeBack(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   { facts }: Gathered,
   member: string,
 ): Promise<boolean> {
   const { name: network, namespace } = facts.network;
   const needed = await Promise.all([
-    readIfThere(parts.http, {
+    readIfThere(options.http, {
       kind: KINDS.PersistentVolumeClaim,
       namespace,
       name: claimName(network, member),
     }),
-    readIfThere(parts.http, { kind: KINDS.Secret, namespace, name: keysName(network, member) }),
-    readIfThere(parts.http, { kind: KINDS.ConfigMap, namespace, name: genesisName(network) }),
+    readIfThere(options.http, { kind: KINDS.Secret, namespace, name: keysName(network, member) }),
+    readIfThere(options.http, { kind: KINDS.ConfigMap, namespace, name: genesisName(network) }),
   ]);
   return needed.every(
     (object) => object !== undefined && object.metadata.deletionTimestamp === undefined,
@@ -98,7 +98,7 @@ export async function wouldComeBack(
 
 /** Whether the member's claim is being deleted and only waits for its pod to stop, by fresh reads. */
 export async function wouldLoseClaim(
-  { http }: ReconcileParts,
+  { http }: ReconcileOptions,
   { facts }: Gathered,
   member: string,
 ): Promise<boolean> {

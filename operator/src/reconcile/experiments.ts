@@ -21,41 +21,47 @@ import { fileIn } from "./custody/key-custody.ts";
 import { wouldComeBack } from "./evict.ts";
 import { contextOf, type Gathered } from "./gather/gather.ts";
 import { isLeftover } from "./gather/read.ts";
-import type { ReconcileParts } from "./parts.ts";
+import type { ReconcileOptions } from "./options.ts";
 import { readIfThere } from "./read-if-there.ts";
 import { childrenOf } from "./stores.ts";
 
 /** Never 0: the API server would forget a pod whose process may still run. */
 const KILL = { gracePeriodSeconds: 1 };
 
-async function secretOf(parts: ReconcileParts, gathered: Gathered): Promise<KubeObject> {
-  const { http, randomBytes, journal } = parts;
+async function secretOf(options: ReconcileOptions, gathered: Gathered): Promise<KubeObject> {
+  const { http, randomBytes, journal } = options;
   const { name: network, namespace } = gathered.facts.network;
   const name = chaosSecretName(network);
   const found = await readIfThere(http, { kind: KINDS.Secret, namespace, name });
   if (found !== undefined) return found;
   const [token, key] = [toHex(randomBytes(32)), formatSeed(randomBytes(32))];
-  const made = await http.create(KINDS.Secret, chaosSecret(contextOf(parts, gathered), token, key));
+  const made = await http.create(
+    KINDS.Secret,
+    chaosSecret(contextOf(options, gathered), token, key),
+  );
   const act = { network: gathered.key, object: `Secret ${name}`, reason: "it was missing" };
   journal.did("made the admin token and the key for loads", act);
   return made;
 }
 
 /** No pod starts without the token. So the Secret is looked for while one waits, and made again where it is gone. */
-export async function keepChaosSecret(parts: ReconcileParts, gathered: Gathered): Promise<void> {
+export async function keepChaosSecret(
+  options: ReconcileOptions,
+  gathered: Gathered,
+): Promise<void> {
   const { network, members } = gathered.facts;
   if (hasFaultInjection(network) && members.some(({ pod }) => pod?.running === false))
-    await secretOf(parts, gathered);
+    await secretOf(options, gathered);
 }
 
 /** The address that a new genesis funds for loads; undefined where it allows no faults. */
 export async function loadAddress(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
 ): Promise<string | undefined> {
   const { network } = gathered.facts;
   if (!hasFaultInjection(network)) return undefined;
-  const secret = await secretOf(parts, gathered);
+  const secret = await secretOf(options, gathered);
   const file = fileIn(secret, RUNNER_FILES.loadKey);
   if (!file.ok || isLeftover(secret, network)) {
     const reason = file.ok ? "belongs to an earlier network" : file.reason;
@@ -71,7 +77,7 @@ export async function loadAddress(
  * that wrote the permit has taken these members out of the disruption budget.
  */
 export async function takeDown(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   { experiment }: Decision,
 ): Promise<void> {
@@ -83,7 +89,7 @@ export async function takeDown(
     const pod = members.find((each) => each.member.name === member)?.pod;
     if (pod === undefined || pod.deleting) continue;
     // It ends the pass: the StatefulSet must keep its replica, too.
-    if (!(await wouldComeBack(parts, gathered, member)))
+    if (!(await wouldComeBack(options, gathered, member)))
       throw new Error(`the claim, key or genesis of ${member} is being deleted, so its pod stays`);
     const ref = { namespace: network.namespace, name: pod.name };
     try {
@@ -91,20 +97,20 @@ export async function takeDown(
         what: `evict pod ${ref.namespace}/${ref.name}`,
         intent: `${pod.uid}/${experiment?.uid}`,
       };
-      await parts.attempts.run(act, () =>
-        parts.http.evict(ref, { uid: pod.uid, ...(action === "Kill" ? KILL : {}) }),
+      await options.attempts.run(act, () =>
+        options.http.evict(ref, { uid: pod.uid, ...(action === "Kill" ? KILL : {}) }),
       );
     } catch (error) {
       if (!isNotFound(error) && !isConflict(error)) throw error;
     }
     const reason = `${action} of experiment ${experiment?.name}`;
-    parts.journal.did("evicted a pod", { network: gathered.key, member, reason });
+    options.journal.did("evicted a pod", { network: gathered.key, member, reason });
   }
 }
 
 /** No workload is applied while the spec is refused, unreadable or paused. Members that were held down get their replica back all the same. */
 export async function letGo(
-  { http, reflectors }: ReconcileParts,
+  { http, reflectors }: ReconcileOptions,
   network: NetworkHead,
 ): Promise<void> {
   if (network.spec.suspend) return;

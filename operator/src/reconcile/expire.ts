@@ -4,10 +4,10 @@ import { KINDS } from "../kube/kinds.ts";
 import { isVoter } from "../plan/facts.ts";
 import { wouldComeBack } from "./evict.ts";
 import type { Gathered } from "./gather/gather.ts";
-import type { NetworkObject, ReconcileParts } from "./parts.ts";
+import type { NetworkObject, ReconcileOptions } from "./options.ts";
 
 export async function expire(
-  { http, events, attempts }: ReconcileParts,
+  { http, events, attempts }: ReconcileOptions,
   { key, facts }: Gathered,
   object: NetworkObject,
 ): Promise<void> {
@@ -26,9 +26,12 @@ export async function expire(
 }
 
 /** Whether no validator's pod has the last copy of something, by fresh reads. */
-export async function losesNothing(parts: ReconcileParts, gathered: Gathered): Promise<boolean> {
+export async function losesNothing(
+  options: ReconcileOptions,
+  gathered: Gathered,
+): Promise<boolean> {
   for (const { member, pod } of gathered.facts.members.filter(isVoter)) {
-    if (pod !== undefined && !(await wouldComeBack(parts, gathered, member.name))) return false;
+    if (pod !== undefined && !(await wouldComeBack(options, gathered, member.name))) return false;
   }
   return true;
 }

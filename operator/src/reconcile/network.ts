@@ -22,73 +22,73 @@ import { wordsOfFailedPass } from "./failures/failed-pass.ts";
 import { Refusals } from "./failures/refusals.ts";
 import type { Attention } from "./gather/collector.ts";
 import { type Gathered, gather, targetsOf } from "./gather/gather.ts";
-import type { NetworkObject, ReconcileParts } from "./parts.ts";
+import type { NetworkObject, ReconcileOptions } from "./options.ts";
 import { prune } from "./prune.ts";
 import { writeNetworkStatus, writeNodeStatuses, writeUnjudged } from "./report.ts";
 import { takeScaleStep } from "./scaling/scale.ts";
 
 /** The reconcile function of the controller. */
-export function networkReconcile(parts: ReconcileParts): Reconcile {
+export function networkReconcile(options: ReconcileOptions): Reconcile {
   return async (key) => {
-    const object = parts.reflectors.TimeCoinNetwork.store.get(key);
+    const object = options.reflectors.TimeCoinNetwork.store.get(key);
     const parsed = parseNetwork(object);
     const { network } = parsed;
     const isOurs =
-      network?.deleting === false && network.spec.operatorClass === parts.operatorClass;
+      network?.deleting === false && network.spec.operatorClass === options.operatorClass;
     if (isOurs && object !== undefined && parsed.ok)
-      return reconcileNetwork(parts, withLastingSuspension(parsed.network), object);
-    parts.collector.forget(key);
-    parts.patience.forget(key);
-    parts.observer.forgotten(key);
+      return reconcileNetwork(options, withLastingSuspension(parsed.network), object);
+    options.collector.forget(key);
+    options.patience.forget(key);
+    options.observer.forgotten(key);
     if (isOurs && object !== undefined && !parsed.ok)
-      await tellUnreadable(parts, { network, object }, parsed.reason);
+      await tellUnreadable(options, { network, object }, parsed.reason);
     return {};
   };
 }
 
 async function reconcileNetwork(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   network: TimeCoinNetwork,
   object: NetworkObject,
 ): Promise<ReconcileResult> {
   const unjudged = async (error: unknown): Promise<never> => {
-    const message = await wordsOfFailedPass(parts, network, error);
+    const message = await wordsOfFailedPass(options, network, error);
     if (message !== undefined)
-      await writeUnjudged(parts, { network, object }, { reason: "Refused", message });
+      await writeUnjudged(options, { network, object }, { reason: "Refused", message });
     throw error;
   };
-  const judged = await judge(parts, network).catch(unjudged);
+  const judged = await judge(options, network).catch(unjudged);
   if (judged === undefined) return { requeueAfterMs: FIRST_ROUND_MS };
   const { gathered, decision } = judged;
   const refusals = new Refusals();
   const work = { decision, object, refusals };
-  if (await hasExpired(parts, gathered, work).catch(unjudged)) return {};
-  parts.collector.attend(gathered.key, attentionFor(decision), decision.upgrade.witness);
-  parts.observer.planned(gathered.key, decision);
+  if (await hasExpired(options, gathered, work).catch(unjudged)) return {};
+  options.collector.attend(gathered.key, attentionFor(decision), decision.upgrade.witness);
+  options.observer.planned(gathered.key, decision);
   // A failure does not keep the status from being written.
   const failures: unknown[] = [];
   const note = (error: unknown) => failures.push(error);
-  await refusals.isDone(act(parts, gathered, work)).catch(note);
-  await refusals.isDone(writeNodeStatuses(parts, gathered, decision)).catch(note);
-  await refusals.isDone(checkCaches(parts, gathered)).catch(note);
-  if (failures.length === 0) parts.streaks.end(network.uid);
-  else refusals.noteFailure(await wordsOfFailedPass(parts, network, failures[0]));
-  const outcome = parts.latencyFailures.told(gathered.key, refusals.outcomeOf(decision));
-  const told = parts.patience.told(gathered.key, outcome, parts.clock.monotonicMs());
-  await writeNetworkStatus(parts, gathered, { decision: told, object });
+  await refusals.isDone(act(options, gathered, work)).catch(note);
+  await refusals.isDone(writeNodeStatuses(options, gathered, decision)).catch(note);
+  await refusals.isDone(checkCaches(options, gathered)).catch(note);
+  if (failures.length === 0) options.streaks.end(network.uid);
+  else refusals.noteFailure(await wordsOfFailedPass(options, network, failures[0]));
+  const outcome = options.latencyFailures.told(gathered.key, refusals.outcomeOf(decision));
+  const told = options.patience.told(gathered.key, outcome, options.clock.monotonicMs());
+  await writeNetworkStatus(options, gathered, { decision: told, object });
   if (failures.length > 0) throw failures[0];
   return { requeueAfterMs: decision.requeueAfterMs };
 }
 
 /** The owners first: they say what goes with the network. */
 async function hasExpired(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   { decision, object, refusals }: Work,
 ): Promise<boolean> {
-  const hasOwners = await refusals.isDone(keepOwners(parts, gathered));
-  const isOver = decision.isExpired && hasOwners && (await losesNothing(parts, gathered));
-  return isOver && (await refusals.isDone(expire(parts, gathered, object)));
+  const hasOwners = await refusals.isDone(keepOwners(options, gathered));
+  const isOver = decision.isExpired && hasOwners && (await losesNothing(options, gathered));
+  return isOver && (await refusals.isDone(expire(options, gathered, object)));
 }
 
 const FIRST_ROUND_MS = 500;
@@ -99,63 +99,66 @@ interface Judged {
 }
 
 /** A spec that was refused may stay so for days: until it may begin, its keys and genesis are not asked for. */
-async function judge(parts: ReconcileParts, network: TimeCoinNetwork): Promise<Judged | undefined> {
+async function judge(
+  options: ReconcileOptions,
+  network: TimeCoinNetwork,
+): Promise<Judged | undefined> {
   if (isToldRefused(network)) {
-    const known = await judgeBy(parts, await gather(parts, network, "Stores"));
+    const known = await judgeBy(options, await gather(options, network, "Stores"));
     if (known?.decision.isHeld === true) return known;
   }
-  return await judgeBy(parts, await gather(parts, network, "Everything"));
+  return await judgeBy(options, await gather(options, network, "Everything"));
 }
 
-async function judgeBy(parts: ReconcileParts, seen: Gathered): Promise<Judged | undefined> {
-  parts.collector.track(seen.key, targetsOf(seen));
+async function judgeBy(options: ReconcileOptions, seen: Gathered): Promise<Judged | undefined> {
+  options.collector.track(seen.key, targetsOf(seen));
   // A new operator asks before it judges: until then silence would look like an outage.
-  if (!parts.collector.hasAsked(seen.key)) return undefined;
-  const refusal = await parts.specTrial.refusalOf(parts, seen);
+  if (!options.collector.hasAsked(seen.key)) return undefined;
+  const refusal = await options.specTrial.refusalOf(options, seen);
   const gathered = { ...seen, facts: { ...seen.facts, refusal } };
   return { gathered, decision: plan(gathered.facts) };
 }
 
 /** The acts in their order. A refusal holds up those that depend on it, and any other failure ends them. */
-async function act(parts: ReconcileParts, gathered: Gathered, work: Work): Promise<void> {
+async function act(options: ReconcileOptions, gathered: Gathered, work: Work): Promise<void> {
   const { decision, object, refusals } = work;
   const { key, facts } = gathered;
   const { uid, generation, spec } = facts.network;
   // What was refused for one state of the genesis is tried at once in another.
   const intent = `${uid}/${generation}/${decision.genesis.kind}`;
   const attempt = (what: string, step: () => Promise<void>) =>
-    refusals.isDone(parts.attempts.run({ what: `${what} of network ${key}`, intent }, step));
+    refusals.isDone(options.attempts.run({ what: `${what} of network ${key}`, intent }, step));
   if (spec.paused || decision.verdicts.Accepted.status !== "True")
-    await refusals.isDone(letGo(parts, facts.network));
+    await refusals.isDone(letGo(options, facts.network));
   if (decision.isHeld || spec.paused || facts.leftovers.length > 0) return;
-  const hasKeys = await attempt("make keys", () => createKeys(parts, gathered, decision));
+  const hasKeys = await attempt("make keys", () => createKeys(options, gathered, decision));
   if (!hasKeys && isUnbegun(facts)) return;
   if (isChainFixed(gathered, decision)) {
-    await attempt("make the genesis", () => settleGenesis(parts, gathered, work));
+    await attempt("make the genesis", () => settleGenesis(options, gathered, work));
   }
-  const hasToken = await attempt("make the admin token", () => keepChaosSecret(parts, gathered));
-  const mayStop = (await applyShared(parts, gathered, work)) && hasToken;
+  const hasToken = await attempt("make the admin token", () => keepChaosSecret(options, gathered));
+  const mayStop = (await applyShared(options, gathered, work)) && hasToken;
   // A member that an experiment could not evict keeps its replica.
-  const isDown = mayStop && (await refusals.isDone(takeDown(parts, gathered, decision)));
+  const isDown = mayStop && (await refusals.isDone(takeDown(options, gathered, decision)));
   // So does one that only the status holds down: anybody may have written that.
   const goesDown = (name: string) =>
     isDown && decision.experiment?.down.some(({ member }) => member === name) === true;
   const applyWorkloads = decision.applyWorkloads.filter(
     (name) => goesDown(name) || !heldDown(facts.network).includes(name),
   );
-  const unwritten = await applyMembers(parts, gathered, {
+  const unwritten = await applyMembers(options, gathered, {
     ...work,
     decision: { ...decision, applyWorkloads },
   });
-  await attempt("put labels of a pod back", () => keepPodLabels(parts, gathered, object));
+  await attempt("put labels of a pod back", () => keepPodLabels(options, gathered, object));
   if (!mayStop) return;
   if (!unwritten.has(decision.evict?.member ?? ""))
-    await attempt("evict a pod", () => evictAsDecided(parts, gathered, work));
-  await attempt("prune", () => prune(parts, gathered, object));
-  await attempt("check the image", () => keepCheckPods(parts, gathered, decision));
-  await parts.attempts.run(
+    await attempt("evict a pod", () => evictAsDecided(options, gathered, work));
+  await attempt("prune", () => prune(options, gathered, object));
+  await attempt("check the image", () => keepCheckPods(options, gathered, decision));
+  await options.attempts.run(
     { what: `${scaleText(decision)} of network ${key}`, intent, maxPauseMs: PAY_MS },
-    () => takeScaleStep(parts, gathered, work),
+    () => takeScaleStep(options, gathered, work),
   );
 }
 
@@ -178,11 +181,11 @@ function attentionFor(decision: Decision): Attention {
 
 /** Nothing is repaired or changed for a spec that cannot be read. No member stays down for an experiment. */
 async function tellUnreadable(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   subject: { readonly network: NetworkHead; readonly object: NetworkObject },
   faults: string,
 ): Promise<void> {
   const message = `this operator cannot read ${faults}. Correct it, or install the operator and the CRDs of one version. The members keep running, and nothing looks after them`;
-  await writeUnjudged(parts, subject, { reason: "InvalidSpec", message });
-  await letGo(parts, subject.network);
+  await writeUnjudged(options, subject, { reason: "InvalidSpec", message });
+  await letGo(options, subject.network);
 }

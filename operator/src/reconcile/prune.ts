@@ -15,31 +15,31 @@ import { lostMembers } from "../plan/custody.ts";
 import { isVoter } from "../plan/facts.ts";
 import { wouldLoseClaim } from "./evict.ts";
 import type { Gathered } from "./gather/gather.ts";
-import type { NetworkObject, ReconcileParts } from "./parts.ts";
+import type { NetworkObject, ReconcileOptions } from "./options.ts";
 import { childrenOf, type WatchedKind } from "./stores.ts";
 
 const PRUNED = ["StatefulSet", "TimeCoinNode", "PersistentVolumeClaim"] as const;
 
 export async function prune(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   object: NetworkObject,
 ): Promise<void> {
   const names = new Set(gathered.facts.members.map(({ member }) => member.name));
   for (const kind of PRUNED) {
-    for (const child of childrenOf(parts.reflectors, kind, gathered.facts.network).values()) {
+    for (const child of childrenOf(options.reflectors, kind, gathered.facts.network).values()) {
       if (!isLeftOver(kind, child, names) || !mayGo(gathered, kind, child)) continue;
       const member = child.metadata.labels?.[MEMBER_LABEL] ?? "";
-      if (kind === "StatefulSet" && (await wouldLoseClaim(parts, gathered, member))) continue;
-      await remove(parts, kind, { child, object });
+      if (kind === "StatefulSet" && (await wouldLoseClaim(options, gathered, member))) continue;
+      await remove(options, kind, { child, object });
     }
   }
-  await pruneShared(parts, gathered, object);
+  await pruneShared(options, gathered, object);
 }
 
 /** What a network has at most once, and only while its spec asks for it. */
 async function pruneShared(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   { facts }: Gathered,
   object: NetworkObject,
 ): Promise<void> {
@@ -56,8 +56,8 @@ async function pruneShared(
       : []),
   ];
   for (const [kind, name] of unwanted) {
-    const child = childrenOf(parts.reflectors, kind, network).get(name);
-    if (child !== undefined) await remove(parts, kind, { child, object });
+    const child = childrenOf(options.reflectors, kind, network).get(name);
+    if (child !== undefined) await remove(options, kind, { child, object });
   }
 }
 
@@ -83,7 +83,7 @@ function mayGo({ facts, live }: Gathered, kind: WatchedKind, child: KubeObject):
 
 /** Deletes the very version that was looked at: a change in between is a conflict, not a deletion. */
 async function remove(
-  { http, events, losses }: ReconcileParts,
+  { http, events, losses }: ReconcileOptions,
   kind: WatchedKind,
   { child, object }: { readonly child: KubeObject; readonly object: NetworkObject },
 ): Promise<void> {

@@ -17,21 +17,21 @@ import { networkStatusIsDue, nodeStatusIsDue, sameJson } from "../status/worth-w
 import { applyStatus } from "./apply-status.ts";
 import { eachLimited } from "./each-limited.ts";
 import type { Gathered } from "./gather/gather.ts";
-import type { NetworkObject, ReconcileParts } from "./parts.ts";
+import type { NetworkObject, ReconcileOptions } from "./options.ts";
 
 const PARALLEL_WRITES = 8;
 
 export async function writeNetworkStatus(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   work: { readonly decision: Decision; readonly object: NetworkObject },
 ): Promise<void> {
   const { network, nowMs } = gathered.facts;
   const next = networkStatus(gathered.facts, work.decision);
   if (!networkStatusIsDue(network.status, next, nowMs)) return;
-  await putStatus(parts, { network, object: work.object }, next);
-  logPermits(parts, gathered, next.disruptions ?? []);
-  announcePace(parts, work.object, work.decision);
+  await putStatus(options, { network, object: work.object }, next);
+  logPermits(options, gathered, next.disruptions ?? []);
+  announcePace(options, work.object, work.decision);
 }
 
 interface Subject {
@@ -41,28 +41,28 @@ interface Subject {
 
 /** Says that the network could not be judged, and why. */
 export async function writeUnjudged(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   subject: Subject,
   why: Omit<Verdict, "status">,
 ): Promise<void> {
-  const next = unjudgedStatus(subject.network, why, parts.clock.epochMs());
-  if (!sameJson(subject.network.status, next)) await putStatus(parts, subject, next);
+  const next = unjudgedStatus(subject.network, why, options.clock.epochMs());
+  if (!sameJson(subject.network.status, next)) await putStatus(options, subject, next);
 }
 
 async function putStatus(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   { network, object }: Subject,
   next: NetworkStatus,
 ): Promise<void> {
   const { name, namespace, resourceVersion } = network;
   const metadata = { name, namespace, resourceVersion };
-  await applyStatus(parts.http, KINDS.TimeCoinNetwork, {
+  await applyStatus(options.http, KINDS.TimeCoinNetwork, {
     apiVersion: API_VERSION,
     kind: NETWORK_KIND,
     metadata,
     status: next,
   });
-  announce(parts, object, {
+  announce(options, object, {
     previous: network.status.conditions ?? [],
     next: next.conditions ?? [],
   });
@@ -70,7 +70,7 @@ async function putStatus(
 
 /** What a canary is judged by. */
 function announcePace(
-  { events }: ReconcileParts,
+  { events }: ReconcileOptions,
   object: NetworkObject,
   { upgrade }: Decision,
 ): void {
@@ -90,7 +90,7 @@ function announcePace(
 
 /** Permits to stop a member, as they are given and closed. */
 function logPermits(
-  { journal }: ReconcileParts,
+  { journal }: ReconcileOptions,
   { key: network, facts }: Gathered,
   next: readonly Disruption[],
 ): void {
@@ -106,7 +106,7 @@ function logPermits(
 }
 
 export async function writeNodeStatuses(
-  { http, events, attempts }: ReconcileParts,
+  { http, events, attempts }: ReconcileOptions,
   { facts, live }: Gathered,
   { health }: Decision,
 ): Promise<void> {
@@ -149,7 +149,7 @@ const ANNOUNCED: Readonly<Partial<Record<ConditionType, Condition["status"]>>> =
 };
 
 function announce(
-  { events }: ReconcileParts,
+  { events }: ReconcileOptions,
   object: NetworkObject,
   {
     previous,

@@ -6,19 +6,19 @@
 import { parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
 import type { Reconcile } from "../kube/controller/controller.ts";
 import { isToldRefused } from "../plan/spec-checks.ts";
-import { type GatherParts, gather, targetsOf } from "./gather/gather.ts";
+import { type GatherOptions, gather, targetsOf } from "./gather/gather.ts";
 import { GenesisReader } from "./gather/genesis-reader.ts";
 
-interface StandbyParts extends GatherParts {
+interface StandbyOptions extends GatherOptions {
   readonly operatorClass: string;
 }
 
 /** The reconcile function of the standby. Once `ended` has aborted, the collector is the leader's alone. */
-export function standbyReconcile(parts: StandbyParts, ended: AbortSignal): Reconcile {
-  const { collector, reflectors, operatorClass } = parts;
+export function standbyReconcile(options: StandbyOptions, ended: AbortSignal): Reconcile {
+  const { collector, reflectors, operatorClass } = options;
   // A GenesisReader remembers each genesis, so that a deleted one can be restored. The present leader may delete one
   // on purpose. So the standby has its own reader, and what that remembers is never restored.
-  const reading = { ...parts, genesisReader: new GenesisReader() };
+  const reading = { ...options, genesisReader: new GenesisReader() };
   return async (key) => {
     if (ended.aborted) return {};
     const parsed = parseNetwork(reflectors.TimeCoinNetwork.store.get(key));

@@ -82,12 +82,12 @@ async function ensureDebianImage(progress: Progress, yes: boolean): Promise<stri
   return key;
 }
 
-interface HostParts {
+interface HostOptions {
   readonly mirrors: Mirrors;
   readonly certificates: readonly string[];
 }
 
-async function makeDebianImage(scratch: string, key: string, host: HostParts): Promise<void> {
+async function makeDebianImage(scratch: string, key: string, host: HostOptions): Promise<void> {
   const root = join(scratch, "rootfs");
   const tar = join(scratch, "rootfs.tar");
   const options = {

@@ -199,6 +199,6 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
   ),
   bug(
     "nothing is passed on to those who cannot hear it",
-    edit("driver/effects/effects.ts", "    this.#parts.forwarding.stoodStill(effect.held);", ""),
+    edit("driver/effects/effects.ts", "    this.#options.forwarding.stoodStill(effect.held);", ""),
   ),
 ];

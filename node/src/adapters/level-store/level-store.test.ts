@@ -18,7 +18,7 @@ import { CodedError } from "../../types/errors.ts";
 import type { Utxo } from "../../types/ledger.ts";
 import { storeError } from "./errors.ts";
 import { type LevelStore } from "./level-store.ts";
-import { type LevelStoreOptions, openLevelStore } from "./open.ts";
+import { type OpenStoreOptions, openLevelStore } from "./open.ts";
 import { FORMAT_VERSION, KEYS, seal, VersionRecord } from "./records.ts";
 
 const world = ledgerWorld();
@@ -38,7 +38,7 @@ function newDirectory(): string {
   return directory;
 }
 
-async function open(directory: string, more: Partial<LevelStoreOptions> = {}): Promise<LevelStore> {
+async function open(directory: string, more: Partial<OpenStoreOptions> = {}): Promise<LevelStore> {
   const store = await openLevelStore({ directory, ...more });
   stores.push(store);
   return store;

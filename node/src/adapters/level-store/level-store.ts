@@ -44,7 +44,7 @@ export interface StoredState extends StoredHead {
 }
 
 /** What opening the store found, and who wants to hear of what goes wrong later. */
-export interface LevelStoreParts {
+export interface LevelStoreOptions {
   readonly db: LevelDatabase;
   readonly state: StoredState | undefined;
   /** The lowest height whose block is kept. */
@@ -79,16 +79,16 @@ export class LevelStore implements Store {
   readonly #snapshots: SnapshotShelf;
 
   /** Use openLevelStore. */
-  constructor(parts: LevelStoreParts) {
-    this.damage = parts.damage;
-    this.#db = parts.db;
-    this.#state = parts.state;
-    this.#holes = new Set(parts.holes);
-    this.#stateAudit = parts.stateAudit;
-    this.#onClosed = parts.onClosed;
-    this.#onCorrupt = parts.onCorrupt;
-    this.#base = parts.base;
-    this.#snapshots = new SnapshotShelf(parts.db);
+  constructor(options: LevelStoreOptions) {
+    this.damage = options.damage;
+    this.#db = options.db;
+    this.#state = options.state;
+    this.#holes = new Set(options.holes);
+    this.#stateAudit = options.stateAudit;
+    this.#onClosed = options.onClosed;
+    this.#onCorrupt = options.onCorrupt;
+    this.#base = options.base;
+    this.#snapshots = new SnapshotShelf(options.db);
   }
 
   get snapshots(): Snapshots & Pick<SnapshotShelf, "oldestHeight"> {

@@ -45,7 +45,7 @@ import { StateAudit } from "./state-audit.ts";
 /** The quick audit reads so many unspent outputs before the store opens, in half a second; more beside the work. */
 const MAX_READ_FIRST = 50_000;
 
-export interface LevelStoreOptions {
+export interface OpenStoreOptions {
   /** Made where it is missing; must hold nothing else. */
   readonly directory: string;
   /** Where given, a store of another genesis is refused. */
@@ -80,7 +80,7 @@ const openHere = new Set<string>();
  * @throws CodedError STORE_LOCKED, STORE_CORRUPT, STORE_DISK_FULL, STORE_IO, STORE_VERSION or
  * STORE_GENESIS_MISMATCH.
  */
-export async function openLevelStore(options: LevelStoreOptions): Promise<LevelStore> {
+export async function openLevelStore(options: OpenStoreOptions): Promise<LevelStore> {
   const { directory } = options;
   let place: string;
   try {
@@ -105,7 +105,7 @@ export async function openLevelStore(options: LevelStoreOptions): Promise<LevelS
 }
 
 /** Opens the database that this process has marked as its own. */
-async function openHeld(place: string, options: LevelStoreOptions): Promise<LevelStore> {
+async function openHeld(place: string, options: OpenStoreOptions): Promise<LevelStore> {
   if (endedWithinMerge(place) && (await mergeEndsProcess(place))) markForRebuild(place);
   if (existsSync(markName(place))) {
     // What stands in LevelDB's log becomes a table first, while names of tables are free.
@@ -142,7 +142,7 @@ async function openHeld(place: string, options: LevelStoreOptions): Promise<Leve
 async function findDamage(
   db: LevelDatabase,
   state: ChainFound | undefined,
-  { audit = "quick", maxReadFirst = MAX_READ_FIRST }: LevelStoreOptions,
+  { audit = "quick", maxReadFirst = MAX_READ_FIRST }: OpenStoreOptions,
 ): Promise<Damage> {
   if (state === undefined) return { holes: [], summary: undefined, isStateUnread: false };
   const isMarked = existsSync(markName(db.location));
@@ -211,7 +211,7 @@ async function checkVersion(db: LevelDatabase): Promise<void> {
 
 async function readState(
   db: LevelDatabase,
-  { genesisHash }: LevelStoreOptions,
+  { genesisHash }: OpenStoreOptions,
 ): Promise<StoredState | undefined> {
   await checkVersion(db);
   const genesis = readRecord(db, KEYS.genesis, GenesisRecord);

@@ -66,7 +66,7 @@ export class WsTransport implements Transport {
     });
     const { protectedPeers, groupsOf } = this.#gate;
     this.#addresses = new KnownAddresses({
-      options,
+      transport: options,
       limits: this.#limits,
       configured,
       protectedPeers,

@@ -16,7 +16,7 @@ const FREEZE_MS = 60_000;
 /** A paused node cannot be woken. It wakes so long after its step, which leaves time to measure it. */
 const PAUSE_MARGIN_MS = 3_000;
 
-export interface PodMembersParts {
+export interface PodMembersOptions {
   readonly names: readonly string[];
   /** Makes a node stand still for so long. */
   readonly freeze: (name: string, forMs: number) => Promise<void>;
@@ -27,14 +27,14 @@ export interface PodMembersParts {
 
 export class PodMembers implements MemberHost {
   readonly crashes: string[] = [];
-  readonly #parts: PodMembersParts;
+  readonly #options: PodMembersOptions;
   readonly #down = new Map<string, HeldDown[number]["action"]>();
   /** Told to crash, and not yet seen to. */
   readonly #crashing = new Set<string>();
   #pods: RunnerRequest["pods"] | undefined;
 
-  constructor(parts: PodMembersParts) {
-    this.#parts = parts;
+  constructor(options: PodMembersOptions) {
+    this.#options = options;
   }
 
   get down(): HeldDown {
@@ -49,10 +49,10 @@ export class PodMembers implements MemberHost {
   see(pods: RunnerRequest["pods"]): void {
     const known = this.#pods ?? pods;
     this.#pods = pods;
-    for (const name of this.#parts.names.filter((one) => !this.#down.has(one))) {
+    for (const name of this.#options.names.filter((one) => !this.#down.has(one))) {
       const [before, now] = [known[name], pods[name]];
       if (before !== undefined && before.uid !== now?.uid)
-        this.#parts.stop.abort(`the pod of ${name} was deleted, and not by this experiment`);
+        this.#options.stop.abort(`the pod of ${name} was deleted, and not by this experiment`);
       else if (now !== undefined && now.ends > (before?.ends ?? 0)) {
         // The kubelet would start it again at once.
         if (this.#crashing.delete(name)) this.#down.set(name, "PodDelete");
@@ -62,7 +62,7 @@ export class PodMembers implements MemberHost {
   }
 
   async takeAway(name: string, action: Absence, forMs: number): Promise<void> {
-    const { freeze } = this.#parts;
+    const { freeze } = this.#options;
     if (action === "Pause") return await freeze(name, forMs + PAUSE_MARGIN_MS);
     if (action === "Crash") return await this.#untilCrashed(name);
     if (action === "Kill") await freeze(name, FREEZE_MS);
@@ -79,7 +79,7 @@ export class PodMembers implements MemberHost {
   }
 
   async #untilCrashed(name: string): Promise<void> {
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     const endMs = clock.nowMs() + CRASH_MS;
     this.#crashing.add(name);
     while (this.#crashing.has(name) && clock.nowMs() < endMs) await clock.sleep(LOOK_MS, NEVER);
@@ -88,7 +88,7 @@ export class PodMembers implements MemberHost {
 
   /** A cluster that does not act is no failure of the network, so it stops the run. */
   async #untilPod(name: string, wanted: "removed" | "made"): Promise<void> {
-    const { clock, stop } = this.#parts;
+    const { clock, stop } = this.#options;
     const endMs = clock.nowMs() + POD_MS;
     while ((this.#pods?.[name] === undefined) !== (wanted === "removed")) {
       if (clock.nowMs() > endMs) {

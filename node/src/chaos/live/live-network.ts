@@ -27,7 +27,7 @@ const LOAD_TIMEOUT_MS = 2_000;
 
 const Consensus = z.object({ leader: z.string() });
 
-export interface LiveParts {
+export interface LiveOptions {
   readonly members: readonly Member[];
   readonly reader: ChainReader;
   readonly urlOf: UrlOf;
@@ -47,7 +47,7 @@ export class LiveNetwork implements ChaosNetwork {
   /** What a fault is called at the nodes. */
   readonly #ids = new Map<Hit, string>();
 
-  constructor({ members, reader, urlOf, host, keys, faults }: LiveParts) {
+  constructor({ members, reader, urlOf, host, keys, faults }: LiveOptions) {
     this.#keys = keys;
     this.#faults = faults;
     this.members = members;

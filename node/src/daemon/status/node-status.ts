@@ -26,7 +26,7 @@ function membersHashOf(members: readonly Member[]): string {
   );
 }
 
-export interface StatusParts {
+export interface StatusOptions {
   readonly version: string;
   readonly genesis: Genesis;
   readonly genesisHash: Uint8Array;
@@ -48,19 +48,19 @@ export interface ProcessStatus {
   readonly faults: NodeStatus["faults"];
 }
 
-export function nodeStatus(parts: StatusParts, lifecycle: ProcessStatus): NodeStatus {
-  const { chain, driver, genesis, signers } = parts;
+export function nodeStatus(options: StatusOptions, lifecycle: ProcessStatus): NodeStatus {
+  const { chain, driver, genesis, signers } = options;
   const { head, validators, selfIndex } = chain;
   const total = totalPowerOf(validators);
   const peers = driver.peers.all();
-  const target = parts.sync.targetHeight(peers, selfIndex, head.height);
+  const target = options.sync.targetHeight(peers, selfIndex, head.height);
   const recent = signers.recent();
   const { signing } = driver;
   const { round, step, context } = driver.core;
   return {
-    version: parts.version,
+    version: options.version,
     chainId: genesis.chainId,
-    genesisHash: toHex(parts.genesisHash),
+    genesisHash: toHex(options.genesisHash),
     height: head.height,
     blockHash: toHex(head.blockHash),
     emptyBlockIntervalMs: genesis.parameters.emptyBlockIntervalMs,
@@ -77,14 +77,14 @@ export function nodeStatus(parts: StatusParts, lifecycle: ProcessStatus): NodeSt
       ejected: ejectedOf(head.validatorState).map(ejectedView),
     },
     self: {
-      nodeId: parts.nodeId,
-      publicKey: parts.signer === undefined ? null : toHex(parts.signer.publicKey),
+      nodeId: options.nodeId,
+      publicKey: options.signer === undefined ? null : toHex(options.signer.publicKey),
       validator: selfIndex !== undefined,
       power: selfIndex === undefined ? 0 : (validators[selfIndex]?.power ?? 0),
       lastSignedHeight: signers.lastSignedHeight,
       signsFrom: signing.fromHeight,
-      signState: signStateOf(parts),
-      notSigning: notSigning(parts),
+      signState: signStateOf(options),
+      notSigning: notSigning(options),
       clockOffsetMs: signing.clockOffsetMs ?? null,
     },
     peers: {
@@ -93,7 +93,7 @@ export function nodeStatus(parts: StatusParts, lifecycle: ProcessStatus): NodeSt
       validators: peers.filter(({ validatorIndex }) => validatorIndex !== undefined).length,
     },
     sync: {
-      state: parts.sync.state(target, head.height),
+      state: options.sync.state(target, head.height),
       targetHeight: target ?? head.height,
       joining: lifecycle.joining,
     },
@@ -103,13 +103,13 @@ export function nodeStatus(parts: StatusParts, lifecycle: ProcessStatus): NodeSt
   };
 }
 
-function signStateOf({ signer }: StatusParts): "new" | "kept" | "lost" | null {
+function signStateOf({ signer }: StatusOptions): "new" | "kept" | "lost" | null {
   if (signer === undefined) return null;
   if (signer.isLost) return "lost";
   return signer.last === undefined ? "new" : "kept";
 }
 
-function notSigning({ chain, driver, signer }: StatusParts): string | null {
+function notSigning({ chain, driver, signer }: StatusOptions): string | null {
   if (chain.selfIndex !== undefined) return driver.signing.refusal ?? null;
   if (signer === undefined) return null;
   const { height, validatorState } = chain.head;

@@ -11,7 +11,7 @@ import type { Height } from "../../types/chain.ts";
 
 type About = "version" | "nodeId" | "genesis" | "genesisHash";
 
-export interface RpcFactsParts
+export interface RpcFactsOptions
   extends Pick<NodeFacts, About | "store" | "mempool" | "isCaughtUp" | "stopping" | "bans"> {
   readonly chain: ChainState;
   readonly driver: Driver;
@@ -32,10 +32,10 @@ export class CommitListeners {
   }
 }
 
-export function rpcFacts({ chain, driver, commits, ...parts }: RpcFactsParts): NodeFacts {
+export function rpcFacts({ chain, driver, commits, ...options }: RpcFactsOptions): NodeFacts {
   const startedAtMs = systemClock.monotonicMs();
   return {
-    ...parts,
+    ...options,
     uptimeMs: () => systemClock.monotonicMs() - startedAtMs,
     head: () => chain.head,
     submit: (transaction) => driver.submit(transaction),

@@ -27,7 +27,7 @@ export interface DecidedBlock {
   readonly applied: AppliedBlock;
 }
 
-export interface BlockRunParts {
+export interface BlockRunOptions {
   /** The unspent outputs before the first block. */
   readonly view: UtxoView;
   readonly rules: TxRules;
@@ -41,13 +41,13 @@ export interface BlockRunParts {
 
 export class BlockRun {
   readonly blocks: DecidedBlock[];
-  readonly #parts: BlockRunParts;
+  readonly #options: BlockRunOptions;
   readonly #view: OverlayView;
   #head: ChainHead;
 
-  constructor(first: DecidedBlock, parts: BlockRunParts) {
-    this.#parts = parts;
-    this.#view = new OverlayView(parts.view);
+  constructor(first: DecidedBlock, options: BlockRunOptions) {
+    this.#options = options;
+    this.#view = new OverlayView(options.view);
     this.#view.apply(first.applied);
     this.#head = first.applied.head;
     this.blocks = [first];
@@ -55,7 +55,7 @@ export class BlockRun {
 
   /** Adds the next block, or says why it cannot be that. */
   add(certified: CertifiedBlock): Refusal {
-    const { rules, context, reached, clock, metrics } = this.#parts;
+    const { rules, context, reached, clock, metrics } = this.#options;
     const head = this.#head;
     const { validatorState } = head;
     const { block } = certified;

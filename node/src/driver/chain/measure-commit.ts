@@ -8,7 +8,7 @@ import type { Clock, Metrics } from "../../ports.ts";
 import type { Block, Certificate } from "../../types/chain.ts";
 import type { ChainState } from "./chain-state.ts";
 
-export interface CommitMeterParts {
+export interface CommitMeterOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly metrics: Metrics;
   /** The sets of the block's height, and of the height before, whose certificate it carries. */
@@ -16,25 +16,25 @@ export interface CommitMeterParts {
 }
 
 export class CommitMeter {
-  readonly #parts: CommitMeterParts;
+  readonly #options: CommitMeterOptions;
   /** Undefined before the first block of this process. */
   #lastAtMs: number | undefined;
 
-  constructor(parts: CommitMeterParts) {
-    this.#parts = parts;
+  constructor(options: CommitMeterOptions) {
+    this.#options = options;
   }
 
   committed(block: Block): void {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     const previousMs = this.#lastAtMs;
     this.#lastAtMs = nowMs;
-    measure(this.#parts, block);
+    measure(this.#options, block);
     if (previousMs !== undefined)
-      this.#parts.metrics.observe("block_interval_seconds", (nowMs - previousMs) / 1_000);
+      this.#options.metrics.observe("block_interval_seconds", (nowMs - previousMs) / 1_000);
   }
 }
 
-function measure({ metrics, chain }: CommitMeterParts, block: Block): void {
+function measure({ metrics, chain }: CommitMeterOptions, block: Block): void {
   const { height, timestampMs } = block.header;
   const validators = chain.validatorsAt(height);
   metrics.gauge("block_height", height);

@@ -22,7 +22,7 @@ import { decodeWalRecord, encodeWalRecord } from "./wal-record.ts";
  */
 const MAX_LOG_BYTES = 192 * 1024 * 1024;
 
-export interface HeightLogParts {
+export interface HeightLogOptions {
   readonly wal: Pick<Wal, "append" | "height">;
   readonly log: Pick<Log, "error">;
   /** For tests: less than MAX_LOG_BYTES. */
@@ -30,16 +30,16 @@ export interface HeightLogParts {
 }
 
 export class HeightLog {
-  readonly #parts: HeightLogParts;
+  readonly #options: HeightLogOptions;
   readonly #maxBytes: number;
   /** The blocks that it holds. */
   readonly #blocks = new Map<HashHex, Block>();
   #sizeBytes = 0;
   #isFull = false;
 
-  constructor(parts: HeightLogParts) {
-    this.#parts = parts;
-    this.#maxBytes = parts.maxLogBytes ?? MAX_LOG_BYTES;
+  constructor(options: HeightLogOptions) {
+    this.#options = options;
+    this.#maxBytes = options.maxLogBytes ?? MAX_LOG_BYTES;
   }
 
   /** Something of this height is missing from it: nothing may be signed on what is known now. */
@@ -56,7 +56,7 @@ export class HeightLog {
 
   append(timed: TimedInput): void {
     if (this.#isFull) return;
-    const { wal, log } = this.#parts;
+    const { wal, log } = this.#options;
     const record = encodeWalRecord(timed, this.#blocks);
     if (record === undefined) return;
     if (this.#sizeBytes + record.length > this.#maxBytes) {

@@ -21,7 +21,7 @@ import type { SignHold } from "../watches/sign-hold.ts";
 const MAX_RUN_BLOCKS = 64;
 const MAX_RUN_TXS = 500;
 
-export interface CatchUpParts {
+export interface CatchUpOptions {
   readonly chain: ChainState;
   readonly hold: SignHold;
   readonly peers: PeerBook;
@@ -34,12 +34,12 @@ export interface CatchUpParts {
 }
 
 export class CatchUp {
-  readonly #parts: CatchUpParts;
+  readonly #options: CatchUpOptions;
   /** The height up to which blocks came by catch-up and are decided. */
   #deliveredHeight: Height = 0;
 
-  constructor(parts: CatchUpParts) {
-    this.#parts = parts;
+  constructor(options: CatchUpOptions) {
+    this.#options = options;
   }
 
   /** Whether the block of `height` came by catch-up. */
@@ -48,13 +48,13 @@ export class CatchUp {
   }
 
   needBlock(height: Height): void {
-    this.#parts.sync.needBlock(height);
+    this.#options.sync.needBlock(height);
     this.advance();
   }
 
   /** Asks peers for what is missing, if anything is. */
   advance(): void {
-    const { chain, hold, sync } = this.#parts;
+    const { chain, hold, sync } = this.#options;
     // A block that was handed over is on its way to the disk: it need not come again.
     const headHeight = Math.max(chain.head.height, this.#deliveredHeight);
     sync.advance({
@@ -64,20 +64,20 @@ export class CatchUp {
   }
 
   answered(peer: Peer, requestId: number, blocks: readonly CertifiedBlock[]): Refusal {
-    const fault = this.#parts.sync.answered(peer.id, requestId, blocks);
+    const fault = this.#options.sync.answered(peer.id, requestId, blocks);
     this.deliver();
     this.advance();
     return fault;
   }
 
   disconnected(peer: Peer): void {
-    this.#parts.sync.disconnected(peer.id);
+    this.#options.sync.disconnected(peer.id);
     this.advance();
   }
 
   /** Hands the block of the height in progress to the core, if it is here and stands. */
   deliver(): void {
-    const { chain, sync, peers, forks, feed, punish } = this.#parts;
+    const { chain, sync, peers, forks, feed, punish } = this.#options;
     const height = chain.head.height + 1;
     // It is on its way to the disk.
     if (this.#deliveredHeight >= height) return;
@@ -98,7 +98,7 @@ export class CatchUp {
     }
     // It is what its certificate commits, on the parent that is the head here: the sender is not to blame.
     if (unproved === undefined && chain.isWholeSuccessor(block))
-      this.#parts.onDivergence({
+      this.#options.onDivergence({
         certified: waiting.certified,
         reason: refusal,
         validators: chain.validators,
@@ -112,7 +112,7 @@ export class CatchUp {
    * into one write. What does not follow stays where it is: deliver() will say what is wrong with it.
    */
   withFollowers(first: DecidedBlock): readonly DecidedBlock[] {
-    const { chain, sync } = this.#parts;
+    const { chain, sync } = this.#options;
     let { height } = first.certified.block.header;
     let txs = first.applied.txids.length;
     if (!this.brought(height)) return [first];

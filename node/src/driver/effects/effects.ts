@@ -24,7 +24,7 @@ import type { VoteRelay } from "./vote-relay.ts";
 
 type StartTimeout = Extract<Effect, { type: "startTimeout" }>;
 
-export interface EffectsParts {
+export interface EffectsOptions {
   readonly clock: Clock;
   readonly chain: ChainState;
   readonly pool: DriverPool;
@@ -48,15 +48,15 @@ export interface EffectsParts {
 }
 
 export class Effects {
-  readonly #parts: EffectsParts;
+  readonly #options: EffectsOptions;
   readonly #signs: SignQueue;
   /** The start of height 1, as long as the node may not begin it. */
   #withheld: StartTimeout | undefined;
   #lastRebroadcast = { height: 0, atMs: -Infinity };
 
-  constructor(parts: EffectsParts) {
-    this.#parts = parts;
-    this.#signs = new SignQueue(parts, (effect) => {
+  constructor(options: EffectsOptions) {
+    this.#options = options;
+    this.#signs = new SignQueue(options, (effect) => {
       if (effect.type === "signVote") this.#vote(effect);
       else this.#propose(effect);
     });
@@ -69,12 +69,12 @@ export class Effects {
 
   /** Height 1 may begin: its withheld start is due now. */
   begin(): void {
-    if (this.#withheld !== undefined) this.#parts.timers.start({ ...this.#withheld, delayMs: 0 });
+    if (this.#withheld !== undefined) this.#options.timers.start({ ...this.#withheld, delayMs: 0 });
     this.#withheld = undefined;
   }
 
   perform(effect: Effect): void {
-    const { outbound, catchUp, timers, hold, timing, chain } = this.#parts;
+    const { outbound, catchUp, timers, hold, timing, chain } = this.#options;
     switch (effect.type) {
       case "buildBlock":
         return this.#build(effect);
@@ -88,29 +88,29 @@ export class Effects {
         else timers.start(effect);
         return;
       case "broadcastCertificate":
-        return this.#parts.votes.certificate(effect.certificate);
+        return this.#options.votes.certificate(effect.certificate);
       case "broadcastRoundCertificate":
         return outbound.toValidators({ type: "roundCertificate", certificate: effect.certificate });
       case "standsStill":
-        return this.#parts.reach.stoodStill();
+        return this.#options.reach.stoodStill();
       case "rebroadcast":
         return this.#takesRebroadcast() ? this.#rebroadcast(effect) : undefined;
       case "fetchBlock":
         return catchUp.needBlock(effect.height);
       case "fetchProposal":
-        return this.#parts.proposals.ask(effect);
+        return this.#options.proposals.ask(effect);
       case "decide":
         this.#signs.clear();
-        return this.#parts.decide(effect.certified, effect.blockHash);
+        return this.#options.decide(effect.certified, effect.blockHash);
       case "evidence":
-        return this.#parts.exchange.accuse(effect);
+        return this.#options.exchange.accuse(effect);
       case "note":
         return this.#note(effect);
     }
   }
 
   #build({ round }: Extract<Effect, { type: "buildBlock" }>): void {
-    const { chain, clock, pool, exchange, feed } = this.#parts;
+    const { chain, clock, pool, exchange, feed } = this.#options;
     const { block, blockHash, refused } = chain.build(round, clock.nowMs(), {
       candidates: pool.select(round),
       evidence: exchange.candidates(),
@@ -120,28 +120,28 @@ export class Effects {
   }
 
   #propose(effect: Extract<Effect, { type: "signProposal" }>): void {
-    const message = this.#parts.signing.proposal(effect);
+    const message = this.#options.signing.proposal(effect);
     if (message === undefined) return;
     this.#sendProposal(message);
-    this.#parts.feed({ type: "proposal", message, valid: true });
+    this.#options.feed({ type: "proposal", message, valid: true });
   }
 
   #sendProposal(message: ProposalMessage): void {
-    const { outbound, chain, compactFromBytes } = this.#parts;
+    const { outbound, chain, compactFromBytes } = this.#options;
     outbound.toValidators(proposalFrame(message, chain, compactFromBytes));
   }
 
   #vote(effect: Extract<Effect, { type: "signVote" }>): void {
-    const vote = this.#parts.signing.vote(effect);
+    const vote = this.#options.signing.vote(effect);
     if (vote === undefined) return;
-    this.#parts.votes.vote(vote);
-    this.#parts.timing.voted(vote);
-    this.#parts.feed({ type: "vote", vote });
+    this.#options.votes.vote(vote);
+    this.#options.timing.voted(vote);
+    this.#options.feed({ type: "vote", vote });
   }
 
   /** Not while links are being made, nor before the last one of this height can have been read. The core asks again. */
   #takesRebroadcast(): boolean {
-    const { chain, clock, reach } = this.#parts;
+    const { chain, clock, reach } = this.#options;
     const last = this.#lastRebroadcast;
     const now = { height: chain.head.height, atMs: clock.monotonicMs() };
     const isSoon =
@@ -153,9 +153,9 @@ export class Effects {
 
   #rebroadcast(effect: Extract<Effect, { type: "rebroadcast" }>): void {
     const { proposal, votes, certificate, roundCertificate } = effect;
-    const { outbound, metrics, reach } = this.#parts;
+    const { outbound, metrics, reach } = this.#options;
     metrics.count("consensus_rebroadcasts_total");
-    this.#parts.votes.fallBack();
+    this.#options.votes.fallBack();
     if (proposal !== undefined) this.#sendProposal(proposal);
     for (const vote of votes) outbound.toValidators({ type: "vote", vote });
     if (certificate !== undefined) outbound.toValidators({ type: "certificate", certificate });
@@ -163,11 +163,11 @@ export class Effects {
       outbound.toValidators({ type: "roundCertificate", certificate: roundCertificate });
     }
     reach.stoodStill();
-    this.#parts.forwarding.stoodStill(effect.held);
+    this.#options.forwarding.stoodStill(effect.held);
   }
 
   #note({ name, height, round, reason }: Extract<Effect, { type: "note" }>): void {
-    const { log, metrics } = this.#parts;
+    const { log, metrics } = this.#options;
     if (name === "newRound") {
       metrics.gauge("consensus_round", round);
       if (round > 0) metrics.count("consensus_rounds_total", { reason });

@@ -23,7 +23,7 @@ import { DecidedVotes, type DoubleVote } from "./decided-votes.ts";
 /** How long the transport itself refuses an ejected validator; each new attempt renews it. */
 const EJECTED_BAN_MS = 3_600_000;
 
-export interface EvidenceExchangeParts {
+export interface EvidenceExchangeOptions {
   readonly chain: ChainState;
   readonly evidence: EvidencePool;
   readonly peers: PeerBook;
@@ -38,29 +38,29 @@ export interface EvidenceExchangeParts {
 type Accusation = Omit<Extract<Effect, { type: "evidence" }>, "type">;
 
 export class EvidenceExchange {
-  readonly #parts: EvidenceExchangeParts;
+  readonly #options: EvidenceExchangeOptions;
   readonly #votes: DecidedVotes;
   /** Node keys of validators that have been ejected and vote no more. */
   #ejected: ReadonlySet<string>;
   /** The head that committed() saw last. */
   #height: Height;
 
-  constructor(parts: EvidenceExchangeParts) {
-    this.#parts = parts;
-    this.#votes = new DecidedVotes(parts.chain.lastCommit);
+  constructor(options: EvidenceExchangeOptions) {
+    this.#options = options;
+    this.#votes = new DecidedVotes(options.chain.lastCommit);
     this.#ejected = this.#ejectedNodeKeys();
-    this.#height = parts.chain.head.height;
+    this.#height = options.chain.head.height;
     this.#countEjected();
   }
 
   /** For the block to be built now. */
   candidates(): readonly Evidence[] {
-    return this.#parts.evidence.all();
+    return this.#options.evidence.all();
   }
 
   /** Two verified messages of one validator exclude each other: the core saw them, or late votes show it. */
   accuse({ validatorIndex, kind, first, second }: Accusation): void {
-    const { chain, warnings, metrics } = this.#parts;
+    const { chain, warnings, metrics } = this.#options;
     const { height, round } = placeOf(first);
     metrics.count("evidence_total", { type: kind });
     const publicKey = chain.validatorsAt(height)[validatorIndex]?.publicKey;
@@ -109,21 +109,21 @@ export class EvidenceExchange {
   /** Whether a link may stand: one of an ejected validator is closed. */
   admits(peer: Peer): boolean {
     if (!this.#ejected.has(toHex(peer.nodeKey))) return true;
-    this.#parts.log.info({ peer: peer.id }, "link of an ejected validator closed");
-    this.#parts.transport.disconnect(peer.id, "its validator was ejected", EJECTED_BAN_MS);
+    this.#options.log.info({ peer: peer.id }, "link of an ejected validator closed");
+    this.#options.transport.disconnect(peer.id, "its validator was ejected", EJECTED_BAN_MS);
     return false;
   }
 
   /** A new link to a validator: what waits here may be news there. */
   greet(peer: Peer): void {
-    const { peers, outbound, evidence } = this.#parts;
+    const { peers, outbound, evidence } = this.#options;
     if (peers.get(peer.id)?.validatorIndex === undefined) return;
     for (const piece of evidence.all()) outbound.to(peer.id, { type: "evidence", evidence: piece });
   }
 
   /** The head moved, by one block or several: the pool and the links follow it. */
   committed(): void {
-    const { chain, evidence, peers, log } = this.#parts;
+    const { chain, evidence, peers, log } = this.#options;
     const { head } = chain;
     evidence.committed(head);
     peers.follow(chain.validators, chain.validatorsAt(head.height + 2));
@@ -145,7 +145,7 @@ export class EvidenceExchange {
   }
 
   #countEjected(): void {
-    const { chain, metrics } = this.#parts;
+    const { chain, metrics } = this.#options;
     metrics.gauge("jailed_validators", chain.ejected.length);
   }
 
@@ -156,7 +156,7 @@ export class EvidenceExchange {
   }
 
   #admit(evidence: Evidence): "new" | "known" | "EVIDENCE_FALSE" | "EVIDENCE_UNFIT" {
-    const { chain, evidence: pool, outbound } = this.#parts;
+    const { chain, evidence: pool, outbound } = this.#options;
     const admitted = pool.admit(evidence, chain.head);
     if (!admitted.ok) return admitted.code;
     if (!admitted.value) return "known";
@@ -166,7 +166,7 @@ export class EvidenceExchange {
 
   /** While a convicted validator is still in the set of the height in progress, its votes count. */
   #ejectedNodeKeys(): ReadonlySet<string> {
-    const { head, ejected } = this.#parts.chain;
+    const { head, ejected } = this.#options.chain;
     const gone = ejected.filter(({ height }) => height < head.height);
     return new Set(gone.map(({ validator }) => toHex(validator.nodeKey)));
   }

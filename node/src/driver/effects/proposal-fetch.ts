@@ -17,7 +17,7 @@ import type { PeerBook } from "../peers/peer-book.ts";
 
 const ASKED = 3;
 
-export interface ProposalFetchParts {
+export interface ProposalFetchOptions {
   readonly peers: PeerBook;
   readonly outbound: Pick<Outbound, "to">;
   readonly answers: AnswerQuota;
@@ -26,18 +26,18 @@ export interface ProposalFetchParts {
 }
 
 export class ProposalFetch {
-  readonly #parts: ProposalFetchParts;
+  readonly #options: ProposalFetchOptions;
   /** The block asked for last, and who was asked since everybody had been asked. */
   #wanted: Uint8Array = ZERO_HASH;
   readonly #asked = new Set<string>();
 
-  constructor(parts: ProposalFetchParts) {
-    this.#parts = parts;
+  constructor(options: ProposalFetchOptions) {
+    this.#options = options;
   }
 
   /** Asks the next validators that signed the polka; any, where none of those is linked. */
   ask({ height, round, blockHash }: Extract<Effect, { type: "fetchProposal" }>): void {
-    const { peers, outbound, core } = this.#parts;
+    const { peers, outbound, core } = this.#options;
     if (!equalBytes(this.#wanted, blockHash)) this.#asked.clear();
     this.#wanted = blockHash;
     const prevoters = new Set<number | undefined>(core.prevotersFor(round, blockHash));
@@ -54,7 +54,7 @@ export class ProposalFetch {
 
   /** A peer lacks the block of this hash: it gets a proposal of it, where one is held. */
   requested(peer: Peer, height: Height, blockHash: Uint8Array): void {
-    const { answers, metrics, core } = this.#parts;
+    const { answers, metrics, core } = this.#options;
     if (!answers.admits(peer)) {
       metrics.count("p2p_dropped_total", { reason: "proposalQuota" });
       return;

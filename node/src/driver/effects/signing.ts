@@ -12,7 +12,7 @@ import type { ChainState } from "../chain/chain-state.ts";
 import { refuseProposal, refuseVote } from "../chain/verify-message.ts";
 import { type SignProposal, type SignVote, signPlaceOf } from "../core/sign-place.ts";
 
-export interface SigningParts {
+export interface SigningOptions {
   readonly chain: ChainState;
   readonly signer: Signer | undefined;
   readonly log: Log;
@@ -20,14 +20,14 @@ export interface SigningParts {
 }
 
 export class Signing {
-  readonly #parts: SigningParts;
+  readonly #options: SigningOptions;
 
-  constructor(parts: SigningParts) {
-    this.#parts = parts;
+  constructor(options: SigningOptions) {
+    this.#options = options;
   }
 
   vote(effect: SignVote): Vote | undefined {
-    const { chain } = this.#parts;
+    const { chain } = this.#options;
     const { height, round, voteType: type } = effect;
     const blockHash = effect.blockHash ?? ZERO_HASH;
     const body = { type, height, round, blockHash };
@@ -41,7 +41,7 @@ export class Signing {
   }
 
   proposal(effect: SignProposal): ProposalMessage | undefined {
-    const { chain } = this.#parts;
+    const { chain } = this.#options;
     const { height, round, validRound, block, polc } = effect;
     const body = { height, round, validRound, blockHash: effect.blockHash };
     const signBytes = proposalSignBytes(chain.verifyContext.genesisHash, body);
@@ -54,13 +54,13 @@ export class Signing {
   }
 
   #index(): number {
-    const index = this.#parts.chain.selfIndex;
+    const index = this.#options.chain.selfIndex;
     invariant(index !== undefined, "only a validator signs");
     return index;
   }
 
   #sign(place: SignPlace, signBytes: Uint8Array): Uint8Array | undefined {
-    const { signer, log, metrics } = this.#parts;
+    const { signer, log, metrics } = this.#options;
     if (signer === undefined) return undefined;
     const result = signer.sign({ ...place, signBytes });
     if (result.ok) return result.signature;

@@ -35,7 +35,7 @@ const MESH_VALIDATORS = 31;
 /** Within it a validator has decided by the votes, written its block and told its height. */
 const OWN_DECISION_MS = 200;
 
-export interface VoteRelayParts {
+export interface VoteRelayOptions {
   readonly clock: Clock;
   readonly mode: VoteRelayMode;
   readonly peers: PeerBook;
@@ -57,7 +57,7 @@ export interface VoteRelayParts {
 }
 
 export class VoteRelay {
-  readonly #parts: VoteRelayParts;
+  readonly #options: VoteRelayOptions;
   /** The height that has gone back to the mesh. */
   #meshHeight: Height = 0;
   /** The last height that was decided without the mesh. */
@@ -69,8 +69,8 @@ export class VoteRelay {
   /** The commit certificate that waits until others have told their height. */
   #waiting: { readonly certificate: Certificate; readonly timer: Timer } | undefined;
 
-  constructor(parts: VoteRelayParts) {
-    this.#parts = parts;
+  constructor(options: VoteRelayOptions) {
+    this.#options = options;
   }
 
   /** Shows no more certificates. */
@@ -80,7 +80,7 @@ export class VoteRelay {
 
   /** A height begins. */
   entered(context: HeightContext): void {
-    this.#parts.metrics.gauge("consensus_vote_relay", this.#isOn(context) ? 1 : 0);
+    this.#options.metrics.gauge("consensus_vote_relay", this.#isOn(context) ? 1 : 0);
   }
 
   /** The links that a vote of this height crosses until everybody knows of it. */
@@ -95,7 +95,7 @@ export class VoteRelay {
 
   /** An own vote, just signed. */
   vote(vote: Vote): void {
-    const { outbound, core } = this.#parts;
+    const { outbound, core } = this.#options;
     const peerIds = this.#isRelayed(vote) ? this.#collectors(core.context, vote) : undefined;
     if (peerIds === undefined) outbound.toValidators({ type: "vote", vote });
     else for (const peerId of peerIds) outbound.to(peerId, { type: "vote", vote });
@@ -103,12 +103,12 @@ export class VoteRelay {
 
   /** The round has had its time: the rest of the height goes to everybody. */
   fallBack(): void {
-    this.#meshHeight = this.#parts.core.context.height;
+    this.#meshHeight = this.#options.core.context.height;
   }
 
   /** The core has taken an input that was news: what the votes of round 0 ask for, while they are relayed. */
   news(): void {
-    const { context, round, isDecided } = this.#parts.core;
+    const { context, round, isDecided } = this.#options.core;
     if (!this.#isOn(context) || round !== 0 || isDecided) return;
     this.#spread(context.height);
     this.#showPolka(context);
@@ -119,7 +119,7 @@ export class VoteRelay {
    * prove it. So each shows its own, which only the leader has, and the round ends without a rebroadcast.
    */
   #spread(height: Height): void {
-    const { core, outbound } = this.#parts;
+    const { core, outbound } = this.#options;
     if (this.#meshHeight === height || core.nilPower(0) <= core.faultyPower) return;
     this.fallBack();
     const hidden = core.ownVotes.filter((vote) => !isNil(vote.blockHash));
@@ -128,7 +128,7 @@ export class VoteRelay {
 
   /** The leader shows the polka of its round once it is there. */
   #showPolka(context: HeightContext): void {
-    const { core, outbound } = this.#parts;
+    const { core, outbound } = this.#options;
     if (this.#polkaHeight === context.height || leaderOf(context, 0) !== context.self) return;
     const certificate = core.polkaOf(0);
     if (certificate === undefined) return;
@@ -140,12 +140,12 @@ export class VoteRelay {
   learned(peerId: string, certificate: Certificate): void {
     if (!isCommit(certificate)) return;
     this.#learnedHeight = certificate.height;
-    this.#parts.peers.decided(peerId, certificate.height);
+    this.#options.peers.decided(peerId, certificate.height);
   }
 
   /** A certificate that the core shows to all. */
   certificate(certificate: Certificate): void {
-    const { clock, outbound, core } = this.#parts;
+    const { clock, outbound, core } = this.#options;
     if (!isCommit(certificate)) {
       outbound.toValidators({ type: "certificate", certificate });
       return;
@@ -168,7 +168,7 @@ export class VoteRelay {
    * With four validators and late frames that saves a third of the lost rounds (docs/benchmarks/seeds.md).
    */
   #showNextLeader(certificate: Certificate): void {
-    const { core, outbound, peers } = this.#parts;
+    const { core, outbound, peers } = this.#options;
     const { context } = core;
     if (leaderOf(context, 0) !== context.self) return;
     const next = leaderOf({ ...context, height: context.height + 1 }, 0);
@@ -182,7 +182,7 @@ export class VoteRelay {
     const { certificate, timer } = this.#waiting;
     timer.cancel();
     this.#waiting = undefined;
-    const { outbound, peers } = this.#parts;
+    const { outbound, peers } = this.#options;
     for (const { peer, decidedHeight } of peers.validators()) {
       if (decidedHeight >= certificate.height) continue;
       outbound.to(peer.id, { type: "certificate", certificate });
@@ -191,7 +191,7 @@ export class VoteRelay {
 
   /** As far as is known here. */
   #isWholeMesh(): boolean {
-    const { core, peers, reach } = this.#parts;
+    const { core, peers, reach } = this.#options;
     return !reach.isPartial && peers.validators().length >= core.context.validators.length - 1;
   }
 
@@ -202,19 +202,19 @@ export class VoteRelay {
    * (docs/adr/0045).
    */
   #mayLeaveBehind(): boolean {
-    const { core } = this.#parts;
+    const { core } = this.#options;
     const { validators } = core.context;
     if (core.faultyPower === 0 || validators.length > MESH_VALIDATORS) return false;
     return core.othersPower < quorumPower(totalPowerOf(validators)) || core.hasSplitRound;
   }
 
   #isOn({ validators }: HeightContext): boolean {
-    const { mode } = this.#parts;
+    const { mode } = this.#options;
     return mode === "leader" || (mode === "auto" && validators.length > MESH_VALIDATORS);
   }
 
   #isRelayed({ height, round, blockHash }: Vote): boolean {
-    const isOn = this.#isOn(this.#parts.core.context);
+    const isOn = this.#isOn(this.#options.core.context);
     const isOpen = round === 0 && this.#meshHeight !== height && isOn;
     return isOpen && !isNil(blockHash);
   }
@@ -224,7 +224,7 @@ export class VoteRelay {
     const leader = leaderOf(context, 0);
     const wanted = new Set([leader]);
     if (type !== PREVOTE) wanted.add(leaderOf({ ...context, height: height + 1 }, 0));
-    const linked = this.#parts.peers
+    const linked = this.#options.peers
       .validators()
       .filter(({ validatorIndex }) => validatorIndex !== undefined && wanted.has(validatorIndex));
     const hasLeader =

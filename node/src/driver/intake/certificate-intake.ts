@@ -12,7 +12,7 @@ import { isRefused, type Punish } from "../peers/penalties.ts";
 import type { ForkWatch } from "../watches/fork-watch.ts";
 import type { KnownMessages } from "./known-messages.ts";
 
-export interface CertificateIntakeParts {
+export interface CertificateIntakeOptions {
   readonly chain: ChainState;
   readonly known: KnownMessages;
   readonly forks: Pick<ForkWatch, "past" | "current">;
@@ -23,20 +23,20 @@ export interface CertificateIntakeParts {
 }
 
 export class CertificateIntake {
-  readonly #parts: CertificateIntakeParts;
+  readonly #options: CertificateIntakeOptions;
 
-  constructor(parts: CertificateIntakeParts) {
-    this.#parts = parts;
+  constructor(options: CertificateIntakeOptions) {
+    this.#options = options;
   }
 
   /** One of a height that is decided, or of a later one: only another block than ours matters. */
   past(peer: Peer, certificate: Certificate): void {
-    this.#parts.forks.past(peer, certificate);
+    this.#options.forks.past(peer, certificate);
   }
 
   /** One of the height in progress. */
   current(peer: Peer, certificate: Certificate): void {
-    const { chain, known, forks, votes, punish, feed } = this.#parts;
+    const { chain, known, forks, votes, punish, feed } = this.#options;
     const isKnown = known.hasCertificate(certificate);
     if (isKnown) this.#countKnown();
     else if (isRefused(punish, peer, refuseCertificate(chain.verifyContext, certificate))) return;
@@ -50,7 +50,7 @@ export class CertificateIntake {
 
   /** A round certificate of the height in progress. */
   round(peer: Peer, certificate: RoundCertificate): void {
-    const { chain, known, punish, feed } = this.#parts;
+    const { chain, known, punish, feed } = this.#options;
     if (known.hasRoundCertificate(certificate)) {
       this.#countKnown();
       return;
@@ -63,6 +63,6 @@ export class CertificateIntake {
   }
 
   #countKnown(): void {
-    this.#parts.metrics.count("p2p_dropped_total", { reason: "known" });
+    this.#options.metrics.count("p2p_dropped_total", { reason: "known" });
   }
 }

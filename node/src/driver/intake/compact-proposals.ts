@@ -50,7 +50,7 @@ interface Pending {
   timer: Timer | undefined;
 }
 
-export interface CompactProposalsParts {
+export interface CompactProposalsOptions {
   readonly clock: Clock;
   readonly pool: Pick<TxPool, "get">;
   readonly peers: PeerBook;
@@ -68,12 +68,12 @@ export interface CompactProposalsParts {
 }
 
 export class CompactProposals {
-  readonly #parts: CompactProposalsParts;
+  readonly #options: CompactProposalsOptions;
   readonly #pending = new Set<Pending>();
   #requestId = 0;
 
-  constructor(parts: CompactProposalsParts) {
-    this.#parts = parts;
+  constructor(options: CompactProposalsOptions) {
+    this.#options = options;
   }
 
   /**
@@ -81,7 +81,7 @@ export class CompactProposals {
    * which there is room.
    */
   received(peer: Peer, message: ProposalMessage, witnessIds: readonly Uint8Array[]): void {
-    const { pool, core } = this.#parts;
+    const { pool, core } = this.#options;
     for (const old of this.#pending) {
       if (old.message.proposal.round < core.round - RECENT_ROUNDS) this.#drop(old, "late");
     }
@@ -106,7 +106,7 @@ export class CompactProposals {
 
   /** An answer; only that of an open request counts. */
   answered(peer: Peer, requestId: number, transactions: readonly Transaction[]): void {
-    const { metrics, punish } = this.#parts;
+    const { metrics, punish } = this.#options;
     const pending = [...this.#pending].find(({ open }) => open.get(requestId) === peer.id);
     if (pending === undefined) {
       metrics.count("p2p_dropped_total", { reason: "unsolicited" });
@@ -147,7 +147,7 @@ export class CompactProposals {
       equalBytes(message.proposal.signature, signature),
     );
     if (pending === undefined) return false;
-    const { reach } = this.#parts;
+    const { reach } = this.#options;
     const isAsked = [...pending.asked].some((id) => reach.isMutual(id));
     pending.senders.add(peer.id);
     if (!isAsked && reach.isMutual(peer.id)) this.#ask(pending);
@@ -160,14 +160,14 @@ export class CompactProposals {
 
   /** Whether another proposal of this round may wait. */
   hasRoom({ round }: Proposal): boolean {
-    const { core } = this.#parts;
+    const { core } = this.#options;
     const isWanted = !core.isDecided && core.keeps(round);
     return isWanted && this.#ofRound(round).length < MAX_PER_ROUND;
   }
 
   /** Asks the next peer, and another one later should it not have answered. */
   #ask(pending: Pending): void {
-    const { clock, outbound, answerMs } = this.#parts;
+    const { clock, outbound, answerMs } = this.#options;
     pending.timer?.cancel();
     if (this.#isHeld(pending)) return;
     if (pending.asks >= MAX_ASKS) {
@@ -189,7 +189,7 @@ export class CompactProposals {
 
   /** The block came another way: as a whole proposal, or in another round. */
   #isHeld(pending: Pending): boolean {
-    const { core, intake } = this.#parts;
+    const { core, intake } = this.#options;
     const { message } = pending;
     const block = core.blockOf(message.proposal.blockHash);
     if (block === undefined) return false;
@@ -203,7 +203,7 @@ export class CompactProposals {
    * last; all over again where all were asked.
    */
   #nextPeer(pending: Pending): string | undefined {
-    const { peers, reach } = this.#parts;
+    const { peers, reach } = this.#options;
     const holders = [...pending.senders, ...this.#votersFor(pending)];
     const present = holders.filter((id) => peers.get(id) !== undefined);
     const linked = [
@@ -222,14 +222,14 @@ export class CompactProposals {
   }
 
   #votersFor({ message }: Pending): readonly string[] {
-    const { peers, core } = this.#parts;
+    const { peers, core } = this.#options;
     const voters: ReadonlySet<number | undefined> = core.votersFor(message.proposal.blockHash);
     const linked = peers.validators().filter(({ validatorIndex }) => voters.has(validatorIndex));
     return linked.map(({ peer }) => peer.id);
   }
 
   #finish(pending: Pending, result: "pool" | "asked"): void {
-    const { intake, warnings } = this.#parts;
+    const { intake, warnings } = this.#options;
     const [senderId = ""] = pending.senders;
     const transactions = pending.found.filter((tx) => tx !== undefined);
     const sizeBytes = transactions.reduce((sum, tx) => sum + transactionSizeBytes(tx), 0);
@@ -248,9 +248,9 @@ export class CompactProposals {
   #drop(pending: Pending, result: "pool" | "asked" | "held" | "late" | "incomplete"): void {
     pending.timer?.cancel();
     if (result === "late" || result === "incomplete")
-      this.#parts.intake().gaveUp(pending.message.proposal);
+      this.#options.intake().gaveUp(pending.message.proposal);
     this.#pending.delete(pending);
-    this.#parts.metrics.count("consensus_compact_proposals_total", { result });
+    this.#options.metrics.count("consensus_compact_proposals_total", { result });
   }
 }
 

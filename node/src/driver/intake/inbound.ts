@@ -20,11 +20,11 @@ import { isRefused, type Punish } from "../peers/penalties.ts";
 import type { Timing } from "../timing/timing.ts";
 import type { ForkWatch } from "../watches/fork-watch.ts";
 import type { SignHold } from "../watches/sign-hold.ts";
-import { CertificateIntake, type CertificateIntakeParts } from "./certificate-intake.ts";
+import { CertificateIntake, type CertificateIntakeOptions } from "./certificate-intake.ts";
 import { FutureFrames } from "./future-frames.ts";
-import { ProposalIntake, type ProposalIntakeParts } from "./proposal-intake.ts";
+import { ProposalIntake, type ProposalIntakeOptions } from "./proposal-intake.ts";
 import { isWord, judgeWord } from "./stranger-words.ts";
-import { VoteIntake, type VoteIntakeParts } from "./vote-intake.ts";
+import { VoteIntake, type VoteIntakeOptions } from "./vote-intake.ts";
 import { IS_OF_VOTERS, type OfVoters, type VoterLinks } from "./voter-links.ts";
 import type { Work } from "./work-lane.ts";
 
@@ -36,7 +36,10 @@ export type OtherMessage = Exclude<Message, VoterMessage | { readonly type: "evi
 
 const isOfVoters = (message: Message): message is VoterMessage => IS_OF_VOTERS.has(message.type);
 
-export interface InboundParts extends VoteIntakeParts, ProposalIntakeParts, CertificateIntakeParts {
+export interface InboundOptions
+  extends VoteIntakeOptions,
+    ProposalIntakeOptions,
+    CertificateIntakeOptions {
   readonly clock: Clock;
   readonly chain: ChainState;
   readonly hold: SignHold;
@@ -53,32 +56,33 @@ export interface InboundParts extends VoteIntakeParts, ProposalIntakeParts, Cert
 }
 
 export class Inbound {
-  readonly #parts: InboundParts;
+  readonly #options: InboundOptions;
   readonly #future = new FutureFrames();
   readonly #strangersEvidence: TokenBucket;
   readonly #votes: VoteIntake;
   readonly #proposals: ProposalIntake;
   readonly #certificates: CertificateIntake;
 
-  constructor(parts: InboundParts) {
-    this.#parts = parts;
-    const nowMs = parts.clock.monotonicMs();
+  constructor(options: InboundOptions) {
+    this.#options = options;
+    const nowMs = options.clock.monotonicMs();
     this.#strangersEvidence = new TokenBucket(STRANGERS_EVIDENCE / 60, STRANGERS_EVIDENCE, nowMs);
-    this.#votes = new VoteIntake(parts);
-    this.#proposals = new ProposalIntake(parts);
-    this.#certificates = new CertificateIntake(parts);
+    this.#votes = new VoteIntake(options);
+    this.#proposals = new ProposalIntake(options);
+    this.#certificates = new CertificateIntake(options);
   }
 
   /** What is left to do of it, if it is done in pieces. */
   frame(peer: Peer, frame: Uint8Array): Work | undefined {
     const message = this.#decode(peer, frame);
     if (message === undefined) return undefined;
-    const { metrics, other } = this.#parts;
+    const { metrics, other } = this.#options;
     const { type } = message;
     metrics.count("p2p_messages_total", { direction: "in", type });
     metrics.count("p2p_bytes_total", { direction: "in", type }, frame.length);
     if (message.type === "evidence") this.#evidence(peer, message.evidence);
-    else if (isOfVoters(message) && !this.#parts.voters.has(peer)) this.#ofStranger(peer, message);
+    else if (isOfVoters(message) && !this.#options.voters.has(peer))
+      this.#ofStranger(peer, message);
     else if (isOfVoters(message)) this.#ofVoter(peer, message, frame);
     else return other(peer, message);
     return undefined;
@@ -86,7 +90,7 @@ export class Inbound {
 
   /** Takes out the frames that waited for the height in progress, and whose links brought them. */
   takeFuture(): ReturnType<FutureFrames["take"]> {
-    return this.#future.take(this.#parts.chain.head.height + 1);
+    return this.#future.take(this.#options.chain.head.height + 1);
   }
 
   /** What becomes of compact proposals. */
@@ -96,22 +100,22 @@ export class Inbound {
 
   #decode(peer: Peer, frame: Uint8Array): Message | undefined {
     try {
-      return this.#parts.decode(frame);
+      return this.#options.decode(frame);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
-      this.#parts.punish(peer, `${error.code}: ${error.message}`);
+      this.#options.punish(peer, `${error.code}: ${error.message}`);
       return undefined;
     }
   }
 
   #ofStranger(peer: Peer, message: VoterMessage): void {
-    const { chain, forks, punish } = this.#parts;
+    const { chain, forks, punish } = this.#options;
     const past = (sender: Peer, shown: Certificate) => forks.past(sender, shown);
     if (isWord(message)) judgeWord({ chain, past, punish }, peer, message);
   }
 
   #ofVoter(peer: Peer, message: VoterMessage, frame: Uint8Array): void {
-    const { chain, hold } = this.#parts;
+    const { chain, hold } = this.#options;
     const height = heightOf(message);
     const current = chain.head.height + 1;
     if (height < current) this.#past(peer, message);
@@ -139,20 +143,20 @@ export class Inbound {
     else if (message.type === "proposal") this.#proposals.past(peer, message.proposal);
     else if (message.type === "compactProposal")
       this.#proposals.past(peer, message.proposal, message.witnessIds);
-    else if (message.type === "vote" && message.vote.height === this.#parts.chain.head.height)
+    else if (message.type === "vote" && message.vote.height === this.#options.chain.head.height)
       this.#votes.late(peer, message.vote);
   }
 
   /** Anybody may show evidence, but each piece costs two signatures to verify. */
   #evidence(peer: Peer, evidence: Evidence): void {
-    const { clock, exchange, punish } = this.#parts;
-    if (this.#parts.voters.has(peer) || this.#strangersEvidence.affords(1, clock.monotonicMs()))
+    const { clock, exchange, punish } = this.#options;
+    if (this.#options.voters.has(peer) || this.#strangersEvidence.affords(1, clock.monotonicMs()))
       isRefused(punish, peer, exchange.received(evidence));
     else this.#drop("evidenceQuota");
   }
 
   #drop(reason: string): void {
-    this.#parts.metrics.count("p2p_dropped_total", { reason });
+    this.#options.metrics.count("p2p_dropped_total", { reason });
   }
 }
 

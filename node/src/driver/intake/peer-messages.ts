@@ -38,7 +38,7 @@ const MANY_LINKS = 30;
 /** A ping every 15 s: the clock guard still has two answers of each validator. */
 const TURNS = 3;
 
-export interface PeerMessagesParts {
+export interface PeerMessagesOptions {
   readonly clock: Clock;
   readonly store: Store;
   readonly transport: Transport;
@@ -67,20 +67,20 @@ export interface PeerMessagesParts {
 }
 
 export class PeerMessages {
-  readonly #parts: PeerMessagesParts;
+  readonly #options: PeerMessagesOptions;
   #nonce = 0;
   #greetings = 0;
 
-  constructor(parts: PeerMessagesParts) {
-    this.#parts = parts;
+  constructor(options: PeerMessagesOptions) {
+    this.#options = options;
   }
 
   connected(peer: Peer): void {
-    const { peers, outbound, relay, pool, exchange } = this.#parts;
+    const { peers, outbound, relay, pool, exchange } = this.#options;
     if (!exchange.admits(peer)) return;
     peers.connected(peer);
     outbound.to(peer.id, { type: "status", status: this.#status() });
-    this.#parts.reach.connected(peer);
+    this.#options.reach.connected(peer);
     relay.greet(peer, pool.ids(GREETED_TXS));
     exchange.greet(peer);
     this.#ping(peer);
@@ -88,16 +88,16 @@ export class PeerMessages {
   }
 
   disconnected(peer: Peer): void {
-    this.#parts.peers.disconnected(peer.id);
-    this.#parts.reach.disconnected(peer.id);
-    this.#parts.compact.disconnected(peer);
-    this.#parts.catchUp.disconnected(peer);
-    this.#parts.forks.disconnected(peer.id);
-    this.#parts.heights.disconnected(peer.id);
-    this.#parts.repair.disconnected(peer.id);
-    this.#parts.clocks.disconnected(peer.id);
-    this.#parts.relay.disconnected(peer.id);
-    this.#parts.outbound.disconnected(peer.id);
+    this.#options.peers.disconnected(peer.id);
+    this.#options.reach.disconnected(peer.id);
+    this.#options.compact.disconnected(peer);
+    this.#options.catchUp.disconnected(peer);
+    this.#options.forks.disconnected(peer.id);
+    this.#options.heights.disconnected(peer.id);
+    this.#options.repair.disconnected(peer.id);
+    this.#options.clocks.disconnected(peer.id);
+    this.#options.relay.disconnected(peer.id);
+    this.#options.outbound.disconnected(peer.id);
   }
 
   /**
@@ -105,14 +105,14 @@ export class PeerMessages {
    * @param isShown the leader has shown the commit to all validators: then they are told in turns.
    */
   announceHeight(isShown: boolean): void {
-    const { peers, chain, outbound } = this.#parts;
+    const { peers, chain, outbound } = this.#options;
     const told = isShown ? this.#inTurn(chain.head.height) : peers.all();
     outbound.toEach(told, { type: "status", status: this.#status() });
   }
 
   /** From time to time: round-trip times, heights and addresses. */
   greet(): void {
-    const { peers, outbound, clock } = this.#parts;
+    const { peers, outbound, clock } = this.#options;
     this.#greetings++;
     const isDue = this.#greetings % GREETINGS_PER_INTRODUCTION === 0;
     const greeted = isDue ? peers.all() : this.#inTurn(this.#greetings);
@@ -125,7 +125,7 @@ export class PeerMessages {
 
   /** All peers; but of more than MANY_LINKS validators each one only in every third turn. */
   #inTurn(turn: number): readonly PeerState[] {
-    const { peers, chain } = this.#parts;
+    const { peers, chain } = this.#options;
     if (peers.validators().length <= MANY_LINKS) return peers.all();
     const own = turn + (chain.selfIndex ?? 0);
     return peers
@@ -137,11 +137,12 @@ export class PeerMessages {
   handle(peer: Peer, message: OtherMessage): Work | undefined {
     switch (message.type) {
       case "getBlocks":
-        if (hasRoom(this.#parts, peer.id)) return blockAnswer(this.#parts, peer, message.request);
-        this.#parts.metrics.count("p2p_dropped_total", { reason: "answerRoom" });
+        if (hasRoom(this.#options, peer.id))
+          return blockAnswer(this.#options, peer, message.request);
+        this.#options.metrics.count("p2p_dropped_total", { reason: "answerRoom" });
         return undefined;
       case "txs":
-        return this.#parts.relay.received(peer, message.transactions);
+        return this.#options.relay.received(peer, message.transactions);
       default:
         this.#handleWhole(peer, message);
         return undefined;
@@ -152,45 +153,46 @@ export class PeerMessages {
     peer: Peer,
     message: Exclude<OtherMessage, { readonly type: "getBlocks" | "txs" }>,
   ): void {
-    const { peers, catchUp, forks, outbound, relay, transport, clock, log } = this.#parts;
+    const { peers, catchUp, forks, outbound, relay, transport, clock, log } = this.#options;
     switch (message.type) {
       case "status":
         peers.claim(peer.id, message.status);
-        this.#parts.heights.claimed(peer, message.status.height);
-        this.#parts.onCompared();
+        this.#options.heights.claimed(peer, message.status.height);
+        this.#options.onCompared();
         this.#checkClaim(peer);
         return catchUp.advance();
       case "blocks": {
         if (forks.answered(peer, message.requestId, message.blocks)) return;
-        if (this.#parts.repair.answered(peer, message.requestId, message.blocks)) return;
+        if (this.#options.repair.answered(peer, message.requestId, message.blocks)) return;
         const fault = catchUp.answered(peer, message.requestId, message.blocks);
         if (fault !== undefined) log.debug({ peer: peer.id }, fault);
         return;
       }
       case "reach":
-        if (this.#parts.reach.claimed(peer, message.missing)) this.#parts.forwarding.reached(peer);
+        if (this.#options.reach.claimed(peer, message.missing))
+          this.#options.forwarding.reached(peer);
         return;
       case "heightReports":
-        this.#parts.reports.received(peer, message.reports);
-        return this.#parts.onCompared();
+        this.#options.reports.received(peer, message.reports);
+        return this.#options.onCompared();
       case "txIds":
         return relay.announced(peer, message.witnessIds);
       case "getTxs":
         return relay.requested(peer, message.witnessIds);
       case "getProposal":
-        return this.#parts.proposals.requested(peer, message.height, message.blockHash);
+        return this.#options.proposals.requested(peer, message.height, message.blockHash);
       case "getBlockTxs":
-        return this.#parts.bodies.requested(peer, message.request);
+        return this.#options.bodies.requested(peer, message.request);
       case "getSnapshot":
-        return this.#parts.snapshots.asked(peer, message);
+        return this.#options.snapshots.asked(peer, message);
       case "getSnapshotChunk":
-        return this.#parts.snapshots.askedChunk(peer, message.request);
+        return this.#options.snapshots.askedChunk(peer, message.request);
       case "snapshot":
       case "snapshotChunk":
         // Only driver/state-sync asks for these, before the driver starts.
         return;
       case "blockTxs":
-        return this.#parts.compact.answered(peer, message.requestId, message.transactions);
+        return this.#options.compact.answered(peer, message.requestId, message.transactions);
       case "ping":
         outbound.to(peer.id, { type: "pong", nonce: message.nonce, nowMs: clock.nowMs() });
         return;
@@ -202,7 +204,7 @@ export class PeerMessages {
   }
 
   #ping(peer: Peer): void {
-    const { peers, outbound, clock } = this.#parts;
+    const { peers, outbound, clock } = this.#options;
     this.#nonce = (this.#nonce + 1) % 2 ** 32;
     const nonce = this.#nonce;
     if (outbound.to(peer.id, { type: "ping", nonce })) {
@@ -211,7 +213,7 @@ export class PeerMessages {
   }
 
   #ponged(peer: Peer, nonce: number, theirNowMs: UnixMs): void {
-    const { peers, chain, clock, clocks, metrics } = this.#parts;
+    const { peers, chain, clock, clocks, metrics } = this.#options;
     const roundTripMs = peers.ponged(peer.id, nonce, clock.monotonicMs());
     if (roundTripMs === undefined) return;
     metrics.observe("p2p_rtt_seconds", roundTripMs / 1_000);
@@ -221,18 +223,18 @@ export class PeerMessages {
   }
 
   #checkClaim(peer: Peer): void {
-    const state = this.#parts.peers.get(peer.id);
-    if (state !== undefined) this.#parts.forks.claimed(state);
+    const state = this.#options.peers.get(peer.id);
+    if (state !== undefined) this.#options.forks.claimed(state);
   }
 
   #status() {
-    const { height, blockHash } = this.#parts.chain.head;
-    return { height, baseHeight: this.#parts.store.base(), blockHash };
+    const { height, blockHash } = this.#options.chain.head;
+    return { height, baseHeight: this.#options.store.base(), blockHash };
   }
 
   /** Peer exchange: the addresses known here, so that a node needs only a few to start from. */
   #introduce(peer: Peer): void {
-    const addresses = this.#parts.transport.known().slice(0, MAX_PEER_ADDRESSES);
-    if (addresses.length > 0) this.#parts.outbound.to(peer.id, { type: "peers", addresses });
+    const addresses = this.#options.transport.known().slice(0, MAX_PEER_ADDRESSES);
+    if (addresses.length > 0) this.#options.outbound.to(peer.id, { type: "peers", addresses });
   }
 }

@@ -13,7 +13,7 @@ import { step } from "../../consensus/step.ts";
 import { blockHashOf } from "../../crypto/ids.ts";
 import { Timing } from "../timing/timing.ts";
 import { KnownMessages } from "./known-messages.ts";
-import { ProposalIntake, type ProposalIntakeParts } from "./proposal-intake.ts";
+import { ProposalIntake, type ProposalIntakeOptions } from "./proposal-intake.ts";
 
 it("only the check of a valid block that is the first of its round counts", () => {
   const clock = new VirtualClock();
@@ -24,7 +24,7 @@ it("only the check of a valid block that is the first of its round counts", () =
   const known = new KnownMessages(new CoreView(() => state));
   let fault: string | undefined;
   let takesMs = 0;
-  const parts = {
+  const options = {
     clock,
     timing,
     known,
@@ -38,13 +38,13 @@ it("only the check of a valid block that is the first of its round counts", () =
         return fault;
       },
     },
-    feed: (input: Parameters<ProposalIntakeParts["feed"]>[0]) => {
+    feed: (input: Parameters<ProposalIntakeOptions["feed"]>[0]) => {
       const result = step(state, { nowMs: 1_000, input });
       state = result.state;
       if (result.changed) known.took(input);
     },
-  } as unknown as ProposalIntakeParts;
-  const intake = new ProposalIntake(parts);
+  } as unknown as ProposalIntakeOptions;
+  const intake = new ProposalIntake(options);
   const propose = (round: number, timestampMs: number): void => {
     const block = { ...BLOCK, header: { ...BLOCK.header, height: HEIGHT, round, timestampMs } };
     const proposerIndex = leaderOf(state.context, round);

@@ -28,7 +28,7 @@ import type { KnownMessages } from "./known-messages.ts";
 
 type CompactProposal = Extract<Message, { type: "compactProposal" }>;
 
-export interface ProposalIntakeParts {
+export interface ProposalIntakeOptions {
   readonly clock: Clock;
   readonly chain: ChainState;
   readonly timing: Pick<Timing, "validated" | "awaitsProposal" | "proposalCame">;
@@ -42,15 +42,15 @@ export interface ProposalIntakeParts {
 }
 
 export class ProposalIntake {
-  readonly #parts: ProposalIntakeParts;
+  readonly #options: ProposalIntakeOptions;
 
-  constructor(parts: ProposalIntakeParts) {
-    this.#parts = parts;
+  constructor(options: ProposalIntakeOptions) {
+    this.#options = options;
   }
 
   /** One of the height in progress, with its block. */
   whole(peer: Peer, message: ProposalMessage): void {
-    const { chain, punish } = this.#parts;
+    const { chain, punish } = this.#options;
     if (!this.#isWanted(peer, message.proposal)) {
       this.past(peer, message);
       return;
@@ -65,7 +65,7 @@ export class ProposalIntake {
    * @param witnessIds of a compact proposal.
    */
   past(peer: Peer, message: ProposalMessage, witnessIds?: readonly Uint8Array[]): void {
-    const { chain, punish, timing } = this.#parts;
+    const { chain, punish, timing } = this.#options;
     const { proposal } = message;
     const context = chain.contextAt(proposal.height);
     const signer = context.validators[proposal.proposerIndex];
@@ -79,7 +79,7 @@ export class ProposalIntake {
 
   /** One of the height in progress, whose block lacks its transactions. */
   compact(peer: Peer, { proposal: message, witnessIds }: CompactProposal): void {
-    const { chain, compact, punish } = this.#parts;
+    const { chain, compact, punish } = this.#options;
     const { proposal } = message;
     if (!this.#isWanted(peer, proposal)) {
       this.past(peer, message, witnessIds);
@@ -97,7 +97,7 @@ export class ProposalIntake {
 
   /** A verified proposal of the round's leader, with its whole block: judges it and hands it on. */
   complete(message: ProposalMessage): void {
-    const { warnings, feed } = this.#parts;
+    const { warnings, feed } = this.#options;
     this.#came(message.proposal);
     const { proposerIndex, height, round } = message.proposal;
     const blockHash = toHex(message.proposal.blockHash);
@@ -115,13 +115,13 @@ export class ProposalIntake {
   }
 
   #came({ height, round, proposerIndex }: Proposal): void {
-    const { chain, timing } = this.#parts;
+    const { chain, timing } = this.#options;
     const leader = chain.validatorsAt(height)[proposerIndex];
     if (leader !== undefined) timing.proposalCame({ height, round }, leader.publicKey);
   }
 
   #isWanted(peer: Peer, proposal: Proposal): boolean {
-    const { chain, known, warnings } = this.#parts;
+    const { chain, known, warnings } = this.#options;
     const { proposerIndex, round } = proposal;
     if (!known.wantsProposal(proposal)) {
       this.#drop("proposal");
@@ -140,7 +140,7 @@ export class ProposalIntake {
    * the leader, not the sender: the block is then invalid.
    */
   #noteParent(peer: Peer, { block: { lastCommit } }: ProposalMessage): void {
-    const { chain, forks } = this.#parts;
+    const { chain, forks } = this.#options;
     const { head } = chain;
     if (lastCommit?.height !== head.height || equalBytes(lastCommit.blockHash, head.blockHash))
       return;
@@ -153,7 +153,7 @@ export class ProposalIntake {
    * leader adds one per round, and no block that costs nothing to make.
    */
   #judge({ proposal, block }: ProposalMessage, blockHash: HashHex): Refusal {
-    const { chain, clock, timing, known } = this.#parts;
+    const { chain, clock, timing, known } = this.#options;
     const isJudged = chain.hasJudged(blockHash);
     const startedAtMs = clock.monotonicMs();
     const fault = chain.judge(block, blockHash);
@@ -163,6 +163,6 @@ export class ProposalIntake {
   }
 
   #drop(reason: "proposal" | "compactProposal"): void {
-    this.#parts.metrics.count("p2p_dropped_total", { reason });
+    this.#options.metrics.count("p2p_dropped_total", { reason });
   }
 }

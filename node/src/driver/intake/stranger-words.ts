@@ -59,7 +59,7 @@ export class WordSamples {
   }
 }
 
-export interface StrangerWordsParts {
+export interface StrangerWordsOptions {
   readonly chain: ChainState;
   /** A certificate that stands, of a height that is decided. */
   readonly past: (peer: Peer, certificate: Certificate) => void;
@@ -67,8 +67,8 @@ export interface StrangerWordsParts {
 }
 
 /** Punishes the sender of what is forged. What stands is not used, but where it shows another block than ours. */
-export function judgeWord(parts: StrangerWordsParts, peer: Peer, word: Word): void {
-  const { chain, past, punish } = parts;
+export function judgeWord(options: StrangerWordsOptions, peer: Peer, word: Word): void {
+  const { chain, past, punish } = options;
   const { height } = word.type === "vote" ? word.vote : word.certificate;
   const context = contextOf(chain, height);
   if (context === undefined || isRefused(punish, peer, refusalOf(context, word))) return;

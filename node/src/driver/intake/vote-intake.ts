@@ -14,7 +14,7 @@ import { isRefused, type Punish } from "../peers/penalties.ts";
 import type { Timing } from "../timing/timing.ts";
 import type { KnownMessages } from "./known-messages.ts";
 
-export interface VoteIntakeParts {
+export interface VoteIntakeOptions {
   readonly chain: ChainState;
   readonly timing: Pick<Timing, "heardVote">;
   readonly known: KnownMessages;
@@ -25,15 +25,15 @@ export interface VoteIntakeParts {
 }
 
 export class VoteIntake {
-  readonly #parts: VoteIntakeParts;
+  readonly #options: VoteIntakeOptions;
 
-  constructor(parts: VoteIntakeParts) {
-    this.#parts = parts;
+  constructor(options: VoteIntakeOptions) {
+    this.#options = options;
   }
 
   /** A vote of the height in progress. */
   current(peer: Peer, vote: Vote): void {
-    const { chain, known, exchange, feed } = this.#parts;
+    const { chain, known, exchange, feed } = this.#options;
     const isDecided = known.isDecided;
     const isNews = isDecided
       ? chain.wantsPrecommit(vote) || exchange.isLateNews(vote)
@@ -57,7 +57,7 @@ export class VoteIntake {
 
   /** The height is decided, but its certificate may gain a signer, and a validator that votes twice is found out. */
   late(peer: Peer, vote: Vote): void {
-    const { chain, exchange } = this.#parts;
+    const { chain, exchange } = this.#options;
     const { type, blockHash } = vote;
     const isOfBlock = type === PRECOMMIT && equalBytes(blockHash, chain.head.blockHash);
     const completes = isOfBlock && chain.wantsPrecommit(vote);
@@ -68,7 +68,7 @@ export class VoteIntake {
   }
 
   #isTaken(peer: Peer, vote: Vote, context: VerifyContext): boolean {
-    const { punish, timing } = this.#parts;
+    const { punish, timing } = this.#options;
     if (isRefused(punish, peer, refuseVote(context, vote))) return false;
     const signer = context.validators[vote.validatorIndex];
     // Of a validator with a link of its own the round trips say more.
@@ -79,6 +79,6 @@ export class VoteIntake {
 
   #count({ type }: Vote, result: "known" | "refused" | "taken"): void {
     const name = type === PREVOTE ? "prevote" : "precommit";
-    this.#parts.metrics.count("consensus_votes_total", { type: name, result });
+    this.#options.metrics.count("consensus_votes_total", { type: name, result });
   }
 }

@@ -28,7 +28,7 @@ export interface WorkShare {
   spend(peerId: string, ms: number): void;
 }
 
-export interface WorkLaneParts {
+export interface WorkLaneOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly share: WorkShare;
   /** Above this no further frame of a peer waits. */
@@ -48,21 +48,21 @@ interface Queue {
 }
 
 export class WorkLane {
-  readonly #parts: WorkLaneParts;
+  readonly #options: WorkLaneOptions;
   /** The queues of the peers that wait. A peer that had its turn goes to the end. */
   readonly #queues = new Map<string, Queue>();
   /** Peers that wait for a while longer, until when. */
   readonly #heldUntilMs = new Map<string, number>();
   #largeBytes = 0;
 
-  constructor(parts: WorkLaneParts) {
-    this.#parts = parts;
+  constructor(options: WorkLaneOptions) {
+    this.#options = options;
   }
 
   /** False where it finds no place. */
   add(peer: Peer, frame: Uint8Array): boolean {
     const queue = this.#queues.get(peer.id) ?? { peer, frames: [], bytes: 0, work: undefined };
-    if (queue.frames.length >= MAX_FRAMES || queue.bytes > this.#parts.maxBytes) return false;
+    if (queue.frames.length >= MAX_FRAMES || queue.bytes > this.#options.maxBytes) return false;
     const isLarge = frame.length > LARGE_BYTES;
     if (isLarge && this.#largeBytes + frame.length > MAX_LARGE_BYTES) return false;
     if (isLarge) this.#largeBytes += frame.length;
@@ -74,13 +74,13 @@ export class WorkLane {
 
   /** Charges what was done for a peer, also outside of the queues. */
   charge(peerId: string, ms: number): void {
-    this.#parts.share.spend(peerId, ms);
-    this.#parts.worked(ms);
+    this.#options.share.spend(peerId, ms);
+    this.#options.worked(ms);
   }
 
   /** Nothing of this peer is done for so long: it has made this node work in vain. Others do not wait for it. */
   hold(peerId: string, ms: number): void {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     this.#heldUntilMs.set(peerId, Math.max(nowMs, this.#heldUntilMs.get(peerId) ?? 0) + ms);
   }
 
@@ -96,7 +96,7 @@ export class WorkLane {
 
   /** Works for a slice. In how many ms there is something to do again; undefined where nothing waits. */
   turn(): number | undefined {
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     for (let spentMs = 0; spentMs < SLICE_MS; ) {
       if (this.#queues.size === 0) return undefined;
       const nowMs = clock.monotonicMs();
@@ -115,7 +115,7 @@ export class WorkLane {
     let soonestMs = Infinity;
     for (const [peerId, queue] of this.#queues) {
       const heldMs = (this.#heldUntilMs.get(peerId) ?? 0) - nowMs;
-      const waitMs = Math.max(heldMs, this.#parts.share.waitMs(peerId));
+      const waitMs = Math.max(heldMs, this.#options.share.waitMs(peerId));
       if (waitMs <= 0) return { queue, waitMs };
       soonestMs = Math.min(soonestMs, waitMs);
     }
@@ -141,7 +141,7 @@ export class WorkLane {
     if (frame === undefined) return 0;
     queue.bytes -= frame.length;
     this.#gone(frame);
-    queue.work = this.#parts.handle(queue.peer, frame);
+    queue.work = this.#options.handle(queue.peer, frame);
     return frameCostMs(frame);
   }
 

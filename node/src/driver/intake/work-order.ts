@@ -47,7 +47,7 @@ const MAY_WAIT: ReadonlySet<MessageType | undefined> = new Set<MessageType>([
   "heightReports",
 ]);
 
-export interface WorkOrderParts {
+export interface WorkOrderOptions {
   readonly clock: Clock;
   readonly voters: Pick<VoterLinks, "has">;
   readonly questions: Pick<OpenQuestions, "answered">;
@@ -58,17 +58,17 @@ export interface WorkOrderParts {
 }
 
 export class WorkOrder {
-  readonly #parts: WorkOrderParts;
-  readonly #voters: WorkOrderParts["voters"];
+  readonly #options: WorkOrderOptions;
+  readonly #voters: WorkOrderOptions["voters"];
   readonly #validators: WorkLane;
   readonly #strangers: WorkLane;
   readonly #words: WordSamples;
   #timer: Timer | undefined;
 
-  constructor(parts: WorkOrderParts) {
-    this.#parts = parts;
-    const { clock, handle, metrics, transport } = parts;
-    this.#voters = parts.voters;
+  constructor(options: WorkOrderOptions) {
+    this.#options = options;
+    const { clock, handle, metrics, transport } = options;
+    this.#voters = options.voters;
     this.#words = new WordSamples(clock);
     const lane = (whose: string, share: WorkShare, maxBytes: number): WorkLane => {
       const worked = (ms: number): void =>
@@ -90,13 +90,13 @@ export class WorkOrder {
     if (IS_OF_VOTERS.has(type) && !isVoter) {
       if (this.#words.takes(peer.id, type)) this.#later(peer, frame);
       else this.#refuse(peer, frame, { reason: "notValidator", points: NOT_VALIDATOR_POINTS });
-    } else if (isAnswer(type) && !this.#parts.questions.answered(peer.id, type)) {
+    } else if (isAnswer(type) && !this.#options.questions.answered(peer.id, type)) {
       this.#refuse(peer, frame, { reason: "unsolicited", points: 0 });
       this.#accuse(peer, UNASKED_POINTS, "answers that nobody asked for");
     } else if (MAY_WAIT.has(type) || (!isVoter && !isAnswer(type))) {
       this.#later(peer, frame);
     } else {
-      this.#parts.handle(peer, frame);
+      this.#options.handle(peer, frame);
     }
   }
 
@@ -122,13 +122,13 @@ export class WorkOrder {
   /** In points; never a validator. */
   #charge(peer: Peer, points: number, reason: string): void {
     if (points > 0 && !this.#voters.has(peer))
-      this.#parts.transport.penalise(peer.id, points, reason);
+      this.#options.transport.penalise(peer.id, points, reason);
   }
 
   /** The same for what no honest peer keeps doing. */
   #accuse(peer: Peer, points: number, reason: string): void {
     if (points > 0 && !this.#voters.has(peer))
-      this.#parts.transport.accuse(peer.id, points, reason);
+      this.#options.transport.accuse(peer.id, points, reason);
   }
 
   #laneOf(peer: Peer): WorkLane {
@@ -141,7 +141,7 @@ export class WorkOrder {
     } else if (this.#timer === undefined) {
       // A stranger's work is not done within the handing over of its frame, which the transport measures.
       if (this.#voters.has(peer)) this.#turn();
-      else this.#timer = this.#parts.clock.startTimer(0, () => this.#turn());
+      else this.#timer = this.#options.clock.startTimer(0, () => this.#turn());
     }
   }
 
@@ -151,7 +151,7 @@ export class WorkOrder {
     const waits = [this.#validators.turn(), this.#strangers.turn()];
     const soonestMs = Math.min(...waits.filter((ms) => ms !== undefined));
     if (soonestMs === Infinity || this.#timer !== undefined) return;
-    this.#timer = this.#parts.clock.startTimer(soonestMs, () => this.#turn());
+    this.#timer = this.#options.clock.startTimer(soonestMs, () => this.#turn());
   }
 
   #refuse(
@@ -159,7 +159,7 @@ export class WorkOrder {
     frame: Uint8Array,
     { reason, points }: { readonly reason: string; readonly points: number },
   ): void {
-    this.#parts.metrics.count("p2p_dropped_total", { reason });
+    this.#options.metrics.count("p2p_dropped_total", { reason });
     this.#laneOf(peer).charge(peer.id, unreadCostMs(frame));
     this.#charge(peer, points, `frames that are dropped: ${reason}`);
   }

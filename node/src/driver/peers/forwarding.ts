@@ -22,7 +22,7 @@ import type { Reach } from "./reach.ts";
 /** A validator has voted recently where it voted in the height in progress or in the one before. */
 const RECENT_HEIGHTS = 1;
 
-export interface ForwardingParts {
+export interface ForwardingOptions {
   readonly chain: ChainState;
   readonly outbound: Pick<Outbound, "to">;
   readonly metrics: Metrics;
@@ -32,7 +32,7 @@ export interface ForwardingParts {
 }
 
 export class Forwarding {
-  readonly #parts: ForwardingParts;
+  readonly #options: ForwardingOptions;
   /** The link of the frame that is being worked on; undefined while none is. */
   #fromPeerId: string | undefined;
   /** The last height that each validator voted in, by public key. */
@@ -45,8 +45,8 @@ export class Forwarding {
   /** The proposal of the last decided block, where it came as one. */
   #decided: ProposalMessage | undefined;
 
-  constructor(parts: ForwardingParts) {
-    this.#parts = parts;
+  constructor(options: ForwardingOptions) {
+    this.#options = options;
   }
 
   /** Runs `work`, all of whose news came by the link of this peer. */
@@ -91,39 +91,39 @@ export class Forwarding {
   stoodStill(held: HeldMessages): void {
     this.#held = held;
     this.#answered.clear();
-    this.#heldHeight = this.#parts.chain.head.height + 1;
-    if (!this.#parts.reach.isPartial) return;
-    for (const state of this.#parts.reach.served()) this.#show(state);
+    this.#heldHeight = this.#options.chain.head.height + 1;
+    if (!this.#options.reach.isPartial) return;
+    for (const state of this.#options.reach.served()) this.#show(state);
   }
 
   /** This peer lacks somebody new. It gets one answer between two rebroadcasts. */
   reached(peer: Peer): void {
     if (this.#answered.has(peer.id)) return;
     this.#answered.add(peer.id);
-    const state = this.#parts.reach.served().find((served) => served.peer.id === peer.id);
+    const state = this.#options.reach.served().find((served) => served.peer.id === peer.id);
     if (state !== undefined) this.#show(state);
   }
 
   /** The public key of a validator of the height in progress; undefined for the own one. */
   #keyOf(index: number): HashHex | undefined {
-    const { chain } = this.#parts;
+    const { chain } = this.#options;
     const key = index === chain.selfIndex ? undefined : chain.validators[index]?.publicKey;
     return key === undefined ? undefined : toHex(key);
   }
 
   #frameOf({ message }: { readonly message: NonNullable<HeldMessages["proposal"]> }): Message {
-    const { chain, compactFromBytes } = this.#parts;
+    const { chain, compactFromBytes } = this.#options;
     return proposalFrame(message, chain, compactFromBytes);
   }
 
   #passOn(signer: HashHex, message: () => Message): void {
-    if (!this.#parts.reach.isPartial) return;
-    this.#toThose((state) => this.#parts.reach.lacks(state, signer), message);
+    if (!this.#options.reach.isPartial) return;
+    this.#toThose((state) => this.#options.reach.lacks(state, signer), message);
   }
 
   /** A certificate has no sender of its own: it goes to whoever misses anybody that votes. */
   #passOnProof(message: Extract<Input, { type: "certificate" | "roundCertificate" }>): void {
-    if (!this.#parts.reach.isPartial || this.#fromPeerId === undefined) return;
+    if (!this.#options.reach.isPartial || this.#fromPeerId === undefined) return;
     this.#toThose(
       (state) => this.#lacksVoter(state),
       () => message,
@@ -131,15 +131,15 @@ export class Forwarding {
   }
 
   #lacksVoter(state: PeerState): boolean {
-    const lacked = this.#parts.reach.lackedBy(state);
+    const lacked = this.#options.reach.lackedBy(state);
     if (lacked === "all") return true;
-    const since = this.#parts.chain.head.height + 1 - RECENT_HEIGHTS;
+    const since = this.#options.chain.head.height + 1 - RECENT_HEIGHTS;
     return [...lacked].some((key) => (this.#votedAt.get(key) ?? 0) >= since);
   }
 
   #toThose(lack: (state: PeerState) => boolean, message: () => Message): void {
     const from = this.#fromPeerId;
-    const takers = this.#parts.reach
+    const takers = this.#options.reach
       .served()
       .filter((state) => state.peer.id !== from && lack(state));
     if (takers.length === 0) return;
@@ -149,7 +149,7 @@ export class Forwarding {
 
   /** What is held of the round that stands still, as far as the peer does not hear who said it. */
   #show(state: PeerState): void {
-    const { chain, reach } = this.#parts;
+    const { chain, reach } = this.#options;
     const held = this.#held;
     if (held === undefined || this.#heldHeight !== chain.head.height + 1) return;
     const isLacked = (index: number): boolean => {
@@ -169,7 +169,7 @@ export class Forwarding {
   }
 
   #send(peerId: string, message: Message): void {
-    const { outbound, metrics } = this.#parts;
+    const { outbound, metrics } = this.#options;
     if (outbound.to(peerId, message)) metrics.count("consensus_forwarded_total");
   }
 }

@@ -12,29 +12,29 @@ import type { ChainState } from "../chain/chain-state.ts";
 import { quietMs } from "./all-to-all.ts";
 import type { PeerBook } from "./peer-book.ts";
 
-export interface LinkingParts {
+export interface LinkingOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly chain: Pick<ChainState, "head" | "validators">;
   readonly peers: Pick<PeerBook, "validators">;
 }
 
 export class Linking {
-  readonly #parts: LinkingParts;
+  readonly #options: LinkingOptions;
   #mostLinks = 0;
   #untilMs = -Infinity;
   #deadlineMs = Infinity;
 
-  constructor(parts: LinkingParts) {
-    this.#parts = parts;
+  constructor(options: LinkingOptions) {
+    this.#options = options;
   }
 
   get isOn(): boolean {
-    return this.#parts.clock.monotonicMs() < Math.min(this.#untilMs, this.#deadlineMs);
+    return this.#options.clock.monotonicMs() < Math.min(this.#untilMs, this.#deadlineMs);
   }
 
   /** A link stands. */
   linked(): void {
-    const { clock, chain, peers } = this.#parts;
+    const { clock, chain, peers } = this.#options;
     const { validators, head } = chain;
     const links = peers.validators().length;
     const isOver = this.#mostLinks > 0 && head.height > 0 && !this.isOn;

@@ -12,14 +12,14 @@ const BAN_MS = 60_000;
 
 export type Punish = (peer: Peer, reason: string) => void;
 
-export interface PenaltiesParts {
+export interface PenaltiesOptions {
   readonly transport: Pick<Transport, "disconnect">;
   readonly metrics: Metrics;
   readonly warnings: Warnings;
 }
 
 /** Closes the link of a peer that broke the protocol, and refuses it for a minute. */
-export function penalties({ transport, metrics, warnings }: PenaltiesParts): Punish {
+export function penalties({ transport, metrics, warnings }: PenaltiesOptions): Punish {
   const punished = new WeakSet<Peer>();
   return (peer, reason) => {
     if (punished.has(peer)) return;

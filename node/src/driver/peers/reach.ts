@@ -24,7 +24,7 @@ const FORWARDERS = 4;
 const MAX_EFFORT = 12;
 const NOBODY: ReadonlySet<HashHex> = new Set();
 
-export interface ReachParts {
+export interface ReachOptions {
   readonly clock: Clock;
   readonly chain: ChainState;
   readonly peers: PeerBook;
@@ -32,7 +32,7 @@ export interface ReachParts {
 }
 
 export class Reach {
-  readonly #parts: ReachParts;
+  readonly #options: ReachOptions;
   /** By peer: when the last frame came, monotonic. */
   readonly #heardAtMs = new Map<string, number>();
   /** By peer: the public keys that it says it does not hear. Only sets that are not empty. */
@@ -50,9 +50,9 @@ export class Reach {
   /** Rises with each standstill and falls with each height; as it was at #height. */
   #effort = 0;
 
-  constructor(parts: ReachParts) {
-    this.#parts = parts;
-    this.#linking = new Linking(parts);
+  constructor(options: ReachOptions) {
+    this.#options = options;
+    this.#linking = new Linking(options);
   }
 
   /** A link stands: what was told to the others is told to it, too. */
@@ -60,7 +60,7 @@ export class Reach {
     this.heard(peer.id);
     this.#linking.linked();
     if (this.#told === "") return;
-    this.#parts.outbound.to(peer.id, { type: "reach", missing: this.#unheard() });
+    this.#options.outbound.to(peer.id, { type: "reach", missing: this.#unheard() });
   }
 
   /** Whether this node is still making its first links (linking.ts). */
@@ -76,14 +76,14 @@ export class Reach {
 
   /** A frame came by this link. */
   heard(peerId: string): void {
-    this.#heardAtMs.set(peerId, this.#parts.clock.monotonicMs());
+    this.#heardAtMs.set(peerId, this.#options.clock.monotonicMs());
     this.#silent.delete(peerId);
   }
 
   /** The height in progress stands still: this node announces which validators it does not hear. */
   stoodStill(): void {
     if (this.isLinking) return;
-    const { clock, chain } = this.#parts;
+    const { clock, chain } = this.#options;
     const height = chain.head.height + 1;
     const nowMs = clock.monotonicMs();
     this.#effort = Math.min(MAX_EFFORT, this.#effortNow() + 1);
@@ -101,15 +101,15 @@ export class Reach {
 
   /** From time to time: a change of what was told is told. */
   check(): void {
-    const sinceMs = this.#parts.clock.monotonicMs() - this.#toldAtMs;
-    if (this.#told === "" || sinceMs < allToAllMs(this.#parts.chain.validators)) return;
+    const sinceMs = this.#options.clock.monotonicMs() - this.#toldAtMs;
+    if (this.#told === "" || sinceMs < allToAllMs(this.#options.chain.validators)) return;
     const unheard = this.#unheard();
     if (keyOf(unheard) !== this.#told) this.#tell(unheard);
   }
 
   /** A validator says whom it does not hear; true where it names somebody new. */
   claimed(peer: Peer, missing: readonly Uint8Array[]): boolean {
-    if (this.#parts.peers.get(peer.id)?.validatorIndex === undefined) return false;
+    if (this.#options.peers.get(peer.id)?.validatorIndex === undefined) return false;
     const before = this.#missing.get(peer.id) ?? NOBODY;
     const now = new Set(missing.map((key) => toHex(key)));
     if (now.size === 0) this.#missing.delete(peer.id);
@@ -124,7 +124,7 @@ export class Reach {
 
   /** Whether the peer hears this node and is heard by it, as far as is known: so it can answer a question. */
   isMutual(peerId: string): boolean {
-    const { chain } = this.#parts;
+    const { chain } = this.#options;
     const own = chain.selfIndex === undefined ? undefined : chain.validators[chain.selfIndex];
     const isDeaf =
       own !== undefined && this.#missing.get(peerId)?.has(toHex(own.publicKey)) === true;
@@ -149,7 +149,7 @@ export class Reach {
    * faulty validators that are linked and forward nothing cost a few standstills, and then one for each height.
    */
   served(): readonly PeerState[] {
-    const { chain, peers } = this.#parts;
+    const { chain, peers } = this.#options;
     const turn = (chain.selfIndex ?? 0) + chain.head.height + this.#stops;
     const forwarders = FORWARDERS * 2 ** (Math.max(0, this.#effortNow() - 1) / 2);
     const heardHere = this.#heard();
@@ -161,23 +161,23 @@ export class Reach {
   }
 
   #effortNow(): number {
-    return Math.max(0, this.#effort - (this.#parts.chain.head.height + 1 - this.#height));
+    return Math.max(0, this.#effort - (this.#options.chain.head.height + 1 - this.#height));
   }
 
   /** How many validators this node hears directly. */
   #heard(): number {
-    return this.#parts.peers.validators().length - this.#silent.size;
+    return this.#options.peers.validators().length - this.#silent.size;
   }
 
   /** A silent peer may hear without being heard: while the height stands still, it is taken to hear nobody. */
   #hearsNobody(peerId: string): boolean {
-    const isStill = this.#height === this.#parts.chain.head.height + 1 && this.#stops > 1;
+    const isStill = this.#height === this.#options.chain.head.height + 1 && this.#stops > 1;
     return isStill && this.#silent.has(peerId);
   }
 
   #findSilent(nowMs: number): void {
-    const silentMs = Math.max(SILENT_MS, quietMs(this.#parts.chain.validators));
-    for (const { peer } of this.#parts.peers.validators()) {
+    const silentMs = Math.max(SILENT_MS, quietMs(this.#options.chain.validators));
+    for (const { peer } of this.#options.peers.validators()) {
       const heardAtMs = this.#heardAtMs.get(peer.id) ?? nowMs;
       const isSilent = heardAtMs < this.#stoppedAtMs && nowMs - heardAtMs >= silentMs;
       if (isSilent) this.#silent.add(peer.id);
@@ -186,7 +186,7 @@ export class Reach {
 
   /** Public keys of the validators that this node does not hear directly, in the order of the set. */
   #unheard(): readonly Uint8Array[] {
-    const { chain, peers } = this.#parts;
+    const { chain, peers } = this.#options;
     const heard = new Set<number | undefined>([chain.selfIndex]);
     for (const { peer, validatorIndex } of peers.validators()) {
       if (!this.#silent.has(peer.id)) heard.add(validatorIndex);
@@ -199,8 +199,8 @@ export class Reach {
     const key = keyOf(missing);
     if (key === "" && this.#told === "") return;
     this.#told = key;
-    this.#toldAtMs = this.#parts.clock.monotonicMs();
-    this.#parts.outbound.toValidators({ type: "reach", missing });
+    this.#toldAtMs = this.#options.clock.monotonicMs();
+    this.#options.outbound.toValidators({ type: "reach", missing });
   }
 }
 

@@ -23,7 +23,7 @@ const PROGRESS_MS = 5_000;
 const QUESTION_MS = 5_000;
 const UNASKED_POINTS = 5;
 
-export interface StateSyncParts
+export interface StateSyncOptions
   extends Pick<
     JoinTools,
     "clock" | "log" | "metrics" | "trust" | "refuseFirst" | "keepBlocks" | "sink"
@@ -37,7 +37,7 @@ export interface StateSyncParts
 }
 
 export class StateSync {
-  readonly #parts: StateSyncParts;
+  readonly #options: StateSyncOptions;
   readonly #peers: JoinedPeers;
   readonly #punish: Punish;
   readonly #warnings: Warnings;
@@ -48,18 +48,18 @@ export class StateSync {
   #writes = 0;
   #tick: Timer | undefined;
 
-  constructor(parts: StateSyncParts) {
-    this.#parts = parts;
-    this.#peers = new JoinedPeers(parts);
-    this.#warnings = new Warnings(parts);
-    const punish = penalties({ ...parts, warnings: this.#warnings });
+  constructor(options: StateSyncOptions) {
+    this.#options = options;
+    this.#peers = new JoinedPeers(options);
+    this.#warnings = new Warnings(options);
+    const punish = penalties({ ...options, warnings: this.#warnings });
     this.#punish = (peer, reason) => {
       punish(peer, reason);
       // Its link ends later; it is asked nothing more.
       this.#lost(this.#peers.disconnected(peer.id));
     };
     this.#tools = {
-      ...parts,
+      ...options,
       peers: this.#peers,
       punish: this.#punish,
       writes: () => this.#writes,
@@ -72,11 +72,11 @@ export class StateSync {
       finish: (head) => this.#finish(head),
       end: (outcome) => {
         this.stop();
-        parts.done(outcome);
+        options.done(outcome);
       },
     };
     this.#phase = new ChoosingSnapshot(this.#tools);
-    this.#saidAtMs = parts.clock.monotonicMs();
+    this.#saidAtMs = options.clock.monotonicMs();
   }
 
   /** What it does or waits for, in words. */
@@ -85,7 +85,7 @@ export class StateSync {
   }
 
   start(): void {
-    this.#parts.transport.start({
+    this.#options.transport.start({
       connected: (peer) => this.#guard(() => this.#peers.connected(peer)),
       disconnected: (peer) => this.#guard(() => this.#lost(this.#peers.disconnected(peer.id))),
       frame: (peer, frame) => this.#guard(() => this.#frame(peer, frame)),
@@ -107,12 +107,12 @@ export class StateSync {
       this.#advance();
     } catch (error) {
       this.stop();
-      this.#parts.failed(error);
+      this.#options.failed(error);
     }
   }
 
   #startTick(): void {
-    this.#tick = this.#parts.clock.startTimer(TICK_MS, () => {
+    this.#tick = this.#options.clock.startTimer(TICK_MS, () => {
       this.#guard(() => {
         this.#warnings.check();
         this.#tell();
@@ -161,7 +161,7 @@ export class StateSync {
   #answers(from: JoinedPeer, kind: Question["kind"], requestId: number): Question | undefined {
     const question = this.#peers.answered(from, kind, requestId);
     if (question === undefined)
-      this.#parts.transport.penalise(from.peer.id, UNASKED_POINTS, "answers to no open question");
+      this.#options.transport.penalise(from.peer.id, UNASKED_POINTS, "answers to no open question");
     return question;
   }
 
@@ -206,23 +206,23 @@ export class StateSync {
   }
 
   #restart(why: string): void {
-    this.#parts.log.warn({ why }, "joining by snapshot begins again");
+    this.#options.log.warn({ why }, "joining by snapshot begins again");
     this.#peers.forgetOffers();
     this.#phase = new ChoosingSnapshot(this.#tools);
-    this.#write((done) => this.#parts.sink.reset(done));
+    this.#write((done) => this.#options.sink.reset(done));
   }
 
   #finish(head: ChainHead): void {
     this.stop();
-    this.#parts.sink.finish(head, (error) => {
-      if (error === undefined) this.#parts.done("restored");
-      else this.#parts.failed(error);
+    this.#options.sink.finish(head, (error) => {
+      if (error === undefined) this.#options.done("restored");
+      else this.#options.failed(error);
     });
   }
 
   /** From time to time: what it does and what it waits for. */
   #tell(): void {
-    const { clock, log } = this.#parts;
+    const { clock, log } = this.#options;
     if (clock.monotonicMs() - this.#saidAtMs < PROGRESS_MS) return;
     this.#saidAtMs = clock.monotonicMs();
     log.info({ peers: this.#peers.all().length }, `joining by snapshot: ${this.state}`);

@@ -36,7 +36,7 @@ export function startDelayMs(
   return Math.max(0, intervalMs - sinceStartMs);
 }
 
-export interface PaceParts {
+export interface PaceOptions {
   readonly clock: Pick<Clock, "nowMs" | "monotonicMs">;
   readonly pacing: PacingParams;
   readonly timers: Pick<ConsensusTimers, "waitsForHeight" | "hurry">;
@@ -45,23 +45,23 @@ export interface PaceParts {
 
 /** When the last height began here, on the monotonic clock, and so when the next one may. */
 export class Pace {
-  readonly #parts: PaceParts;
+  readonly #options: PaceOptions;
   #startedAtMs: number;
 
-  constructor(parts: PaceParts) {
-    this.#parts = parts;
-    this.#startedAtMs = parts.clock.monotonicMs();
+  constructor(options: PaceOptions) {
+    this.#options = options;
+    this.#startedAtMs = options.clock.monotonicMs();
   }
 
   /** How long the height that is entered now has to wait. */
   delayMs(transactionsWait: boolean): number {
-    const sinceStartMs = this.#parts.clock.monotonicMs() - this.#startedAtMs;
-    return startDelayMs(this.#parts.pacing, sinceStartMs, transactionsWait);
+    const sinceStartMs = this.#options.clock.monotonicMs() - this.#startedAtMs;
+    return startDelayMs(this.#options.pacing, sinceStartMs, transactionsWait);
   }
 
   /** A height begins now. */
   begun(): void {
-    this.#startedAtMs = this.#parts.clock.monotonicMs();
+    this.#startedAtMs = this.#options.clock.monotonicMs();
   }
 
   /**
@@ -69,17 +69,17 @@ export class Pace {
    * began it: the next one has its time, too.
    */
   decided(more: boolean): void {
-    if (more || this.#parts.core.step === "newHeight") this.begun();
+    if (more || this.#options.core.step === "newHeight") this.begun();
   }
 
   /** There is work: the height need not wait for its empty-block time. */
   hurry(): void {
-    this.#parts.timers.hurry(this.delayMs(true));
+    this.#options.timers.hurry(this.delayMs(true));
   }
 
   /** A verified input from a peer that the core is about to take. */
   received(input: Input): void {
-    const { round, step } = this.#parts.core;
+    const { round, step } = this.#options.core;
     if (input.type !== "proposal" || !input.valid || round !== 0) return;
     const { proposal, block } = input.message;
     if (proposal.round !== 0) return;
@@ -89,14 +89,14 @@ export class Pace {
 
   /** The core has taken an input that was news. */
   news(): void {
-    const { timers, core } = this.#parts;
+    const { timers, core } = this.#options;
     // Of more than f power one is honest, and has begun.
     if (timers.waitsForHeight && core.othersPower > core.faultyPower) this.hurry();
   }
 
   /** The leader stamped its block as it began the height that has begun here, too. */
   #beganWith(stampMs: UnixMs): void {
-    const { clock } = this.#parts;
+    const { clock } = this.#options;
     const nowMs = clock.monotonicMs();
     const stampedAtMs = nowMs - (clock.nowMs() - stampMs);
     this.#startedAtMs = Math.max(this.#startedAtMs, Math.min(stampedAtMs, nowMs));

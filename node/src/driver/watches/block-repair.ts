@@ -27,7 +27,7 @@ const FIRST_ID = 2 ** 30;
 /** A write has ended: goes on with `next`, or ends the process where the disk failed. */
 export type Written = (error: Error | undefined, next: () => void) => void;
 
-export interface BlockRepairParts {
+export interface BlockRepairOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Metrics;
@@ -46,7 +46,7 @@ interface Question {
 }
 
 export class BlockRepair {
-  readonly #parts: BlockRepairParts;
+  readonly #options: BlockRepairOptions;
   /** The next height of the walk; 0: it has ended. */
   #walkAt: Height;
   #open: Question | undefined;
@@ -59,14 +59,14 @@ export class BlockRepair {
   /** Whether the log has said that blocks are lost. */
   #said = false;
 
-  constructor(parts: BlockRepairParts) {
-    this.#parts = parts;
-    this.#walkAt = parts.chain.head.height;
+  constructor(options: BlockRepairOptions) {
+    this.#options = options;
+    this.#walkAt = options.chain.head.height;
   }
 
   /** On each tick. */
   check(): void {
-    const { clock, metrics, store } = this.#parts;
+    const { clock, metrics, store } = this.#options;
     const sentAtMs = this.#open?.sentAtMs;
     if (sentAtMs !== undefined && clock.monotonicMs() - sentAtMs >= ANSWER_MS) this.#failed();
     if (this.#walkAt > 0 && store.holes().size === 0 && !this.#writing) this.#walk();
@@ -82,7 +82,7 @@ export class BlockRepair {
     const [certified] = blocks;
     const refusal = certified === undefined ? "not here" : this.#refuse(question.height, certified);
     if (certified === undefined || refusal !== undefined) {
-      this.#parts.log.debug({ peer: peer.id, height: question.height, refusal }, "no lost block");
+      this.#options.log.debug({ peer: peer.id, height: question.height, refusal }, "no lost block");
       this.#failed();
       this.#ask();
       return true;
@@ -98,7 +98,7 @@ export class BlockRepair {
 
   /** Looks at some of the blocks below the last ones that it looked at. */
   #walk(): void {
-    const { store } = this.#parts;
+    const { store } = this.#options;
     let txs = 0;
     if (this.#walkAt < store.base()) this.#walkAt = 0;
     for (let blocks = 0; blocks < SLICE_BLOCKS && txs < SLICE_TXS && this.#walkAt > 0; blocks++) {
@@ -111,7 +111,7 @@ export class BlockRepair {
   }
 
   #tell(): void {
-    const { log, store } = this.#parts;
+    const { log, store } = this.#options;
     const { size } = store.holes();
     const isNews = size > 0 !== this.#said;
     if (!isNews) return;
@@ -123,7 +123,7 @@ export class BlockRepair {
 
   /** Asks the next peer for the highest block that is lost. */
   #ask(): void {
-    const { clock, store, peers, outbound } = this.#parts;
+    const { clock, store, peers, outbound } = this.#options;
     const nowMs = clock.monotonicMs();
     if (this.#open !== undefined || this.#writing || nowMs < this.#pausedUntilMs) return;
     const holes = store.holes();
@@ -152,7 +152,7 @@ export class BlockRepair {
   }
 
   #write(block: StoredBlock): void {
-    const { store, written, metrics } = this.#parts;
+    const { store, written, metrics } = this.#options;
     this.#writing = true;
     store.restore(block, (error) =>
       written(error, () => {
@@ -169,12 +169,12 @@ export class BlockRepair {
     if (wanted === undefined || !equalBytes(blockHashOf(block.header), wanted))
       return "another block than the lost one";
     if (!bodyMatchesHeader(block)) return "its body is not its header's";
-    return refuseCommit(certified, this.#parts.chain.contextAt(height));
+    return refuseCommit(certified, this.#options.chain.contextAt(height));
   }
 
   /** The hash of the block of `height`, of which all blocks above are here. */
   #hashAt(height: Height): Uint8Array | undefined {
-    const { chain, store } = this.#parts;
+    const { chain, store } = this.#options;
     if (height === chain.head.height) return chain.head.blockHash;
     return store.block(height + 1)?.block.header.parentHash;
   }

@@ -110,7 +110,7 @@ function quickest(samples: readonly Sample[], nowMs: number): Sample | undefined
   return best;
 }
 
-export interface ClockGuardParts {
+export interface ClockGuardOptions {
   readonly clock: Clock;
   readonly peers: PeerBook;
   readonly hold: Pick<SignHold, "pause">;
@@ -122,13 +122,13 @@ export interface ClockGuardParts {
 }
 
 export class ClockGuard {
-  readonly #parts: ClockGuardParts;
+  readonly #options: ClockGuardOptions;
   readonly #samples = new Map<string, readonly Sample[]>();
   #verdict: ClockVerdict = "good";
   #offsetMs: number | undefined;
 
-  constructor(parts: ClockGuardParts) {
-    this.#parts = parts;
+  constructor(options: ClockGuardOptions) {
+    this.#options = options;
   }
 
   /** The median of the proven offsets; undefined while too few validators are heard. */
@@ -138,7 +138,7 @@ export class ClockGuard {
 
   /** A pong that has just arrived, and what it says of the peer's clock. */
   heard(peerId: string, roundTripMs: number, theirNowMs: UnixMs): void {
-    const { clock, peers } = this.#parts;
+    const { clock, peers } = this.#options;
     if (peers.get(peerId)?.validatorIndex === undefined) return;
     const atMs = clock.monotonicMs();
     const sample = { roundTripMs, aheadMs: theirNowMs - (atMs - roundTripMs / 2), atMs };
@@ -152,8 +152,8 @@ export class ClockGuard {
   }
 
   check(): void {
-    const { metrics, precisionMs } = this.#parts;
-    const { validators, self } = this.#parts.voters();
+    const { metrics, precisionMs } = this.#options;
+    const { validators, self } = this.#options.voters();
     const own = self === undefined ? 0 : (validators[self]?.power ?? 0);
     const needed = othersNeeded(totalPowerOf(validators), own);
     this.#offsetMs = medianOffsetMs(this.#offsets(validators), needed);
@@ -163,7 +163,7 @@ export class ClockGuard {
   }
 
   #offsets(validators: ValidatorSet): readonly ClockOffset[] {
-    const { clock, peers } = this.#parts;
+    const { clock, peers } = this.#options;
     const nowMs = clock.monotonicMs();
     const wallMs = clock.nowMs() - nowMs;
     const offsets: ClockOffset[] = [];
@@ -179,7 +179,7 @@ export class ClockGuard {
   }
 
   #turn(verdict: ClockVerdict): void {
-    const { hold, log, precisionMs } = this.#parts;
+    const { hold, log, precisionMs } = this.#options;
     const fields = { offsetMs: this.#offsetMs, precisionMs };
     this.#verdict = verdict;
     hold.pause(

@@ -40,7 +40,7 @@ const ANSWER_MS = 10_000;
 /** Request ids of this watch; those of catch-up lie below. */
 const FIRST_ID = 2 ** 31;
 
-export interface ForkWatchParts {
+export interface ForkWatchOptions {
   readonly clock: Clock;
   readonly chain: ChainState;
   readonly store: Pick<Store, "block" | "heightOf">;
@@ -62,25 +62,25 @@ interface Question {
 }
 
 export class ForkWatch {
-  readonly #parts: ForkWatchParts;
+  readonly #options: ForkWatchOptions;
   #open: Question[] = [];
   #nextId = FIRST_ID;
   /** The first verified commit certificate of the height in progress that came. */
   #current: Certificate | undefined;
 
-  constructor(parts: ForkWatchParts) {
-    this.#parts = parts;
+  constructor(options: ForkWatchOptions) {
+    this.#options = options;
   }
 
   /** A certificate, not verified yet, that a peer sent or proposed with; of a height that is decided. */
   past(peer: Peer, certificate: Certificate): void {
-    const { chain } = this.#parts;
+    const { chain } = this.#options;
     if (this.#isTooOld(certificate.height)) return;
     const ours = this.#oursAgainst(certificate);
     if (ours.length === 0) return;
     const refusal = refuseCertificate(chain.contextAt(certificate.height), certificate);
     if (refusal === undefined) this.#stop(ours, certificate);
-    this.#parts.punish(peer, `certificate of another block at ${certificate.height}: ${refusal}`);
+    this.#options.punish(peer, `certificate of another block at ${certificate.height}: ${refusal}`);
   }
 
   /** A verified certificate of the height in progress; those that commit no block prove nothing here. */
@@ -103,20 +103,20 @@ export class ForkWatch {
   /** A peer has said what its last block is. */
   claimed(state: PeerState): void {
     const { height, blockHash } = state;
-    const { head } = this.#parts.chain;
+    const { head } = this.#options.chain;
     if (blockHash === undefined || height < 1 || height > head.height) return;
     if (this.#isTooOld(height) || this.#isOurs(height, blockHash)) return;
     // It has its turn to prove one claim before it may make another.
     if (this.#open.some((open) => open.claimed && open.peer.id === state.peer.id)) return;
     if (!this.#ask(state.peer, height, true)) return;
-    this.#parts.metrics.count("fork_claims_total", { result: "asked" });
-    const others = this.#parts.peers.having(height).filter((other) => other !== state);
+    this.#options.metrics.count("fork_claims_total", { result: "asked" });
+    const others = this.#options.peers.having(height).filter((other) => other !== state);
     for (const { peer } of others.slice(0, ASKED - 1)) this.#askBeside(peer, height);
   }
 
   /** The head has moved: a peer may have claimed another block at this height before. */
   headMoved(): void {
-    const { chain, peers } = this.#parts;
+    const { chain, peers } = this.#options;
     for (const state of peers.all()) if (state.height === chain.head.height) this.claimed(state);
   }
 
@@ -140,7 +140,7 @@ export class ForkWatch {
 
   /** Called periodically. Ends overdue questions, and punishes each claimer that did not answer. */
   check(): void {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     const isOver = ({ sentAtMs }: Question): boolean => nowMs - sentAtMs >= ANSWER_MS;
     const over = this.#open.filter(isOver);
     if (over.length === 0) return;
@@ -149,7 +149,7 @@ export class ForkWatch {
   }
 
   #disprove({ peer, height }: Question, result: "unproved" | "unanswered"): void {
-    const { metrics, punish } = this.#parts;
+    const { metrics, punish } = this.#options;
     metrics.count("fork_claims_total", { result });
     const fault = result === "unproved" ? "has no certificate of it" : "does not answer for it";
     punish(peer, `claims another block at height ${height} and ${fault}`);
@@ -166,15 +166,15 @@ export class ForkWatch {
     const requestId = this.#nextId;
     this.#nextId = requestId + 1 < 2 ** 32 ? requestId + 1 : FIRST_ID;
     const request = { requestId, fromHeight: height, count: 1 };
-    if (!this.#parts.outbound.to(peer.id, { type: "getBlocks", request })) return false;
-    const sentAtMs = this.#parts.clock.monotonicMs();
+    if (!this.#options.outbound.to(peer.id, { type: "getBlocks", request })) return false;
+    const sentAtMs = this.#options.clock.monotonicMs();
     this.#open.push({ requestId, peer, height, sentAtMs, claimed });
     return true;
   }
 
   /** Our certificates that contradict it: the one it was decided by, and the one of the next block. */
   #oursAgainst(certificate: Certificate): readonly Certificate[] {
-    const { store, chain } = this.#parts;
+    const { store, chain } = this.#options;
     const { height, blockHash } = certificate;
     if (!isCommit(certificate)) return [];
     if (height < 1 || height > chain.head.height || this.#isOurs(height, blockHash)) return [];
@@ -187,13 +187,13 @@ export class ForkWatch {
 
   /** Evidence of this height convicts nobody any more: its validators may have nothing left to lose. */
   #isTooOld(height: Height): boolean {
-    const { head, evidenceAgeBlocks } = this.#parts.chain;
+    const { head, evidenceAgeBlocks } = this.#options.chain;
     return height <= head.height - evidenceAgeBlocks;
   }
 
   /** Nearly always without reading a block: every peer says this of every height. */
   #isOurs(height: Height, blockHash: Uint8Array): boolean {
-    const { chain, store } = this.#parts;
+    const { chain, store } = this.#options;
     const { head } = chain;
     if (height === head.height) return equalBytes(blockHash, head.blockHash);
     if (store.heightOf(blockHash) === height) return true;
@@ -204,7 +204,7 @@ export class ForkWatch {
 
   /** Shows the pair that proves most: of one round before two, then the most names. */
   #stop(ours: readonly Certificate[], theirs: Certificate): never {
-    const { onFork, metrics, chain } = this.#parts;
+    const { onFork, metrics, chain } = this.#options;
     const pairs = ours
       .map((own) => ({ ours: own, conflict: analyseConflict(own, theirs) }))
       .sort((a, b) => weightOf(b.conflict) - weightOf(a.conflict));

@@ -5,7 +5,7 @@ import { DriverNetwork } from "../../../test/driver-network.ts";
 import { equalBytes, ZERO_HASH } from "../../codec/bytes.ts";
 import { heightReportSignBytes } from "../../codec/sign-bytes.ts";
 import type { HeightReport } from "../../types/consensus.ts";
-import { HeightReports, type HeightReportsParts } from "./height-reports.ts";
+import { HeightReports, type HeightReportsOptions } from "./height-reports.ts";
 
 function waiting() {
   const network = new DriverNetwork({});
@@ -140,9 +140,9 @@ describe("a height report", () => {
 });
 
 it("counts power, not validators", () => {
-  const parts = {
+  const options = {
     chain: { validators: [{ power: 10 }, { power: 3 }, { power: 5 }] },
     peers: { claimedHeights: () => new Map([7, 7, 8].entries()) },
   };
-  expect(new HeightReports(parts as unknown as HeightReportsParts).powerUpTo(7)).toBe(13);
+  expect(new HeightReports(options as unknown as HeightReportsOptions).powerUpTo(7)).toBe(13);
 });

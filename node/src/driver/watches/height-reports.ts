@@ -33,7 +33,7 @@ const MAX_AHEAD_MS = 60_000;
 const FRAMES_PER_SECOND = 3;
 const NO_QUESTION = 0n;
 
-export interface HeightReportsParts {
+export interface HeightReportsOptions {
   readonly clock: Pick<Clock, "nowMs" | "monotonicMs">;
   readonly log: Log;
   readonly chain: Pick<ChainState, "head" | "validators" | "selfIndex" | "verifyContext">;
@@ -47,7 +47,7 @@ export interface HeightReportsParts {
 }
 
 export class HeightReports {
-  readonly #parts: HeightReportsParts;
+  readonly #options: HeightReportsOptions;
   /** The newest report of each validator, by node key. */
   readonly #reports = new Map<HashHex, HeightReport>();
   readonly #unsent = new Map<HashHex, HeightReport>();
@@ -66,13 +66,13 @@ export class HeightReports {
   #signedAtMs = -Infinity;
   #sentAtMs = -Infinity;
 
-  constructor(parts: HeightReportsParts) {
-    this.#parts = parts;
+  constructor(options: HeightReportsOptions) {
+    this.#options = options;
   }
 
   /** Power of the other validators that say they are at `height` or below: on their own link, or in an answer. */
   powerUpTo(height: Height): number {
-    const { chain, peers } = this.#parts;
+    const { chain, peers } = this.#options;
     const claims = peers.claimedHeights();
     let sum = 0;
     for (const [index, { nodeKey, power }] of chain.validators.entries()) {
@@ -86,7 +86,7 @@ export class HeightReports {
 
   /** Reports that a link brought. A wrong signature costs the peer its link. */
   received(peer: Peer, reports: readonly HeightReport[]): void {
-    const { chain, punish, startNonce } = this.#parts;
+    const { chain, punish, startNonce } = this.#options;
     if (chain.selfIndex === undefined || !this.#admits(peer)) return;
     const { verify, genesisHash } = chain.verifyContext;
     const byKey = new Map(reports.map((report) => [toHex(report.nodeKey), report]));
@@ -108,7 +108,7 @@ export class HeightReports {
 
   /** Called periodically. Asks, answers, and passes on what is new. */
   check(): void {
-    const { chain, clock, hold } = this.#parts;
+    const { chain, clock, hold } = this.#options;
     if (chain.selfIndex === undefined) return;
     if (hold.awaitedPower === 0) this.#answers.clear();
     const nowMs = clock.monotonicMs();
@@ -121,7 +121,7 @@ export class HeightReports {
   }
 
   #admits(peer: Peer): boolean {
-    const { clock, peers } = this.#parts;
+    const { clock, peers } = this.#options;
     if (!peers.validators().some((state) => state.peer.id === peer.id)) return false;
     const nowMs = clock.monotonicMs();
     const budget =
@@ -132,14 +132,14 @@ export class HeightReports {
 
   /** The kept report may lie in the future, too: after the clocks were corrected. */
   #isNews(key: HashHex, { timeMs }: HeightReport): boolean {
-    const latestMs = this.#parts.clock.nowMs() + MAX_AHEAD_MS;
+    const latestMs = this.#options.clock.nowMs() + MAX_AHEAD_MS;
     const keptMs = this.#reports.get(key)?.timeMs ?? 0;
     return timeMs <= latestMs && (timeMs > keptMs || keptMs > latestMs);
   }
 
   #mustAsk(nowMs: number, periodMs: number): boolean {
-    const { awaitedPower } = this.#parts.hold;
-    const links = this.#parts.peers.validators().length;
+    const { awaitedPower } = this.#options.hold;
+    const links = this.#options.peers.validators().length;
     if (awaitedPower === 0 || links === 0) return false;
     if (links > this.#mostLinks) this.#linkedAtMs = nowMs;
     this.#mostLinks = Math.max(this.#mostLinks, links);
@@ -150,7 +150,7 @@ export class HeightReports {
   }
 
   #sign(isAsking: boolean): void {
-    const { chain, clock, identity, log, reach, startNonce } = this.#parts;
+    const { chain, clock, identity, log, reach, startNonce } = this.#options;
     const { height } = chain.head;
     const body = {
       height,
@@ -179,11 +179,11 @@ export class HeightReports {
   }
 
   #keys(): readonly HashHex[] {
-    return this.#parts.chain.validators.map(({ nodeKey }) => toHex(nodeKey));
+    return this.#options.chain.validators.map(({ nodeKey }) => toHex(nodeKey));
   }
 
   #send(): void {
-    const { clock, outbound, peers } = this.#parts;
+    const { clock, outbound, peers } = this.#options;
     const keys = new Set(this.#keys());
     for (const key of this.#reports.keys()) if (!keys.has(key)) this.#reports.delete(key);
     const reports = [...keys].flatMap((key) => this.#unsent.get(key) ?? []);

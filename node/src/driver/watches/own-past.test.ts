@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { BLOCK, CERTIFICATE } from "../../../test/sample-messages.ts";
 import type { AppliedBlock } from "../../ledger/apply-block.ts";
 import type { LastingSigner } from "../../ports.ts";
-import { OwnPast, type OwnPastParts } from "./own-past.ts";
+import { OwnPast, type OwnPastOptions } from "./own-past.ts";
 
 /** The heights that are taken for signed elsewhere, and those told to the signer, where every certificate holds an own signature. */
 function elsewhere(last: number | undefined, minHeight: number, isNews = true) {
@@ -24,7 +24,7 @@ function elsewhere(last: number | undefined, minHeight: number, isNews = true) {
   const errors: object[] = [];
   const log = { error: (fields: object) => errors.push(fields) };
   const chain = { hasSigned: () => true };
-  const past = new OwnPast({ chain, signer, hold, log } as unknown as OwnPastParts);
+  const past = new OwnPast({ chain, signer, hold, log } as unknown as OwnPastOptions);
   const certificate = { ...CERTIFICATE, height: BLOCK.header.height };
   const applied = { head: {} } as AppliedBlock;
   past.decided({ certified: { block: BLOCK, certificate }, applied });
@@ -54,18 +54,18 @@ it("logs a signature that it did not know", () => {
 
 it("warns where the log ends before the last signature", () => {
   const warnings: object[] = [];
-  const parts = {
+  const options = {
     chain: { head: { height: 4 } },
     signer: { last: { height: 5 } },
     hold: { forgot: () => undefined, signsFrom: 6 },
     log: { warn: (fields: object) => warnings.push(fields) },
   };
-  new OwnPast(parts as unknown as OwnPastParts).replayed(undefined);
+  new OwnPast(options as unknown as OwnPastOptions).replayed(undefined);
   expect(warnings).toEqual([{ height: 4, lastSigned: 5, signsFrom: 6 }]);
 });
 
 it("looks for nothing on a node without a key", () => {
-  const past = new OwnPast({ signer: undefined } as OwnPastParts);
+  const past = new OwnPast({ signer: undefined } as OwnPastOptions);
   const certified = { block: BLOCK, certificate: CERTIFICATE };
   expect(() => past.decided({ certified, applied: {} as AppliedBlock })).not.toThrow();
 });

@@ -9,7 +9,7 @@ import type { ChainState } from "../chain/chain-state.ts";
 import type { Outstanding } from "../core/replay.ts";
 import type { SignHold } from "./sign-hold.ts";
 
-export interface OwnPastParts {
+export interface OwnPastOptions {
   readonly chain: ChainState;
   readonly signer: LastingSigner | undefined;
   readonly hold: SignHold;
@@ -17,15 +17,15 @@ export interface OwnPastParts {
 }
 
 export class OwnPast {
-  readonly #parts: OwnPastParts;
+  readonly #options: OwnPastOptions;
 
-  constructor(parts: OwnPastParts) {
-    this.#parts = parts;
+  constructor(options: OwnPastOptions) {
+    this.#options = options;
   }
 
   /** Undefined where the log had nothing of the height in progress. */
   replayed(outstanding: Outstanding | undefined): void {
-    const { chain, signer, hold, log } = this.#parts;
+    const { chain, signer, hold, log } = this.#options;
     const last = signer?.last;
     const { height } = chain.head;
     if (last === undefined || last.height <= height || outstanding?.covers(last) === true) return;
@@ -38,7 +38,7 @@ export class OwnPast {
 
   /** A block that is about to be committed. */
   decided({ certified: { block, certificate }, applied }: DecidedBlock): void {
-    const { chain, signer, hold, log } = this.#parts;
+    const { chain, signer, hold, log } = this.#options;
     if (signer === undefined) return;
     // Of what lies at or below the floor, somebody has given their word (docs/adr/0015).
     const known = Math.max(signer.last?.height ?? 0, signer.minHeight);

@@ -7,7 +7,7 @@ import type { PeerBook } from "../peers/peer-book.ts";
 
 const SAY_AGAIN_MS = 60_000;
 
-export interface PrunedPeersParts {
+export interface PrunedPeersOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly log: Log;
   readonly chain: Pick<ChainState, "head">;
@@ -15,15 +15,15 @@ export interface PrunedPeersParts {
 }
 
 export class PrunedPeers {
-  readonly #parts: PrunedPeersParts;
+  readonly #options: PrunedPeersOptions;
   #saidAtMs = -SAY_AGAIN_MS;
 
-  constructor(parts: PrunedPeersParts) {
-    this.#parts = parts;
+  constructor(options: PrunedPeersOptions) {
+    this.#options = options;
   }
 
   check(): void {
-    const { clock, log, chain, peers } = this.#parts;
+    const { clock, log, chain, peers } = this.#options;
     const next = chain.head.height + 1;
     const ahead = peers.all().filter(({ height }) => height >= next);
     const bases = ahead.map(({ baseHeight }) => baseHeight);

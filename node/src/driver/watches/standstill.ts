@@ -10,7 +10,7 @@ import type { SignHold } from "./sign-hold.ts";
 
 const LEAST_MS = 30_000;
 
-export interface StandstillParts {
+export interface StandstillOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly chain: Pick<ChainState, "head">;
@@ -19,13 +19,13 @@ export interface StandstillParts {
 }
 
 export class Standstill {
-  readonly #parts: StandstillParts;
+  readonly #options: StandstillOptions;
   #height: Height = -1;
   #sinceMs = 0;
   #said = false;
 
-  constructor(parts: StandstillParts) {
-    this.#parts = parts;
+  constructor(options: StandstillOptions) {
+    this.#options = options;
   }
 
   /** What the status adds to why the node does not sign; undefined while the chain moves, or it may sign. */
@@ -36,7 +36,7 @@ export class Standstill {
   }
 
   check(): void {
-    const { clock, log, chain, hold, emptyBlockIntervalMs } = this.#parts;
+    const { clock, log, chain, hold, emptyBlockIntervalMs } = this.#options;
     const { height } = chain.head;
     if (height !== this.#height || !hold.waitsForPast(height + 1)) {
       this.#height = height;

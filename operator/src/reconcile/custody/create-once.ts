@@ -27,7 +27,7 @@ import { eachLimited } from "../each-limited.ts";
 import { loadAddress } from "../experiments.ts";
 import { contextOf, type Gathered } from "../gather/gather.ts";
 import { claimFactsOf, runsAnything } from "../gather/read.ts";
-import type { NetworkObject, ReconcileParts } from "../parts.ts";
+import type { NetworkObject, ReconcileOptions } from "../options.ts";
 import { readIfThere } from "../read-if-there.ts";
 import { makeTreasury, openTreasury } from "../scaling/treasury.ts";
 import { keepGenesisMetadata, restoreGenesis } from "./genesis-care.ts";
@@ -37,7 +37,7 @@ const PARALLEL = 8;
 
 /** Makes the keys that the decision names. */
 export async function createKeys(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   decision: Decision,
 ): Promise<void> {
@@ -45,16 +45,16 @@ export async function createKeys(
     decision.createKeys.includes(member.name),
   );
   const forValidators = wanted.some(isValidator);
-  if (forValidators && (await genesisExists(parts, gathered))) return;
-  const context = contextOf(parts, gathered);
+  if (forValidators && (await genesisExists(options, gathered))) return;
+  const context = contextOf(options, gathered);
   await eachLimited(wanted, PARALLEL, async ({ member }) => {
-    if (!(await parts.custody.create(context, member))) return;
+    if (!(await options.custody.create(context, member))) return;
     const reason = "it had none, and no genesis names one";
-    parts.journal.did("made keys", { network: gathered.key, member: member.name, reason });
+    options.journal.did("made keys", { network: gathered.key, member: member.name, reason });
   });
 }
 
-async function genesisExists({ http }: ReconcileParts, { facts }: Gathered): Promise<boolean> {
+async function genesisExists({ http }: ReconcileOptions, { facts }: Gathered): Promise<boolean> {
   const { name, namespace } = facts.network;
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(name) };
   return (await readIfThere(http, ref)) !== undefined;
@@ -62,31 +62,32 @@ async function genesisExists({ http }: ReconcileParts, { facts }: Gathered): Pro
 
 /** Makes, restores or replaces the genesis where the decision says so. */
 export async function settleGenesis(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   work: { readonly decision: Decision; readonly object: NetworkObject },
 ): Promise<void> {
-  await keepGenesisMetadata(parts, gathered, work.object);
-  if (work.decision.genesis.kind === "Create") await createGenesis(parts, gathered, work.object);
-  if (work.decision.genesis.kind === "Restore") await restoreGenesis(parts, gathered, work.object);
-  if (work.decision.genesis.kind === "Replace") await removeGenesis(parts, gathered, work.object);
+  await keepGenesisMetadata(options, gathered, work.object);
+  if (work.decision.genesis.kind === "Create") await createGenesis(options, gathered, work.object);
+  if (work.decision.genesis.kind === "Restore")
+    await restoreGenesis(options, gathered, work.object);
+  if (work.decision.genesis.kind === "Replace") await removeGenesis(options, gathered, work.object);
 }
 
 async function createGenesis(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   object: NetworkObject,
 ): Promise<void> {
-  const context = contextOf(parts, gathered);
-  const validators = await genesisValidators(parts, gathered);
+  const context = contextOf(options, gathered);
+  const validators = await genesisValidators(options, gathered);
   if (validators === undefined) return;
-  await makeTreasury(parts, context);
+  await makeTreasury(options, context);
   const file = genesisFileOf(context, {
-    nonce: toHex(parts.randomBytes(32)),
-    timeMs: parts.clock.epochMs(),
+    nonce: toHex(options.randomBytes(32)),
+    timeMs: options.clock.epochMs(),
     validators,
-    treasury: await fundedTreasury(parts, context),
-    load: await loadAddress(parts, gathered),
+    treasury: await fundedTreasury(options, context),
+    load: await loadAddress(options, gathered),
   });
   const parsed = parseGenesis(file);
   if (!parsed.ok) throw new TerminalError(`the genesis of this spec is invalid: ${parsed.reason}`);
@@ -95,12 +96,12 @@ async function createGenesis(
   try {
     const firstClaims = claimUidsOf(gathered.facts);
     const configMap = genesisConfigMap(context, { text, hash, firstClaims });
-    await parts.http.create(KINDS.ConfigMap, configMap);
+    await options.http.create(KINDS.ConfigMap, configMap);
   } catch (error) {
     if (isAlreadyExists(error)) return; // another leader was first: its genesis counts
     throw error;
   }
-  parts.events.record({
+  options.events.record({
     regarding: object,
     type: "Normal",
     reason: "GenesisCreated",
@@ -111,11 +112,11 @@ async function createGenesis(
 
 /** Its address, where a new genesis has coins for it. */
 async function fundedTreasury(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   context: BuildContext,
 ): Promise<string | undefined> {
   if (!isTreasuryFunded(context.network)) return undefined;
-  const { key, address } = await openTreasury(parts, context);
+  const { key, address } = await openTreasury(options, context);
   key.seed.fill(0);
   return address;
 }
@@ -128,7 +129,7 @@ function claimUidsOf({ members }: Facts): GenesisFacts["firstClaims"] {
 
 /** The validators' entries with their proofs; undefined where a key is not there yet. */
 async function genesisValidators(
-  { custody }: ReconcileParts,
+  { custody }: ReconcileOptions,
   { facts }: Gathered,
 ): Promise<GenesisFile["validators"] | undefined> {
   const entries: GenesisFile["validators"] = [];
@@ -148,26 +149,27 @@ async function genesisValidators(
  * a fresh nonce. Only after fresh reads found no claim and no running pod.
  */
 async function removeGenesis(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   object: NetworkObject,
 ): Promise<void> {
   const { network, genesis } = gathered.facts;
-  if (genesis.state !== "Present" || (await anythingLeft(parts, gathered, genesis.genesis))) return;
+  if (genesis.state !== "Present" || (await anythingLeft(options, gathered, genesis.genesis)))
+    return;
   const { namespace } = network;
   for (const { member } of gathered.facts.members.filter(isValidator)) {
     const name = workloadName(network.name, member.name);
     const uid = gathered.live.statefulSets.get(name)?.metadata.uid;
     if (uid === undefined) continue;
     const ref = { kind: KINDS.StatefulSet, namespace, name };
-    parts.losses.mean(uid);
-    await ignoreMissing(parts.http.delete(ref, { uid, propagation: "Background" }));
+    options.losses.mean(uid);
+    await ignoreMissing(options.http.delete(ref, { uid, propagation: "Background" }));
   }
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(network.name) };
-  await ignoreMissing(parts.http.delete(ref, { uid: genesis.genesis.uid }));
+  await ignoreMissing(options.http.delete(ref, { uid: genesis.genesis.uid }));
   // Else an old claim that somebody restores would bring it back.
-  parts.genesisReader.forget(network);
-  parts.events.record({
+  options.genesisReader.forget(network);
+  options.events.record({
     regarding: object,
     type: "Warning",
     reason: "GenesisReplaced",
@@ -181,7 +183,7 @@ async function removeGenesis(
  * @throws TerminalError where a claim that the plan does not see holds data of the chain.
  */
 async function anythingLeft(
-  { http }: ReconcileParts,
+  { http }: ReconcileOptions,
   { facts }: Gathered,
   { hash }: GenesisFacts,
 ): Promise<boolean> {

@@ -12,23 +12,23 @@ import type { JsonObject, KubeObject } from "../../kube/types.ts";
 import { tellRepair } from "../apply.ts";
 import { type Drift, driftAt } from "../drift/drift.ts";
 import { contextOf, type Gathered } from "../gather/gather.ts";
-import type { NetworkObject, ReconcileParts } from "../parts.ts";
+import type { NetworkObject, ReconcileOptions } from "../options.ts";
 
 export async function restoreGenesis(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   object: NetworkObject,
 ): Promise<void> {
-  const known = parts.genesisReader.lastOf(gathered.facts.network);
+  const known = options.genesisReader.lastOf(gathered.facts.network);
   if (known === undefined) return;
   try {
-    const configMap = genesisConfigMap(contextOf(parts, gathered), known);
-    await parts.http.create(KINDS.ConfigMap, configMap);
+    const configMap = genesisConfigMap(contextOf(options, gathered), known);
+    await options.http.create(KINDS.ConfigMap, configMap);
   } catch (error) {
     if (isAlreadyExists(error)) return; // the user was first
     throw error;
   }
-  parts.events.record({
+  options.events.record({
     regarding: object,
     type: "Warning",
     reason: "GenesisRestored",
@@ -39,15 +39,15 @@ export async function restoreGenesis(
 
 /** Labels and roster as they should be now. */
 export async function keepGenesisMetadata(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   object: NetworkObject,
 ): Promise<void> {
   const { genesis, network } = gathered.facts;
   if (genesis.state !== "Present" || genesis.deleting === true) return;
   const live = gathered.genesisObject;
-  const roster = parts.genesisReader.lastOf(network)?.rosterText;
-  if (live === undefined || !parts.pace.isDue(genesis.genesis.uid)) return;
+  const roster = options.genesisReader.lastOf(network)?.rosterText;
+  if (live === undefined || !options.pace.isDue(genesis.genesis.uid)) return;
   const drift = driftOfGenesis(gathered, live, roster);
   if (drift.length === 0) return;
   const { namespace, name } = network;
@@ -60,9 +60,9 @@ export async function keepGenesisMetadata(
     },
   };
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(name) };
-  await parts.http.mergePatch(ref, { metadata, immutable: true });
-  parts.pace.note(genesis.genesis.uid);
-  tellRepair(parts, object, { live, drift });
+  await options.http.mergePatch(ref, { metadata, immutable: true });
+  options.pace.note(genesis.genesis.uid);
+  tellRepair(options, object, { live, drift });
 }
 
 function driftOfGenesis(

@@ -10,7 +10,7 @@ import { mayHaveForeignClaims } from "../../plan/custody.ts";
 import { isApplied } from "../drift/drift.ts";
 import { eachLimited } from "../each-limited.ts";
 import type { Gathered } from "../gather/gather.ts";
-import type { ReconcileParts } from "../parts.ts";
+import type { ReconcileOptions } from "../options.ts";
 
 const PARALLEL_WRITES = 8;
 
@@ -22,7 +22,7 @@ interface Subject {
 }
 
 export async function keepOwners(
-  { http, attempts, journal }: ReconcileParts,
+  { http, attempts, journal }: ReconcileOptions,
   gathered: Gathered,
 ): Promise<void> {
   const { network } = gathered.facts;

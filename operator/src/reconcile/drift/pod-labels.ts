@@ -15,7 +15,7 @@ import type { MemberFacts } from "../../plan/facts.ts";
 import { tellRepair } from "../apply.ts";
 import type { Gathered } from "../gather/gather.ts";
 import { listIn, objectIn, textIn } from "../gather/read.ts";
-import type { NetworkObject, ReconcileParts } from "../parts.ts";
+import type { NetworkObject, ReconcileOptions } from "../options.ts";
 import { readIfThere } from "../read-if-there.ts";
 import { isPodless } from "../validation/spec-trial.ts";
 import { driftAt } from "./drift.ts";
@@ -23,7 +23,7 @@ import { driftAt } from "./drift.ts";
 const STOPPED_MS = 600_000;
 
 export async function keepPodLabels(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   object: NetworkObject,
 ): Promise<void> {
@@ -31,7 +31,7 @@ export async function keepPodLabels(
   for (const subject of gathered.facts.members) {
     const { member } = subject;
     const name = podName(network, member.name);
-    const live = gathered.live.pods.get(name) ?? (await unlistedPod(parts, gathered, subject));
+    const live = gathered.live.pods.get(name) ?? (await unlistedPod(options, gathered, subject));
     if (live === undefined || live.metadata.deletionTimestamp !== undefined) continue;
     const labels = {
       [MANAGED_BY_LABEL]: MANAGED_BY,
@@ -42,13 +42,13 @@ export async function keepPodLabels(
       .filter(([label, value]) => live.metadata.labels?.[label] !== value)
       .map(([label]) => driftAt(live, ["metadata", "labels", label]));
     const { uid = "", resourceVersion } = live.metadata;
-    if (drift.length === 0 || !parts.pace.isDue(uid)) continue;
+    if (drift.length === 0 || !options.pace.isDue(uid)) continue;
     const ref = { kind: KINDS.Pod, namespace, name };
-    await parts.http.mergePatch(ref, { metadata: { resourceVersion, labels } });
-    parts.pace.note(uid);
+    await options.http.mergePatch(ref, { metadata: { resourceVersion, labels } });
+    options.pace.note(uid);
     const reason = "somebody changed them";
-    parts.journal.did("put labels back", { network: gathered.key, member: member.name, reason });
-    tellRepair(parts, object, { live, drift });
+    options.journal.did("put labels back", { network: gathered.key, member: member.name, reason });
+    tellRepair(options, object, { live, drift });
   }
 }
 
@@ -58,7 +58,7 @@ export async function keepPodLabels(
  * A pod of that name that does not mount the member's claim is not ours.
  */
 async function unlistedPod(
-  { http, pace }: ReconcileParts,
+  { http, pace }: ReconcileOptions,
   { facts, live }: Gathered,
   subject: MemberFacts,
 ): Promise<KubeObject | undefined> {

@@ -5,11 +5,11 @@
 import { NETWORK_LABEL } from "../../desired/labels.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { Gathered } from "../gather/gather.ts";
-import type { ReconcileParts } from "../parts.ts";
+import type { ReconcileOptions } from "../options.ts";
 import { CHILD_KINDS } from "../stores.ts";
 
 export async function checkCaches(
-  { http, reflectors, attempts }: ReconcileParts,
+  { http, reflectors, attempts }: ReconcileOptions,
   { key, facts: { network } }: Gathered,
 ): Promise<void> {
   const scope = { namespace: network.namespace, labelSelector: `${NETWORK_LABEL}=${network.name}` };

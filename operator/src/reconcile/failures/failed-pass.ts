@@ -6,12 +6,12 @@ import { reasonOf } from "@timecoin/node/types/errors";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { isConflict, KubeError } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
-import type { ReconcileParts } from "../parts.ts";
+import type { ReconcileOptions } from "../options.ts";
 import { isRefusal, wordsOf } from "./attempts.ts";
 
 /** Undefined while the failure may still pass. */
 export async function wordsOfFailedPass(
-  { http, streaks }: ReconcileParts,
+  { http, streaks }: ReconcileOptions,
   network: TimeCoinNetwork,
   error: unknown,
 ): Promise<string | undefined> {

@@ -58,7 +58,7 @@ import {
 
 const PARALLEL_READS = 8;
 
-export interface GatherParts {
+export interface GatherOptions {
   readonly http: KubeHttp;
   readonly reflectors: Reflectors;
   readonly custody: KeyCustody;
@@ -91,33 +91,33 @@ export interface Gathered {
 
 /** With "Stores" no request is sent: what they do not have is not there, and no key is known. */
 export async function gather(
-  parts: GatherParts,
+  options: GatherOptions,
   network: TimeCoinNetwork,
   from: "Stores" | "Everything",
 ): Promise<Gathered> {
-  const stored = liveObjects(parts.reflectors, network);
+  const stored = liveObjects(options.reflectors, network);
   const genesisObject =
     from === "Stores"
       ? stored.configMaps.get(genesisName(network.name))
-      : await genesisObjectOf(parts.http, network, stored.configMaps);
-  const genesis = await readGenesis(parts, network, { object: genesisObject, live: stored });
+      : await genesisObjectOf(options.http, network, stored.configMaps);
+  const genesis = await readGenesis(options, network, { object: genesisObject, live: stored });
   const members = membersNow(network, genesis, stored);
-  const claims = await claimsOf(parts.http, network, { members, known: stored.claims });
+  const claims = await claimsOf(options.http, network, { members, known: stored.claims });
   const live = { ...stored, claims };
   const identities =
     from === "Stores"
       ? new Map<string, IdentityFacts>()
-      : await identitiesOf(parts, network, members);
-  const leftovers = leftoversOf(parts.reflectors, network);
-  const experiments = experimentsOn(parts.reflectors, `${network.namespace}/${network.name}`);
+      : await identitiesOf(options, network, members);
+  const leftovers = leftoversOf(options.reflectors, network);
+  const experiments = experimentsOn(options.reflectors, `${network.namespace}/${network.name}`);
   return {
     genesisObject,
-    ...factsFrom(parts, { network, genesis, live, identities, leftovers, experiments }),
+    ...factsFrom(options, { network, genesis, live, identities, leftovers, experiments }),
   };
 }
 
 async function readGenesis(
-  { genesisReader, custody }: GatherParts,
+  { genesisReader, custody }: GatherOptions,
   network: TimeCoinNetwork,
   { object, live }: { readonly object: KubeObject | undefined; readonly live: LiveObjects },
 ): Promise<GenesisState> {
@@ -134,7 +134,7 @@ async function readGenesis(
   return { state: "Invalid", uid: state.genesis.uid, reason };
 }
 
-interface FactSources extends Pick<GatherParts, "clock" | "operator"> {
+interface FactSources extends Pick<GatherOptions, "clock" | "operator"> {
   readonly collector: Pick<NodeCollector, "answerOf" | "listOf" | "signedRecently">;
 }
 
@@ -143,31 +143,31 @@ type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
   Pick<ReadContext, "live" | "identities">;
 
 /** What follows from the objects that were read. The plugin calls it, too. */
-export function factsFrom(parts: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
+export function factsFrom(options: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
   const { network, genesis, live, identities, leftovers, experiments = [] } = found;
   const key = `${network.namespace}/${network.name}`;
   const members = membersNow(network, genesis, live);
   const workloads = wantedWorkloads(
-    { network, operator: parts.operator },
+    { network, operator: options.operator },
     { members, identities, genesis, live },
   );
   for (const [name, wanted] of workloads)
     if (heldDown(network).includes(name)) workloads.set(name, withoutPod(wanted));
-  const list = parts.collector.listOf(key);
+  const list = options.collector.listOf(key);
   const standings = standingsOf(genesis, list);
-  const read = { parts, network, key, live, identities, workloads, standings };
+  const read = { options, network, key, live, identities, workloads, standings };
   const facts: Facts = {
-    nowMs: parts.clock.epochMs(),
+    nowMs: options.clock.epochMs(),
     network,
     genesis,
-    chain: chainFactsOf(genesis, list, parts.collector.signedRecently(key)),
+    chain: chainFactsOf(genesis, list, options.collector.signedRecently(key)),
     refusal: undefined,
     members: members.map((member) => memberFacts(read, member)),
     checks: checkFactsOf(live.pods.values()),
     leftovers,
     experiments,
   };
-  return { key, readAtMs: parts.clock.monotonicMs(), facts, live, workloads };
+  return { key, readAtMs: options.clock.monotonicMs(), facts, live, workloads };
 }
 
 function leftoversOf(reflectors: Reflectors, network: TimeCoinNetwork): readonly string[] {
@@ -179,7 +179,7 @@ function leftoversOf(reflectors: Reflectors, network: TimeCoinNetwork): readonly
 }
 
 async function identitiesOf(
-  { custody }: GatherParts,
+  { custody }: GatherOptions,
   network: TimeCoinNetwork,
   members: readonly Member[],
 ): Promise<ReadonlyMap<string, IdentityFacts>> {
@@ -193,7 +193,7 @@ async function identitiesOf(
 
 /** What the builders of desired/ build from. */
 export const contextOf = (
-  { operator }: Pick<GatherParts, "operator">,
+  { operator }: Pick<GatherOptions, "operator">,
   { facts }: Gathered,
 ): BuildContext => ({ network: facts.network, operator });
 
@@ -263,7 +263,7 @@ export function targetsOf({ facts: { network, members }, live }: Gathered): Coll
 }
 
 interface ReadContext {
-  readonly parts: FactSources;
+  readonly options: FactSources;
   readonly network: TimeCoinNetwork;
   readonly key: string;
   readonly live: LiveObjects;
@@ -298,8 +298,8 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
           },
     pod: pod === undefined ? undefined : podFacts(pod, statefulSet, wanted, mountsMadeAt),
     ...answerFactsOf(
-      read.parts.collector.answerOf(read.key, member.name, pod?.metadata.uid ?? ""),
-      read.parts.clock.monotonicMs(),
+      read.options.collector.answerOf(read.key, member.name, pod?.metadata.uid ?? ""),
+      read.options.clock.monotonicMs(),
     ),
     node:
       node === undefined

@@ -21,56 +21,56 @@ import { isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { wouldLoseClaim } from "../evict.ts";
 import { contextOf, type Gathered } from "../gather/gather.ts";
-import type { ReconcileParts } from "../parts.ts";
+import type { ReconcileOptions } from "../options.ts";
 import { readIfThere } from "../read-if-there.ts";
 
 /** Makes the key of the next number and notes it. Returns the name of the new member. */
 export async function addValidator(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   genesis: GenesisFacts,
 ): Promise<string> {
   const { network } = gathered.facts;
   const member = memberOf(VALIDATOR_GROUP, genesis.roster.nextNumber, "Validator");
-  await parts.custody.create(contextOf(parts, gathered), member);
-  const known = await parts.custody.identityOf(network, member);
+  await options.custody.create(contextOf(options, gathered), member);
+  const known = await options.custody.identityOf(network, member);
   if (known.state !== "Present" || known.identity.publicKey === undefined) {
     const reason = known.state === "Damaged" ? known.reason : "cannot be read";
     throw new TerminalError(`Secret ${keysName(network.name, member.name)} ${reason}; delete it`);
   }
   const { publicKey, nodeID } = known.identity;
   const entry = { name: member.name, publicKey, nodeID };
-  await writeRoster(parts, gathered, withJoined(genesis.roster, entry));
+  await writeRoster(options, gathered, withJoined(genesis.roster, entry));
   return member.name;
 }
 
 /** Removes the workload, then the claim by policy, then the name; one pass may see only a part of that done. */
 export async function removeValidator(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   { genesis, name }: { readonly genesis: GenesisFacts; readonly name: string },
 ): Promise<"Removed" | "Stopping"> {
   const { network } = gathered.facts;
   const { namespace } = network;
   const workload = { kind: KINDS.StatefulSet, namespace, name: workloadName(network.name, name) };
-  const statefulSet = await readIfThere(parts.http, workload);
+  const statefulSet = await readIfThere(options.http, workload);
   if (statefulSet !== undefined) {
-    if (await wouldLoseClaim(parts, gathered, name)) return "Stopping";
+    if (await wouldLoseClaim(options, gathered, name)) return "Stopping";
     const { uid = "" } = statefulSet.metadata;
-    await unlessGone(parts.http.delete(workload, { uid, propagation: "Background" }));
+    await unlessGone(options.http.delete(workload, { uid, propagation: "Background" }));
     return "Stopping";
   }
   const pod = { kind: KINDS.Pod, namespace, name: podName(network.name, name) };
-  if ((await readIfThere(parts.http, pod)) !== undefined) return "Stopping";
+  if ((await readIfThere(options.http, pod)) !== undefined) return "Stopping";
   if (network.spec.template.storage.deletionPolicy === "Delete") {
-    await deleteClaim(parts, { namespace, name: claimName(network.name, name) });
+    await deleteClaim(options, { namespace, name: claimName(network.name, name) });
   }
-  await writeRoster(parts, gathered, withoutMember(genesis.roster, name));
+  await writeRoster(options, gathered, withoutMember(genesis.roster, name));
   return "Removed";
 }
 
 async function deleteClaim(
-  { http }: ReconcileParts,
+  { http }: ReconcileOptions,
   place: { readonly namespace: string; readonly name: string },
 ): Promise<void> {
   const ref = { kind: KINDS.PersistentVolumeClaim, ...place };
@@ -84,7 +84,7 @@ async function deleteClaim(
 
 /** Guarded by the version that was read: of two operators one writes. */
 async function writeRoster(
-  { http }: ReconcileParts,
+  { http }: ReconcileOptions,
   { facts: { network }, genesisObject }: Gathered,
   roster: Roster,
 ): Promise<void> {

@@ -10,7 +10,7 @@ import { wipe } from "../custody/key-custody.ts";
 import { refuseOldRuling } from "../evict.ts";
 import { contextOf, type Gathered } from "../gather/gather.ts";
 import { answerOrNothing } from "../gather/validator-list.ts";
-import type { NetworkObject, ReconcileParts } from "../parts.ts";
+import type { NetworkObject, ReconcileOptions } from "../options.ts";
 import { readIfThere } from "../read-if-there.ts";
 import { isWithoutVote, sendRequest } from "./member-requests.ts";
 import { addValidator, removeValidator } from "./roster-steps.ts";
@@ -22,28 +22,28 @@ interface Work {
 }
 
 export async function takeScaleStep(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   { decision: { scale }, object }: Work,
 ): Promise<void> {
   const { genesis } = gathered.facts;
   if (scale === undefined || genesis.state !== "Present") return;
-  if (!(await isStillWanted(parts, gathered))) return;
+  if (!(await isStillWanted(options, gathered))) return;
   const tell = (reason: string, note: string) =>
-    parts.events.record({ regarding: object, type: "Normal", reason, action: "Scale", note });
+    options.events.record({ regarding: object, type: "Normal", reason, action: "Scale", note });
   if (scale.kind === "Add") {
-    const name = await addValidator(parts, gathered, genesis.genesis);
+    const name = await addValidator(options, gathered, genesis.genesis);
     tell("ValidatorAdded", `${name} has its key: it starts, and joins once it has caught up`);
     return;
   }
   const { kind, member: name } = scale;
   if (kind === "Remove") {
-    if (!(await mayRemove(parts, gathered, { genesis: genesis.genesis, name }))) return;
-    const done = await removeValidator(parts, gathered, { genesis: genesis.genesis, name });
+    if (!(await mayRemove(options, gathered, { genesis: genesis.genesis, name }))) return;
+    const done = await removeValidator(options, gathered, { genesis: genesis.genesis, name });
     if (done === "Removed") tell("ValidatorRemoved", `${name} has left, and is removed`);
     return;
   }
-  const txid = await request(parts, gathered, { kind, name, genesis: genesis.genesis });
+  const txid = await request(options, gathered, { kind, name, genesis: genesis.genesis });
   if (txid !== undefined) tell(REASON[kind], `${name} ${WORDS[kind]}: transaction ${txid}`);
 }
 
@@ -60,7 +60,7 @@ const WORDS = {
 } as const satisfies Record<RequestKind, string>;
 
 /** The caches may be behind the last pass: it may have given a permit to stop a member. */
-async function isStillWanted({ http }: ReconcileParts, { facts }: Gathered): Promise<boolean> {
+async function isStillWanted({ http }: ReconcileOptions, { facts }: Gathered): Promise<boolean> {
   const { namespace, name, generation } = facts.network;
   const live = await readIfThere(http, { kind: KINDS.TimeCoinNetwork, namespace, name });
   const permits = live?.status?.["disruptions"];
@@ -71,35 +71,35 @@ async function isStillWanted({ http }: ReconcileParts, { facts }: Gathered): Pro
 }
 
 async function mayRemove(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   { genesis, name }: { readonly genesis: GenesisFacts; readonly name: string },
 ): Promise<boolean> {
-  const client = parts.collector.clientOf(gathered.key);
+  const client = options.collector.clientOf(gathered.key);
   const entry = genesis.roster.validators.find((each) => each.name === name);
   if (client === undefined || entry === undefined) return false;
-  const treasury = await findTreasury(parts, contextOf(parts, gathered));
+  const treasury = await findTreasury(options, contextOf(options, gathered));
   const { publicKey } = entry;
   const question = isWithoutVote(client, { publicKey, genesis, treasury });
   return (await answerOrNothing(question)) ?? false;
 }
 
 async function request(
-  parts: ReconcileParts,
+  options: ReconcileOptions,
   gathered: Gathered,
   what: { readonly kind: RequestKind; readonly name: string; readonly genesis: GenesisFacts },
 ): Promise<string | undefined> {
   const { kind, name, genesis } = what;
   const { network, members } = gathered.facts;
-  const client = parts.collector.clientOf(gathered.key);
+  const client = options.collector.clientOf(gathered.key);
   const subject = members.find(({ member }) => member.name === name);
   const entry = genesis.roster.validators.find((each) => each.name === name);
   if (client === undefined || subject === undefined || entry === undefined) return undefined;
-  const seeds = await parts.custody.seedsOf(network, subject.member);
+  const seeds = await options.custody.seedsOf(network, subject.member);
   if (seeds?.validatorSeed === undefined) return undefined;
-  const treasury = await openTreasury(parts, contextOf(parts, gathered));
+  const treasury = await openTreasury(options, contextOf(options, gathered));
   try {
-    if (kind !== "Register") refuseOldRuling(parts, gathered, name);
+    if (kind !== "Register") refuseOldRuling(options, gathered, name);
     const { validatorSeed, nodeSeed } = seeds;
     const { publicKey } = entry;
     return await sendRequest(client, {

@@ -13,7 +13,7 @@ import { isAlreadyExists } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { fileIn } from "../custody/key-custody.ts";
 import { isLeftover } from "../gather/read.ts";
-import type { ReconcileParts } from "../parts.ts";
+import type { ReconcileOptions } from "../options.ts";
 import { readIfThere } from "../read-if-there.ts";
 import { ScaleRefusal } from "./scale-refusal.ts";
 
@@ -23,7 +23,7 @@ export interface Treasury {
   readonly address: string;
 }
 
-type TreasuryParts = Pick<ReconcileParts, "http" | "randomBytes" | "journal">;
+type TreasuryOptions = Pick<ReconcileOptions, "http" | "randomBytes" | "journal">;
 
 const networkOf = ({ spec }: BuildContext["network"]): AddressNetwork =>
   addressNetworkOf(spec.chain.profile);
@@ -32,8 +32,11 @@ const networkOf = ({ spec }: BuildContext["network"]): AddressNetwork =>
  * The key of the treasury.
  * @throws ScaleRefusal where its Secret is missing, or holds no key.
  */
-export async function openTreasury(parts: TreasuryParts, context: BuildContext): Promise<Treasury> {
-  const found = await readTreasury(parts, context);
+export async function openTreasury(
+  options: TreasuryOptions,
+  context: BuildContext,
+): Promise<Treasury> {
+  const found = await readTreasury(options, context);
   if (found.ok) return found;
   const name = secretNameOf(context);
   const words = `Secret ${name} ${found.reason}. It must hold the key of the treasury: kubectl create secret generic ${name} --from-file=${TREASURY_KEY_FILE}`;
@@ -42,10 +45,10 @@ export async function openTreasury(parts: TreasuryParts, context: BuildContext):
 
 /** Its address; undefined where there is no key. */
 export async function findTreasury(
-  parts: Pick<TreasuryParts, "http">,
+  options: Pick<TreasuryOptions, "http">,
   context: BuildContext,
 ): Promise<string | undefined> {
-  const found = await readTreasury(parts, context);
+  const found = await readTreasury(options, context);
   if (!found.ok) return undefined;
   found.key.seed.fill(0);
   return found.address;
@@ -57,7 +60,7 @@ const secretNameOf = ({ network }: BuildContext): string =>
 type Found = (Treasury & { readonly ok: true }) | { readonly ok: false; readonly reason: string };
 
 async function readTreasury(
-  { http }: Pick<TreasuryParts, "http">,
+  { http }: Pick<TreasuryOptions, "http">,
   context: BuildContext,
 ): Promise<Found> {
   const { network } = context;
@@ -73,20 +76,20 @@ async function readTreasury(
 }
 
 /** Only for a new genesis: later a new key would hide that the money of the old one is lost. */
-export async function makeTreasury(parts: TreasuryParts, context: BuildContext): Promise<void> {
+export async function makeTreasury(options: TreasuryOptions, context: BuildContext): Promise<void> {
   const { network } = context;
   if (network.spec.validators.membership.treasurySecretRef !== undefined) return;
-  if ((await findTreasury(parts, context)) !== undefined) return;
-  const seed = parts.randomBytes(32);
+  if ((await findTreasury(options, context)) !== undefined) return;
+  const seed = options.randomBytes(32);
   try {
-    await parts.http.create(KINDS.Secret, treasurySecret(context, formatSeed(seed)));
+    await options.http.create(KINDS.Secret, treasurySecret(context, formatSeed(seed)));
   } catch (error) {
     if (isAlreadyExists(error)) return; // another leader was first
     throw error;
   } finally {
     seed.fill(0);
   }
-  parts.journal.did("made the key of the treasury", {
+  options.journal.did("made the key of the treasury", {
     network: `${network.namespace}/${network.name}`,
     object: `Secret ${treasuryName(network.name)}`,
     reason: "the spec names none",

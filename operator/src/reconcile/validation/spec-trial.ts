@@ -19,7 +19,7 @@ import { isUnbegun, isUnmade } from "../../plan/spec-checks.ts";
 import { refuseStranger } from "../apply.ts";
 import { driftOf, FIELD_MANAGER, hasEditor } from "../drift/drift.ts";
 import { type Attempts, isRefusal, wordsOf } from "../failures/attempts.ts";
-import { contextOf, type Gathered, type GatherParts } from "../gather/gather.ts";
+import { contextOf, type Gathered, type GatherOptions } from "../gather/gather.ts";
 import { QuotaTrial } from "../gather/quota-trial.ts";
 import type { WatchedKind } from "../stores.ts";
 
@@ -47,10 +47,10 @@ export class SpecTrial {
 
   /** The server's words against the spec; undefined where it would take it, or nothing is to change. */
   async refusalOf(
-    parts: Pick<GatherParts, "operator">,
+    options: Pick<GatherOptions, "operator">,
     gathered: Gathered,
   ): Promise<string | undefined> {
-    const manifests = manifestsToTry(parts, gathered);
+    const manifests = manifestsToTry(options, gathered);
     const { facts } = gathered;
     const { uid, generation } = facts.network;
     // The first members do not show all that a quota is asked for.
@@ -130,9 +130,9 @@ export class SpecTrial {
 
   async #ask(manifest: Manifest): Promise<void> {
     const kind = KINDS[manifest.kind as WatchedKind];
-    const options = { fieldManager: FIELD_MANAGER, force: true, attempts: 1 };
+    const asOwner = { fieldManager: FIELD_MANAGER, force: true, attempts: 1 };
     try {
-      await this.#options.http.tryApply(kind, manifest, options);
+      await this.#options.http.tryApply(kind, manifest, asOwner);
     } catch (error) {
       // Neither says anything about the object: the second comes of a webhook that knows no dry run.
       if (isConflict(error)) return;
@@ -159,13 +159,13 @@ const placeOf = (question: Question): string =>
  * that a workload should have and has not: the server's words say why.
  */
 function manifestsToTry(
-  parts: Pick<GatherParts, "operator">,
+  options: Pick<GatherOptions, "operator">,
   gathered: Gathered,
 ): readonly Manifest[] {
   const { facts, workloads } = gathered;
   if (isUnbegun(facts)) {
     const members = facts.members.map(({ member }) => member);
-    return specimensOf(contextOf(parts, gathered), members);
+    return specimensOf(contextOf(options, gathered), members);
   }
   // No pod is made, so no rule about pods may keep the members from stopping.
   if (facts.network.spec.suspend) return [];

@@ -12,7 +12,7 @@ import type { PeerAddress } from "./peer-address.ts";
 
 export type BookLimits = Pick<PeerLimits, "maxKnown" | "maxTried">;
 
-export interface AddressBookParts {
+export interface AddressBookOptions {
   readonly selfId: string;
   readonly limits: BookLimits;
   /** A validator of the chain, or a configured peer. */
@@ -41,14 +41,14 @@ const MAX_TRIED_OF_GROUP = 16;
 const MAX_OTHERS = 3;
 
 export class AddressBook {
-  readonly #parts: AddressBookParts;
+  readonly #options: AddressBookOptions;
   readonly #entries = new Map<string, AddressEntry>();
   readonly #told: Buckets;
   readonly #tried: Buckets;
 
-  constructor(parts: AddressBookParts) {
-    this.#parts = parts;
-    const { maxKnown, maxTried } = parts.limits;
+  constructor(options: AddressBookOptions) {
+    this.#options = options;
+    const { maxKnown, maxTried } = options.limits;
     this.#told = new Buckets(maxKnown, [
       { of: ({ source }) => source, max: MAX_OF_SOURCE },
       { of: ({ source, group }) => `${source} ${group}`, max: MAX_OF_SOURCE_AND_GROUP },
@@ -65,13 +65,13 @@ export class AddressBook {
   }
 
   configure(address: PeerAddress): void {
-    if (address.id === this.#parts.selfId) return;
+    if (address.id === this.#options.selfId) return;
     this.#entries.set(address.id, this.#entryOf(address, "", true));
   }
 
   /** What somebody of `source` says of another node. False where it changes nothing. */
   learn(address: PeerAddress, source: string): boolean {
-    if (address.id === this.#parts.selfId) return false;
+    if (address.id === this.#options.selfId) return false;
     const known = this.#entries.get(address.id);
     if (known === undefined) return this.#add(address, source);
     return this.#addOther(known, address, source);
@@ -110,7 +110,7 @@ export class AddressBook {
       this.#move(entry, next.address);
       entry.others = [...rest, last];
     }
-    const isProtected = this.#parts.isProtected(entry.address.id);
+    const isProtected = this.#options.isProtected(entry.address.id);
     const most = isProtected ? FAILURES_TO_FORGET_PROTECTED : FAILURES_TO_FORGET;
     if (entry.failures < most) return;
     if (!entry.isTried || nowMs - entry.lastLinkedMs > TRIED_KEPT_MS) this.forget(entry);
@@ -123,7 +123,7 @@ export class AddressBook {
 
   /** An entry of an earlier process. */
   restore(address: PeerAddress, saved: SavedAddress): void {
-    if (address.id === this.#parts.selfId || this.#entries.has(address.id)) return;
+    if (address.id === this.#options.selfId || this.#entries.has(address.id)) return;
     const entry = { ...this.#entryOf(address, saved.source, false), ...saved };
     const bucket = saved.isTried ? this.#tried : this.#told;
     if (this.#enterBucket(entry, bucket)) this.#entries.set(address.id, entry);
@@ -162,13 +162,13 @@ export class AddressBook {
     return newEntry(address, {
       source,
       isConfigured,
-      group: this.#parts.groupOfHost(address.host),
+      group: this.#options.groupOfHost(address.host),
     });
   }
 
   /** False where there is no room; another entry may have to go. */
   #enterBucket(entry: AddressEntry, buckets: Buckets): boolean {
-    if (this.#parts.isProtected(entry.address.id)) return true;
+    if (this.#options.isProtected(entry.address.id)) return true;
     const crowd = buckets.ownCrowd(entry);
     if (crowd !== undefined || buckets.isFull) {
       // Within its own share an entry that works stays; a larger share gives up any.

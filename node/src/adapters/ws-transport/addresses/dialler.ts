@@ -17,7 +17,7 @@ import type { AddressBook } from "./address-book.ts";
 import type { AddressEntry } from "./address-entry.ts";
 import type { PeerAddress } from "./peer-address.ts";
 
-export interface DiallerParts {
+export interface DiallerOptions {
   readonly book: AddressBook;
   readonly clock: Clock;
   readonly random: Random;
@@ -59,7 +59,7 @@ const HURRY_EVERY_MS = 1_000;
 const APART_MS_PER_MISSING_PEER = 200;
 
 export class Dialler {
-  readonly #parts: DiallerParts;
+  readonly #options: DiallerOptions;
   readonly #strangerDials: TokenBucket;
   #timer: Timer | undefined;
   #dialing = 0;
@@ -69,10 +69,10 @@ export class Dialler {
   /** A peer whose link keeps breaking must not make this node dial all the others each time. */
   #hurryFromMs = -Infinity;
 
-  constructor(parts: DiallerParts) {
-    this.#parts = parts;
-    const { strangerDialsPerSec, strangerDialsAtOnce } = parts.limits;
-    const nowMs = parts.clock.monotonicMs();
+  constructor(options: DiallerOptions) {
+    this.#options = options;
+    const { strangerDialsPerSec, strangerDialsAtOnce } = options.limits;
+    const nowMs = options.clock.monotonicMs();
     this.#strangerDials = new TokenBucket(strangerDialsPerSec, strangerDialsAtOnce, nowMs);
   }
 
@@ -88,7 +88,7 @@ export class Dialler {
 
   /** A link to the peer stands, whoever dialled it. */
   linked(peerId: string): void {
-    const { book, clock } = this.#parts;
+    const { book, clock } = this.#options;
     const entry = book.get(peerId);
     if (entry === undefined) return;
     const isBack = this.#isLost(entry);
@@ -100,7 +100,7 @@ export class Dialler {
 
   /** The link to the peer is gone. */
   unlinked(peerId: string): void {
-    const { book, clock, limits } = this.#parts;
+    const { book, clock, limits } = this.#options;
     const entry = book.get(peerId);
     if (entry?.linkedSinceMs !== undefined) {
       const livedMs = clock.monotonicMs() - entry.linkedSinceMs;
@@ -110,13 +110,13 @@ export class Dialler {
       this.#postpone(entry);
       entry.failures++;
     }
-    if (this.#parts.isApart()) this.#hurry();
+    if (this.#options.isApart()) this.#hurry();
     this.wake();
   }
 
   /** The attempt ended: `group` of the address that the id was proved at, or undefined where it failed. */
   dialled(peerId: string, group: string | undefined): void {
-    const { book, clock } = this.#parts;
+    const { book, clock } = this.#options;
     this.#dialing--;
     const entry = book.get(peerId);
     if (entry !== undefined) {
@@ -133,7 +133,7 @@ export class Dialler {
 
   /** What parted this node from one peer may have parted it from others, and be over for all of them. */
   #hurry(): void {
-    const { book, clock, limits } = this.#parts;
+    const { book, clock, limits } = this.#options;
     const nowMs = clock.monotonicMs();
     if (nowMs < this.#hurryFromMs) return;
     this.#hurryFromMs = nowMs + HURRY_EVERY_MS;
@@ -151,7 +151,7 @@ export class Dialler {
   }
 
   #isSure(entry: AddressEntry): boolean {
-    return entry.isConfigured || this.#parts.isProtected(entry.address.id);
+    return entry.isConfigured || this.#options.isProtected(entry.address.id);
   }
 
   /** Dials what is due and sets the timer for what comes next. */
@@ -159,8 +159,8 @@ export class Dialler {
     this.#timer?.cancel();
     this.#timer = undefined;
     if (!this.#isRunning) return;
-    const { clock } = this.#parts;
-    this.#outbound = this.#parts.outboundLinks();
+    const { clock } = this.#options;
+    this.#outbound = this.#options.outboundLinks();
     const nowMs = clock.monotonicMs();
     const { sure, strangers, nextMs } = this.#due(nowMs);
     for (const entry of sure.toSorted(longestDueFirst)) {
@@ -175,7 +175,7 @@ export class Dialler {
 
   /** What is to be dialled now, and when the next one will be due. */
   #due(nowMs: number) {
-    const { book, isGroupFull } = this.#parts;
+    const { book, isGroupFull } = this.#options;
     const sure: AddressEntry[] = [];
     const strangers: AddressEntry[] = [];
     let nextMs = Infinity;
@@ -197,7 +197,7 @@ export class Dialler {
   /** Dials some of them; when the next one may be dialled, Infinity where something else must happen first. */
   #dialStrangers(strangers: readonly AddressEntry[], nowMs: number): number {
     const left = new Set(strangers);
-    while (left.size > 0 && this.#hasRoom(this.#parts.limits.targetPeers)) {
+    while (left.size > 0 && this.#hasRoom(this.#options.limits.targetPeers)) {
       const waitMs = this.#strangerDials.take(0, nowMs);
       if (waitMs > 0) return nowMs + waitMs;
       const entry = this.#draw([...left]);
@@ -223,35 +223,35 @@ export class Dialler {
 
   /** A number below `count`, by chance. */
   #below(count: number): number {
-    const [high = 0, low = 0] = this.#parts.random.bytes(2);
+    const [high = 0, low = 0] = this.#options.random.bytes(2);
     return ((high << 8) | low) % count;
   }
 
   #dial(entry: AddressEntry): void {
     entry.isDialing = true;
     this.#dialing++;
-    this.#parts.dial(entry.address);
+    this.#options.dial(entry.address);
   }
 
   #dueAt(entry: AddressEntry): number {
-    return Math.max(entry.nextDialMs, this.#parts.bannedUntil(entry.address.id) ?? 0);
+    return Math.max(entry.nextDialMs, this.#options.bannedUntil(entry.address.id) ?? 0);
   }
 
   /** With so many outbound links this address is dialled no more. */
   #targetFor(entry: AddressEntry): number {
-    const { limits, isValidator } = this.#parts;
+    const { limits, isValidator } = this.#options;
     const isNeeded = isValidator ? this.#isSure(entry) : entry.isConfigured;
     return isNeeded ? limits.maxOutbound : limits.targetPeers;
   }
 
   #hasRoom(target: number): boolean {
-    const { limits } = this.#parts;
+    const { limits } = this.#options;
     if (this.#dialing >= limits.maxDialing) return false;
     return this.#outbound + this.#dialing < Math.min(target, limits.maxOutbound);
   }
 
   #apartBackoffMs(): number {
-    const { book, limits } = this.#parts;
+    const { book, limits } = this.#options;
     const missing = [...book.entries()].filter(
       (entry) => entry.linkedSinceMs === undefined && this.#isSure(entry),
     );
@@ -260,7 +260,7 @@ export class Dialler {
   }
 
   #postpone(entry: AddressEntry): void {
-    const { clock, limits, random, isApart } = this.#parts;
+    const { clock, limits, random, isApart } = this.#options;
     const sureMs = isApart() ? this.#apartBackoffMs() : limits.maxBackoffMs;
     const mostMs = this.#isSure(entry) ? sureMs : limits.maxStrangerBackoffMs;
     const ceilingMs = Math.min(mostMs, limits.minBackoffMs * 2 ** Math.min(entry.failures, 16));

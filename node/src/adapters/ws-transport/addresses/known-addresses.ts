@@ -15,8 +15,8 @@ import { ToldRate } from "./told-rate.ts";
 
 const FILE = "peers.json";
 
-export interface KnownAddressesParts {
-  readonly options: WsTransportOptions;
+export interface KnownAddressesOptions {
+  readonly transport: WsTransportOptions;
   readonly limits: PeerLimits;
   readonly configured: readonly PeerAddress[];
   readonly protectedPeers: ProtectedPeers;
@@ -27,23 +27,23 @@ export interface KnownAddressesParts {
 
 export class KnownAddresses {
   readonly book: AddressBook;
-  readonly #parts: KnownAddressesParts;
+  readonly #options: KnownAddressesOptions;
   readonly #rate: ToldRate;
   readonly #saved: SavedAddresses | undefined;
   /** Where to go on among the protected peers when the next peer is told. */
   #introduced = 0;
 
   /** Reads what an earlier process saved. */
-  constructor(parts: KnownAddressesParts) {
-    this.#parts = parts;
-    const { options, limits, protectedPeers, groupsOf } = parts;
+  constructor(options: KnownAddressesOptions) {
+    this.#options = options;
+    const { transport, limits, protectedPeers, groupsOf } = options;
     this.book = new AddressBook({
-      selfId: options.identity.nodeId,
+      selfId: transport.identity.nodeId,
       limits,
       isProtected: (peerId) => protectedPeers.has(peerId),
       groupOfHost: (host) => groupsOf(host).group || host,
     });
-    for (const address of parts.configured) this.book.configure(address);
+    for (const address of options.configured) this.book.configure(address);
     this.#rate = new ToldRate(limits.toldPerSec, limits.toldAtOnce);
     this.#saved = this.#openSaved();
     protectedPeers.remember(this.#saved?.restore() ?? []);
@@ -55,8 +55,8 @@ export class KnownAddresses {
     fromPeerId: string,
     group: string,
   ): "news" | "known" | "tooFast" {
-    const { options, protectedPeers } = this.#parts;
-    const nowMs = options.clock.monotonicMs();
+    const { transport, protectedPeers } = this.#options;
+    const nowMs = transport.clock.monotonicMs();
     if (!this.#rate.takes(fromPeerId, addresses.length, nowMs)) return "tooFast";
     const source = protectedPeers.has(fromPeerId) || group === "" ? fromPeerId : group;
     let isNews = false;
@@ -78,7 +78,7 @@ export class KnownAddresses {
   /** What is told to the next peer. */
   worthTelling(): readonly string[] {
     this.#introduced += MAX_PEER_ADDRESSES;
-    const { protectedPeers } = this.#parts;
+    const { protectedPeers } = this.#options;
     const isProtected = (peerId: string): boolean => protectedPeers.has(peerId);
     return worthTelling(this.book.entries(), isProtected, this.#introduced);
   }
@@ -95,8 +95,8 @@ export class KnownAddresses {
   }
 
   #openSaved(): SavedAddresses | undefined {
-    const { options, protectedPeers, isOutbound } = this.#parts;
-    const { dataDir, clock, log } = options;
+    const { transport, protectedPeers, isOutbound } = this.#options;
+    const { dataDir, clock, log } = transport;
     if (dataDir === undefined) return undefined;
     return new SavedAddresses({
       path: join(dataDir, FILE),

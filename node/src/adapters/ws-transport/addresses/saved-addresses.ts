@@ -36,7 +36,7 @@ const AddressesSchema = z.strictObject({
   places: z.array(z.tuple([z.string().max(40), z.string().max(64)])).max(MAX_PLACES),
 });
 
-export interface SavedAddressesParts {
+export interface SavedAddressesOptions {
   readonly path: string;
   readonly book: AddressBook;
   /** Where protected peers were: node id and address. */
@@ -48,12 +48,12 @@ export interface SavedAddressesParts {
 }
 
 export class SavedAddresses {
-  readonly #parts: SavedAddressesParts;
+  readonly #options: SavedAddressesOptions;
   readonly #file: SavedFile<typeof AddressesSchema>;
 
-  constructor(parts: SavedAddressesParts) {
-    this.#parts = parts;
-    const { path, clock, log } = parts;
+  constructor(options: SavedAddressesOptions) {
+    this.#options = options;
+    const { path, clock, log } = options;
     this.#file = new SavedFile({
       path,
       clock,
@@ -70,7 +70,7 @@ export class SavedAddresses {
     const saved = this.#file.read();
     for (const { address, ...about } of saved?.addresses ?? []) {
       const parsed = parsePeerAddress(address);
-      if (parsed.ok) this.#parts.book.restore(parsed.value, about);
+      if (parsed.ok) this.#options.book.restore(parsed.value, about);
     }
     return saved?.places ?? [];
   }
@@ -84,7 +84,7 @@ export class SavedAddresses {
   }
 
   #contents(): z.input<typeof AddressesSchema> {
-    const { book, places, isOutbound } = this.#parts;
+    const { book, places, isOutbound } = this.#options;
     const entries = [...book.entries()].filter(({ isConfigured }) => !isConfigured);
     const isLinked = ({ linkedSinceMs, isTried, address }: AddressEntry): boolean =>
       linkedSinceMs !== undefined && isTried && isOutbound(address.id);

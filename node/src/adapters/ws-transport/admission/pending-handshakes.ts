@@ -39,7 +39,7 @@ type Limits = Pick<
   | "handshakeTimeoutMs"
 >;
 
-export interface PendingParts {
+export interface PendingOptions {
   readonly limits: Limits;
   readonly clock: Clock;
   readonly groupsOf: IpGrouping;
@@ -56,16 +56,16 @@ export interface PendingParts {
 const BANNED: Share = { ofAddress: 1, ofGroup: Infinity };
 
 export class PendingHandshakes {
-  readonly #parts: PendingParts;
+  readonly #options: PendingOptions;
   readonly #rate: HandshakeRate;
   readonly #reservedRate: HandshakeRate;
   /** The oldest first. */
   readonly #entries = new Map<Socket, Entry>();
 
-  constructor(parts: PendingParts) {
-    this.#parts = parts;
-    this.#rate = new HandshakeRate(parts.limits.maxHandshakesPerSec);
-    this.#reservedRate = new HandshakeRate(parts.limits.reservedHandshakesPerSec);
+  constructor(options: PendingOptions) {
+    this.#options = options;
+    this.#rate = new HandshakeRate(options.limits.maxHandshakesPerSec);
+    this.#reservedRate = new HandshakeRate(options.limits.reservedHandshakesPerSec);
   }
 
   get size(): number {
@@ -74,14 +74,14 @@ export class PendingHandshakes {
 
   /** Takes a fresh connection, or says why not. */
   enter(raw: Socket): Result<PendingHandshake, LinkEnd> {
-    const { clock, limits, groupsOf, banOf, dropped } = this.#parts;
+    const { clock, limits, groupsOf, banOf, dropped } = this.#options;
     const ip = groupsOf(raw.remoteAddress);
     if (ip.address === "") return fail("PEER_CLOSED", "gone before it was taken");
     const ban = banOf(ip);
     if (ban?.by === "operator") return fail("PEER_BANNED", `${ban.target} is banned`);
     const isReserved = this.#hasReserved(ip);
     if (!isReserved) this.#makeRoom(ip, ban !== undefined);
-    const knownMs = isReserved || ip.isCluster ? this.#parts.knownTimeoutMs?.() : undefined;
+    const knownMs = isReserved || ip.isCluster ? this.#options.knownTimeoutMs?.() : undefined;
     const handshakeTimeoutMs = knownMs ?? limits.handshakeTimeoutMs;
     const deadline = clock.startTimer(handshakeTimeoutMs, () => {
       dropped(entry, "PEER_HANDSHAKE_TIMEOUT", `no hello within ${handshakeTimeoutMs} ms`);
@@ -95,7 +95,7 @@ export class PendingHandshakes {
 
   /** The first byte has come: whether the handshake may begin. */
   begin(pending: PendingHandshake): boolean {
-    const { clock, limits, banOf } = this.#parts;
+    const { clock, limits, banOf } = this.#options;
     const { ip, raw, isReserved } = pending;
     const entry = this.#entries.get(raw);
     if (entry === undefined) return false;
@@ -119,7 +119,7 @@ export class PendingHandshakes {
   }
 
   #hasReserved(ip: IpGroups): boolean {
-    const { limits, isExpected } = this.#parts;
+    const { limits, isExpected } = this.#options;
     if (!isExpected(ip)) return false;
     let [all, ofAddress] = [0, 0];
     for (const entry of this.#entries.values()) {
@@ -132,7 +132,7 @@ export class PendingHandshakes {
 
   /** Gives up the worst connection where a newcomer from this address would be one too many. */
   #makeRoom(ip: IpGroups, isBanned: boolean): void {
-    const { maxPendingHandshakes, maxPendingPerIp } = this.#parts.limits;
+    const { maxPendingHandshakes, maxPendingPerIp } = this.#options.limits;
     const common = Array.from(this.#entries.values()).filter(({ isReserved }) => !isReserved);
     const ofAddress = common.filter((entry) => entry.ip.address === ip.address);
     const most = ip.isCluster ? Infinity : maxPendingPerIp;
@@ -143,7 +143,7 @@ export class PendingHandshakes {
   #drop(entry: Entry | undefined): void {
     if (entry === undefined) return;
     this.#leave(entry);
-    this.#parts.dropped(entry, "PEER_TOO_MANY", "its place was needed for a newer connection");
+    this.#options.dropped(entry, "PEER_TOO_MANY", "its place was needed for a newer connection");
     entry.raw.destroy();
   }
 

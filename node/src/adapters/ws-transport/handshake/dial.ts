@@ -19,7 +19,7 @@ import type { Hello, OwnHello } from "./hello.ts";
 import { exchangeHello } from "./hello-exchange.ts";
 import { type NodeIdentity, peerKeyOf } from "./node-identity.ts";
 
-export interface DialParts {
+export interface DialOptions {
   readonly identity: NodeIdentity;
   readonly clock: Clock;
   readonly timeoutMs: number;
@@ -44,7 +44,7 @@ export type DialOutcome = Result<Channel, LinkEnd>;
 /** Dials; `done` is called once, also after abort(). */
 export function dialPeer(
   address: PeerAddress,
-  context: DialParts,
+  context: DialOptions,
   done: (outcome: DialOutcome) => void,
 ): { abort(): void } {
   const { identity, clock, timeoutMs, knownTimeoutMs = timeoutMs } = context;
@@ -99,12 +99,12 @@ export function dialPeer(
   return { abort: () => giveUp("PEER_CLOSED", "given up") };
 }
 
-function deadlineOfName(context: DialParts, failed: (reason: string) => void): Timer {
+function deadlineOfName(context: DialOptions, failed: (reason: string) => void): Timer {
   const { clock, timeoutMs, nameTimeoutMs = timeoutMs } = context;
   return clock.startTimer(nameTimeoutMs, () => failed(`no address within ${nameTimeoutMs} ms`));
 }
 
-function isKnown(raw: Socket, { groupsOf, isExpected }: DialParts): boolean {
+function isKnown(raw: Socket, { groupsOf, isExpected }: DialOptions): boolean {
   const ip = groupsOf(raw.remoteAddress);
   return ip.isCluster || isExpected?.(ip) === true;
 }
@@ -112,7 +112,7 @@ function isKnown(raw: Socket, { groupsOf, isExpected }: DialParts): boolean {
 /** TLS on a connection that stands. */
 function beginTls(
   raw: Socket,
-  context: DialParts,
+  context: DialOptions,
   secured: (socket: TLSSocket) => void,
 ): TLSSocket {
   const flight = isKnown(raw, context) ? undefined : new FirstFlight(raw, { isListener: false });
@@ -150,7 +150,7 @@ interface ProvenSocket {
   readonly raw: Socket;
   readonly key: Uint8Array;
   readonly address: PeerAddress;
-  readonly context: DialParts;
+  readonly context: DialOptions;
 }
 
 function upgrade(proven: ProvenSocket, settle: (outcome: DialOutcome) => void): void {

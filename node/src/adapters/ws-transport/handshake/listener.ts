@@ -24,7 +24,7 @@ import type { OwnHello } from "./hello.ts";
 import { exchangeHello } from "./hello-exchange.ts";
 import { type NodeIdentity, peerKeyOf } from "./node-identity.ts";
 
-export interface ListenerParts {
+export interface ListenerOptions {
   readonly identity: NodeIdentity;
   readonly pending: PendingHandshakes;
   /** What this node says of itself as the listener. */
@@ -47,7 +47,7 @@ export interface InboundRefusal {
 }
 
 export class PeerListener {
-  readonly #parts: ListenerParts;
+  readonly #options: ListenerOptions;
   readonly #tcp: Server;
   readonly #http: HttpServer;
   readonly #websockets = new WebSocketServer({
@@ -61,8 +61,8 @@ export class PeerListener {
   /** What has its reason already: destroying a socket makes every layer above it complain too. */
   readonly #reported = new WeakSet<PendingHandshake>();
 
-  constructor(parts: ListenerParts) {
-    this.#parts = parts;
+  constructor(options: ListenerOptions) {
+    this.#options = options;
     this.#tcp = createTcpServer({ noDelay: true }, (raw) => this.#onTcp(raw));
     this.#http = createHttpServer({ maxHeaderSize: MAX_UNVERIFIED_BYTES }, (request, response) => {
       response.writeHead(426, { connection: "close" }).end();
@@ -90,7 +90,7 @@ export class PeerListener {
         this.#tcp.off("error", failed);
         // Later errors (out of file descriptors while accepting) cost that connection only.
         this.#tcp.on("error", (error) =>
-          this.#parts.refused({ ip: "", reason: "PEER_HANDSHAKE_FAILED", detail: error.message }),
+          this.#options.refused({ ip: "", reason: "PEER_HANDSHAKE_FAILED", detail: error.message }),
         );
         resolve((this.#tcp.address() as AddressInfo).port);
       });
@@ -100,11 +100,11 @@ export class PeerListener {
   /** Takes no further connection and drops those without a hello; `done` when the port is free. */
   close(done: () => void): void {
     this.#tcp.close(() => done());
-    this.#parts.pending.destroyAll();
+    this.#options.pending.destroyAll();
   }
 
   #onTcp(raw: Socket): void {
-    const { pending, refused } = this.#parts;
+    const { pending, refused } = this.#options;
     // Errors surface as "close", which gives the count back; without a listener they would throw.
     raw.on("error", () => raw.destroy());
     const entered = pending.enter(raw);
@@ -132,8 +132,8 @@ export class PeerListener {
     const { raw, ip, isReserved } = pending;
     const isKnown = isReserved || ip.isCluster;
     const flight = isKnown ? undefined : new FirstFlight(raw, { isListener: true });
-    const options = { ...this.#parts.identity.linkOptions(), isServer: true };
-    const socket = new TLSSocket(flight ?? raw, options);
+    const tlsOptions = { ...this.#options.identity.linkOptions(), isServer: true };
+    const socket = new TLSSocket(flight ?? raw, tlsOptions);
     this.#pending.set(socket, pending);
     let isSecure = false;
     const failed = (error: Error): void => {
@@ -187,9 +187,9 @@ export class PeerListener {
         ws,
         socket,
         key,
-        own: this.#parts.hello,
-        sign: (message) => this.#parts.identity.sign(message),
-        admit: (hello) => this.#parts.admit({ ...peer, hello }),
+        own: this.#options.hello,
+        sign: (message) => this.#options.identity.sign(message),
+        admit: (hello) => this.#options.admit({ ...peer, hello }),
       },
       (outcome) => {
         if (outcome.ok) this.#accept({ ...peer, ws, socket, hello: outcome.value }, pending);
@@ -199,8 +199,8 @@ export class PeerListener {
   }
 
   #accept(channel: Channel, pending: PendingHandshake): void {
-    this.#parts.pending.settled(pending);
-    this.#parts.accepted(channel);
+    this.#options.pending.settled(pending);
+    this.#options.accepted(channel);
   }
 
   #refuse(socket: TLSSocket, detail: string, reason: LinkEnd = "PEER_HANDSHAKE_FAILED"): void {
@@ -212,7 +212,7 @@ export class PeerListener {
   #report(pending: PendingHandshake, reason: LinkEnd, detail: string, peerId?: string): void {
     if (this.#reported.has(pending)) return;
     this.#reported.add(pending);
-    this.#parts.refused({ ip: pending.ip.address, peerId, reason, detail, pending });
+    this.#options.refused({ ip: pending.ip.address, peerId, reason, detail, pending });
   }
 }
 

@@ -46,7 +46,7 @@ const NETWORK_FACTOR = 9;
 const FIRST_BAN_MS = 60_000;
 const MAX_SCORES = 4_096;
 
-export interface IsolationParts {
+export interface IsolationOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Metrics;
@@ -61,7 +61,7 @@ export interface IsolationParts {
 }
 
 export class Isolation implements Bans {
-  readonly #parts: IsolationParts;
+  readonly #options: IsolationOptions;
   readonly #bans = new BanList();
   readonly #scores = new Scores(MAX_SCORES);
   readonly #saved: ReturnType<typeof savedBans> | undefined;
@@ -69,11 +69,11 @@ export class Isolation implements Bans {
   readonly #originMs: number;
 
   /** Reads the bans of earlier processes. */
-  constructor(parts: IsolationParts) {
-    this.#parts = parts;
-    const { path, clock } = parts;
+  constructor(options: IsolationOptions) {
+    this.#options = options;
+    const { path, clock } = options;
     this.#originMs = clock.nowMs() - clock.monotonicMs();
-    if (path !== undefined) this.#saved = savedBans(path, () => this.#bans.kept(), parts);
+    if (path !== undefined) this.#saved = savedBans(path, () => this.#bans.kept(), options);
     for (const ban of this.#saved?.restore() ?? []) this.#bans.restore(ban, this.#nowMs());
     this.gauge();
   }
@@ -82,11 +82,11 @@ export class Isolation implements Bans {
   penalise({ peerId, ip, isProtected }: Suspect, points: number, reason: string): Sentence {
     if (isProtected) return "none";
     this.penaliseAddress(ip, points, reason);
-    const score = this.#scores.charge(peerId, points, this.#parts.clock.monotonicMs());
+    const score = this.#scores.charge(peerId, points, this.#options.clock.monotonicMs());
     if (score < DISCONNECT_POINTS) return "none";
     if (score < BAN_POINTS) {
       // A peer that comes back and goes on does not do so for long.
-      this.#scores.charge(peerId, RETURN_POINTS, this.#parts.clock.monotonicMs());
+      this.#scores.charge(peerId, RETURN_POINTS, this.#options.clock.monotonicMs());
       return "disconnect";
     }
     this.#strike(peerId, FIRST_BAN_MS, { reason, grows: true, cause: "score" });
@@ -99,7 +99,7 @@ export class Isolation implements Bans {
    */
   accuse({ peerId, ip, isProtected }: Suspect, points: number, reason: string): Sentence {
     if (isProtected) return "none";
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     const weight = this.#weightOf(ip);
     this.#lied(ip, points);
     this.penaliseAddress(ip, points, reason);
@@ -125,7 +125,7 @@ export class Isolation implements Bans {
       [ip.network, NETWORK_FACTOR],
     ] as const;
     for (const [range, factor] of levels) {
-      const score = this.#scores.charge(range, points, this.#parts.clock.monotonicMs());
+      const score = this.#scores.charge(range, points, this.#options.clock.monotonicMs());
       if (score < BAN_POINTS * factor) continue;
       this.#strike(range, FIRST_BAN_MS, { reason, grows: true, cause: "range" });
     }
@@ -133,12 +133,12 @@ export class Isolation implements Bans {
 
   /** Points of a node id now: the peer with the most points is the first to make room. */
   scoreOf(peerId: string): number {
-    return this.#scores.of(peerId, this.#parts.clock.monotonicMs());
+    return this.#scores.of(peerId, this.#options.clock.monotonicMs());
   }
 
   /** Until when (monotonic clock) no link with the node is wanted, wherever it is. */
   nodeBannedUntil(peerId: string): number | undefined {
-    if (this.#parts.refused.has(peerId)) return Infinity;
+    if (this.#options.refused.has(peerId)) return Infinity;
     const ban = this.#bans.ofNode(peerId, this.#nowMs());
     return ban && ban.untilMs - this.#originMs;
   }
@@ -164,7 +164,7 @@ export class Isolation implements Bans {
     const result = this.#bans.set(target, durationMs, { reason, nowMs: this.#nowMs() });
     if (!result.ok) return result;
     this.#changed();
-    this.#parts.bannedByOperator();
+    this.#options.bannedByOperator();
     return result;
   }
 
@@ -192,24 +192,24 @@ export class Isolation implements Bans {
 
   /** Bans end without an event, so the gauge is set again from time to time. */
   gauge(): void {
-    this.#parts.metrics.gauge("p2p_bans", this.list().length);
+    this.#options.metrics.gauge("p2p_bans", this.list().length);
   }
 
   /** The time of day. A wall clock that is set back while the node runs makes no ban longer. */
   #nowMs(): UnixMs {
-    return Math.round(this.#originMs + this.#parts.clock.monotonicMs());
+    return Math.round(this.#originMs + this.#options.clock.monotonicMs());
   }
 
   /** How much a lie from this group of addresses weighs now. */
   #weightOf(ip: IpGroups): number {
     if (ip.isCluster || ip.address === "") return 1;
-    const lies = this.#scores.of(liesOf(ip), this.#parts.clock.monotonicMs());
+    const lies = this.#scores.of(liesOf(ip), this.#options.clock.monotonicMs());
     return Math.min(MAX_WEIGHT, 1 + lies / POINTS_A_WEIGHT);
   }
 
   #lied(ip: IpGroups, points: number): void {
     if (ip.isCluster || ip.address === "") return;
-    this.#scores.charge(liesOf(ip), points, this.#parts.clock.monotonicMs());
+    this.#scores.charge(liesOf(ip), points, this.#options.clock.monotonicMs());
   }
 
   #strike(
@@ -220,7 +220,7 @@ export class Isolation implements Bans {
     const nowMs = this.#nowMs();
     const ban = this.#bans.strike(target, baseMs, { ...told, nowMs });
     this.#scores.forget(target);
-    if (ban !== undefined) this.#parts.banned(ban, told.cause);
+    if (ban !== undefined) this.#options.banned(ban, told.cause);
     this.#changed();
   }
 

@@ -16,7 +16,7 @@ import { StrangerWork } from "./stranger-work.ts";
 
 export type Candidate = Omit<Channel, "ws" | "socket">;
 
-export interface TableParts {
+export interface LinkTableOptions {
   readonly selfId: string;
   readonly clock: Clock;
   readonly limits: PeerLimits;
@@ -37,7 +37,7 @@ interface Entry {
 }
 
 export class LinkTable {
-  readonly #parts: TableParts;
+  readonly #options: LinkTableOptions;
   readonly #work: StrangerWork;
   readonly #room = new StrangerRoom();
   readonly #entries = new Map<string, Entry>();
@@ -49,10 +49,10 @@ export class LinkTable {
   #stopped = false;
   #emptied: (() => void) | undefined;
 
-  constructor(parts: TableParts) {
-    this.#parts = parts;
-    this.#events = parts.events;
-    this.#work = new StrangerWork(parts.limits, parts.clock.monotonicMs());
+  constructor(options: LinkTableOptions) {
+    this.#options = options;
+    this.#events = options.events;
+    this.#work = new StrangerWork(options.limits, options.clock.monotonicMs());
   }
 
   /** Events go to others from now on, who are told of the links that stand. */
@@ -70,7 +70,7 @@ export class LinkTable {
     let count = 0;
     for (const { link, peer } of this.#entries.values()) {
       const { outbound, ip } = link.channel;
-      if (outbound && !ip.isCluster && ip.group === group && !this.#parts.isProtected(peer.id))
+      if (outbound && !ip.isCluster && ip.group === group && !this.#options.isProtected(peer.id))
         count++;
     }
     return count;
@@ -103,23 +103,23 @@ export class LinkTable {
   /** Why an inbound link is not wanted, or undefined. May make room for it. */
   refusalOf(candidate: Candidate): CloseReason | undefined {
     if (this.#stopped) return "PEER_STOPPING";
-    if (candidate.peerId === this.#parts.selfId) return "PEER_SELF";
+    if (candidate.peerId === this.#options.selfId) return "PEER_SELF";
     const settlement = this.#settlement(candidate);
     if (settlement === "refuse") return "PEER_DUPLICATE";
-    const isSure = settlement !== undefined || this.#parts.isProtected(candidate.peerId);
+    const isSure = settlement !== undefined || this.#options.isProtected(candidate.peerId);
     return isSure || this.#hasPlaceFor(candidate) ? undefined : "PEER_TOO_MANY";
   }
 
   /** Takes a link whose hellos are exchanged. */
   add(channel: Channel): void {
-    const { clock, limits } = this.#parts;
+    const { clock, limits } = this.#options;
     const current = this.#entries.get(channel.peerId);
     const settlement = this.#settlement(channel);
     const events = {
       frame: (link: Link, frame: Uint8Array) => this.#deliver(link, frame),
       ended: (link: Link, reason: LinkEnd) => this.#ended(link, reason),
       misbehaved: (link: Link, points: number, reason: string) => {
-        const end = this.#parts.penalise(link.channel, points, reason);
+        const end = this.#options.penalise(link.channel, points, reason);
         if (end !== undefined && link.open) this.disconnect(link.channel.peerId, end, reason);
       },
     };
@@ -129,7 +129,7 @@ export class LinkTable {
       events,
       work: this.#work.newShare(clock.monotonicMs()),
       room: this.#room,
-      isProtected: () => this.#parts.isProtected(channel.peerId),
+      isProtected: () => this.#options.isProtected(channel.peerId),
     });
     this.#links.add(link);
     if (this.#stopped) {
@@ -192,7 +192,7 @@ export class LinkTable {
   }
 
   #selfIsLower(peerId: string): boolean {
-    return this.#parts.selfId < peerId;
+    return this.#options.selfId < peerId;
   }
 
   #settlement(candidate: Candidate): Settlement | undefined {
@@ -207,7 +207,7 @@ export class LinkTable {
 
   /** Whether a stranger may have an inbound link; another one may have to make room. */
   #hasPlaceFor({ ip }: Candidate): boolean {
-    const { maxInbound, maxPerIp, maxPerNetwork } = this.#parts.limits;
+    const { maxInbound, maxPerIp, maxPerNetwork } = this.#options.limits;
     const places = this.#strangers();
     const sharing = (of: "address" | "network"): number =>
       places.filter(({ entry }) => entry.link.channel.ip[of] === ip[of]).length;
@@ -222,7 +222,7 @@ export class LinkTable {
 
   /** Inbound links of peers that are neither validators nor configured. */
   #strangers(): readonly (Place & { readonly entry: Entry })[] {
-    const { isProtected, scoreOf } = this.#parts;
+    const { isProtected, scoreOf } = this.#options;
     const places: (Place & { readonly entry: Entry })[] = [];
     for (const entry of this.#entries.values()) {
       const { channel } = entry.link;
@@ -235,7 +235,7 @@ export class LinkTable {
   }
 
   #enter(link: Link): void {
-    const { clock, changed } = this.#parts;
+    const { clock, changed } = this.#options;
     const peer: Peer = {
       id: link.channel.peerId,
       nodeKey: link.channel.nodeKey,
@@ -275,7 +275,7 @@ export class LinkTable {
 
   #announceEnd(entry: Entry, told: string, reason: LinkEnd): void {
     if (this.#stopped) return;
-    this.#parts.changed(entry.link.channel, reason);
+    this.#options.changed(entry.link.channel, reason);
     this.#events.disconnected(entry.peer, told);
   }
 }

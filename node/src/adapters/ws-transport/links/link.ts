@@ -50,7 +50,7 @@ export interface LinkEvents {
   misbehaved(link: Link, points: number, reason: string): void;
 }
 
-export interface LinkParts {
+export interface LinkOptions {
   readonly clock: Clock;
   readonly limits: PeerLimits;
   readonly events: LinkEvents;
@@ -89,14 +89,14 @@ export class Link {
   #ended = false;
   #closeWhenFlushed = false;
 
-  constructor(channel: Channel, parts: LinkParts) {
+  constructor(channel: Channel, options: LinkOptions) {
     this.channel = channel;
-    this.#clock = parts.clock;
-    this.#limits = parts.limits;
-    this.#events = parts.events;
-    this.#work = parts.work;
-    this.#room = parts.room.newPart(() => this.#endsNoFrame());
-    this.#isProtected = parts.isProtected;
+    this.#clock = options.clock;
+    this.#limits = options.limits;
+    this.#events = options.events;
+    this.#work = options.work;
+    this.#room = options.room.newPart(() => this.#endsNoFrame());
+    this.#isProtected = options.isProtected;
     const nowMs = this.#clock.monotonicMs();
     this.#progress.atMs = nowMs;
     this.#outbox = new Outbox(

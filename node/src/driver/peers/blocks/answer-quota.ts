@@ -32,34 +32,34 @@ interface Budget {
   pausedUntilMs: number;
 }
 
-export interface AnswerQuotaParts {
+export interface AnswerQuotaOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly peers: Pick<PeerBook, "get">;
   readonly outbound: Pick<Outbound, "measured">;
 }
 
 export class AnswerQuota {
-  readonly #parts: AnswerQuotaParts;
+  readonly #options: AnswerQuotaOptions;
   /** By peer, in the order in which they first asked. */
   readonly #budgets = new BoundedMap<string, Budget>(MAX_KEPT);
 
-  constructor(parts: AnswerQuotaParts) {
-    this.#parts = parts;
+  constructor(options: AnswerQuotaOptions) {
+    this.#options = options;
   }
 
   /** Whether an answer to this peer may be looked up and sent now. */
   admits({ id }: Peer): boolean {
-    if (this.#parts.peers.get(id)?.validatorIndex === undefined) return false;
-    const nowMs = this.#parts.clock.monotonicMs();
+    if (this.#options.peers.get(id)?.validatorIndex === undefined) return false;
+    const nowMs = this.#options.clock.monotonicMs();
     const { bucket, pausedUntilMs } = this.#budgetOf(id, nowMs);
     return nowMs >= pausedUntilMs && bucket.take(0, nowMs) === 0;
   }
 
   /** Sends an answer to a peer that was admitted. */
   answer({ id }: Peer, message: Message): void {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     const budget = this.#budgetOf(id, nowMs);
-    const sentBytes = this.#parts.outbound.measured(id, message);
+    const sentBytes = this.#options.outbound.measured(id, message);
     if (sentBytes === 0) budget.pausedUntilMs = nowMs + PAUSE_MS;
     else budget.bucket.take(Math.max(LEAST_BYTES, sentBytes), nowMs);
   }

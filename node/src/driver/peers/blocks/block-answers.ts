@@ -16,13 +16,13 @@ import type { PeerBook } from "../peer-book.ts";
 const MAX_QUEUED_BYTES = 512 * 1024;
 const MAX_STRANGERS_BYTES = 32 * 1024 * 1024;
 
-export interface AnswerRoomParts {
+export interface AnswerRoomOptions {
   readonly peers: PeerBook;
   readonly transport: Pick<Transport, "queuedBytes">;
 }
 
 /** Whether a link has room for an answer of up to MAX_SYNC_ANSWER_BYTES. */
-export function hasRoom({ peers, transport }: AnswerRoomParts, peerId: string): boolean {
+export function hasRoom({ peers, transport }: AnswerRoomOptions, peerId: string): boolean {
   if (transport.queuedBytes(peerId) > MAX_QUEUED_BYTES) return false;
   if (peers.get(peerId)?.validatorIndex !== undefined) return true;
   let queuedBytes = 0;
@@ -33,7 +33,7 @@ export function hasRoom({ peers, transport }: AnswerRoomParts, peerId: string): 
 
 /** The blocks for a request, as many as fit; none where the first is not here. Each call does one piece. */
 export function blockAnswer(
-  parts: { readonly store: Pick<Store, "block">; readonly outbound: Pick<Outbound, "to"> },
+  options: { readonly store: Pick<Store, "block">; readonly outbound: Pick<Outbound, "to"> },
   { id }: Pick<Peer, "id">,
   { requestId, fromHeight, count }: BlocksRequest,
 ): () => number | undefined {
@@ -43,7 +43,7 @@ export function blockAnswer(
   let isSent = false;
   return () => {
     if (isSent) return undefined;
-    const next = blocks.length < most ? parts.store.block(fromHeight + blocks.length) : undefined;
+    const next = blocks.length < most ? options.store.block(fromHeight + blocks.length) : undefined;
     const nextBytes = next === undefined ? 0 : certifiedBlockSizeBytes(next);
     const fits = blocks.length === 0 || sizeBytes + nextBytes <= MAX_SYNC_ANSWER_BYTES;
     if (next !== undefined && fits) {
@@ -52,7 +52,7 @@ export function blockAnswer(
       return blockCostMs(nextBytes);
     }
     isSent = true;
-    parts.outbound.to(id, { type: "blocks", requestId, blocks });
+    options.outbound.to(id, { type: "blocks", requestId, blocks });
     return blockCostMs(sizeBytes);
   };
 }

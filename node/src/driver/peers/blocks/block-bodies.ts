@@ -13,7 +13,7 @@ import type { ChainState } from "../../chain/chain-state.ts";
 import type { Punish } from "../penalties.ts";
 import type { AnswerQuota } from "./answer-quota.ts";
 
-export interface BlockBodiesParts {
+export interface BlockBodiesOptions {
   readonly chain: ChainState;
   readonly store: Store;
   readonly answers: AnswerQuota;
@@ -23,14 +23,14 @@ export interface BlockBodiesParts {
 }
 
 export class BlockBodies {
-  readonly #parts: BlockBodiesParts;
+  readonly #options: BlockBodiesOptions;
 
-  constructor(parts: BlockBodiesParts) {
-    this.#parts = parts;
+  constructor(options: BlockBodiesOptions) {
+    this.#options = options;
   }
 
   requested(peer: Peer, request: BlockTxsRequest): void {
-    const { answers, metrics, punish } = this.#parts;
+    const { answers, metrics, punish } = this.#options;
     if (!answers.admits(peer)) {
       metrics.count("p2p_dropped_total", { reason: "blockTxsQuota" });
       return;
@@ -49,7 +49,7 @@ export class BlockBodies {
   }
 
   #blockOf({ height, blockHash }: BlockTxsRequest): Block | undefined {
-    const { chain, store, core } = this.#parts;
+    const { chain, store, core } = this.#options;
     const { head } = chain;
     if (height === head.height && equalBytes(blockHash, head.blockHash)) {
       return store.block(height)?.block;

@@ -28,7 +28,7 @@ interface Claim {
   readonly atMonotonicMs: number;
 }
 
-export interface HeightClaimsParts {
+export interface HeightClaimsOptions {
   readonly clock: Pick<Clock, "nowMs" | "monotonicMs">;
   readonly chain: { readonly head: Pick<ChainHead, "height" | "timestampMs"> };
   readonly peers: Pick<PeerBook, "get">;
@@ -39,17 +39,17 @@ export interface HeightClaimsParts {
 }
 
 export class HeightClaims {
-  readonly #parts: HeightClaimsParts;
+  readonly #options: HeightClaimsOptions;
   /** The first claim of each peer that is not settled yet. */
   readonly #open = new Map<string, Claim>();
 
-  constructor(parts: HeightClaimsParts) {
-    this.#parts = parts;
+  constructor(options: HeightClaimsOptions) {
+    this.#options = options;
   }
 
   /** A peer says that it is at this height. */
   claimed(peer: Peer, height: Height): void {
-    const { clock, chain } = this.#parts;
+    const { clock, chain } = this.#options;
     if (height <= chain.head.height || this.#open.has(peer.id)) return;
     if (!this.#isJudged(peer) || !this.#isClockGood()) return;
     const atMonotonicMs = clock.monotonicMs();
@@ -58,7 +58,7 @@ export class HeightClaims {
 
   /** Another block is final. */
   headMoved(): void {
-    const { clock, chain, peers, precisionMs, punish } = this.#parts;
+    const { clock, chain, peers, precisionMs, punish } = this.#options;
     const { height, timestampMs } = chain.head;
     for (const [peerId, claim] of this.#open) {
       const isLie = timestampMs > claim.atMs + SLACK_MS + CLOCKS * precisionMs;
@@ -78,18 +78,18 @@ export class HeightClaims {
   }
 
   #isJudged({ id }: Peer): boolean {
-    return this.#parts.peers.get(id)?.validatorIndex === undefined;
+    return this.#options.peers.get(id)?.validatorIndex === undefined;
   }
 
   /** Whether the wall clock has gone otherwise than the monotonic one. */
   #wasSetSince({ atMs, atMonotonicMs }: Claim): boolean {
-    const { clock, precisionMs } = this.#parts;
+    const { clock, precisionMs } = this.#options;
     const wallMs = clock.nowMs() - atMs;
     return Math.abs(wallMs - (clock.monotonicMs() - atMonotonicMs)) > precisionMs;
   }
 
   #isClockGood(): boolean {
-    const offsetMs = this.#parts.offsetMs();
-    return offsetMs !== undefined && Math.abs(offsetMs) <= this.#parts.precisionMs;
+    const offsetMs = this.#options.offsetMs();
+    return offsetMs !== undefined && Math.abs(offsetMs) <= this.#options.precisionMs;
   }
 }

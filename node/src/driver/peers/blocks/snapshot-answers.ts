@@ -5,9 +5,9 @@ import { chunkCostMs } from "../../../codec/frame-costs.ts";
 import type { ChunkRequest, GetSnapshotMessage } from "../../../codec/snapshot-frames.ts";
 import type { Metrics, Peer, Snapshots, Transport } from "../../../ports.ts";
 import type { Outbound } from "../outbound.ts";
-import { type AnswerRoomParts, hasRoom } from "./block-answers.ts";
+import { type AnswerRoomOptions, hasRoom } from "./block-answers.ts";
 
-export interface SnapshotAnswersParts extends AnswerRoomParts {
+export interface SnapshotAnswersOptions extends AnswerRoomOptions {
   /** Undefined: this node makes none. */
   readonly snapshots: Snapshots | undefined;
   readonly transport: Pick<Transport, "queuedBytes" | "worked">;
@@ -16,20 +16,20 @@ export interface SnapshotAnswersParts extends AnswerRoomParts {
 }
 
 export class SnapshotAnswers {
-  readonly #parts: SnapshotAnswersParts;
+  readonly #options: SnapshotAnswersOptions;
 
-  constructor(parts: SnapshotAnswersParts) {
-    this.#parts = parts;
+  constructor(options: SnapshotAnswersOptions) {
+    this.#options = options;
   }
 
   asked({ id }: Peer, { requestId, maxHeight }: GetSnapshotMessage): void {
     if (!this.#hasRoom(id)) return;
-    const manifest = this.#parts.snapshots?.newest(maxHeight);
-    this.#parts.outbound.to(id, { type: "snapshot", requestId, manifest });
+    const manifest = this.#options.snapshots?.newest(maxHeight);
+    this.#options.outbound.to(id, { type: "snapshot", requestId, manifest });
   }
 
   askedChunk({ id }: Peer, { requestId, height, index }: ChunkRequest): void {
-    const { snapshots, transport, outbound } = this.#parts;
+    const { snapshots, transport, outbound } = this.#options;
     if (!this.#hasRoom(id)) return;
     const answer = (found?: Uint8Array): void => {
       const records = found ?? new Uint8Array(0);
@@ -41,8 +41,8 @@ export class SnapshotAnswers {
   }
 
   #hasRoom(peerId: string): boolean {
-    const isRoom = hasRoom(this.#parts, peerId);
-    if (!isRoom) this.#parts.metrics.count("p2p_dropped_total", { reason: "answerRoom" });
+    const isRoom = hasRoom(this.#options, peerId);
+    if (!isRoom) this.#options.metrics.count("p2p_dropped_total", { reason: "answerRoom" });
     return isRoom;
   }
 }

@@ -18,7 +18,7 @@ const AT_ONCE_MS = 5;
 const FAN_OUT = 8;
 const MAX_PENDING = 20_000;
 
-export interface TxAnnouncementsParts {
+export interface TxAnnouncementsOptions {
   readonly clock: Clock;
   readonly outbound: Pick<Outbound, "to">;
   readonly peers: PeerBook;
@@ -26,20 +26,20 @@ export interface TxAnnouncementsParts {
 }
 
 export class TxAnnouncements {
-  readonly #parts: TxAnnouncementsParts;
+  readonly #options: TxAnnouncementsOptions;
   #pending: HashHex[] = [];
   #timer: Timer | undefined;
   #lastAtMs = -Infinity;
   #turn = 0;
 
-  constructor(parts: TxAnnouncementsParts) {
-    this.#parts = parts;
+  constructor(options: TxAnnouncementsOptions) {
+    this.#options = options;
   }
 
   add(witnessId: HashHex): void {
     if (this.#pending.length < MAX_PENDING) this.#pending.push(witnessId);
     if (this.#timer !== undefined) return;
-    const { clock, peers, core } = this.#parts;
+    const { clock, peers, core } = this.#options;
     // Among many validators batches are fewer, and fewer still while the network is slow.
     const batchMs = Math.max(BATCH_MS, Math.min(allToAllMs(peers.validators()), core.proposeMs));
     const delayMs = Math.max(AT_ONCE_MS, this.#lastAtMs + batchMs - clock.monotonicMs());
@@ -53,7 +53,7 @@ export class TxAnnouncements {
   }
 
   #flush(): void {
-    const { clock, outbound } = this.#parts;
+    const { clock, outbound } = this.#options;
     this.#timer = undefined;
     this.#lastAtMs = clock.monotonicMs();
     const batch = this.#pending.splice(0, MAX_TX_IDS).map((hex) => fromHex(hex, 32));
@@ -64,7 +64,7 @@ export class TxAnnouncements {
 
   /** FAN_OUT links in turn, so that over time every link carries its share. */
   #nextPeers(): readonly string[] {
-    const all = this.#parts.peers.all();
+    const all = this.#options.peers.all();
     const chosen: string[] = [];
     for (let i = 0; i < Math.min(FAN_OUT, all.length); i++) {
       const state = all[(this.#turn + i) % all.length];

@@ -83,7 +83,7 @@ export interface DriverPool extends TxPool {
   drop(witnessIds: readonly Uint8Array[]): void;
 }
 
-export interface TxRelayParts {
+export interface TxRelayOptions {
   readonly clock: Clock;
   readonly transport: Pick<Transport, "queuedBytes">;
   readonly outbound: Pick<Outbound, "to">;
@@ -103,7 +103,7 @@ export interface TxRelayParts {
 }
 
 export class TxRelay {
-  readonly #parts: TxRelayParts;
+  readonly #options: TxRelayOptions;
   readonly #announcements: TxAnnouncements;
   readonly #wants = new TxWants();
   readonly #late = new LateAnswers();
@@ -114,9 +114,9 @@ export class TxRelay {
   readonly #undelivered = new Map<string, number>();
   #saidAgainAtMs = -Infinity;
 
-  constructor(parts: TxRelayParts) {
-    this.#parts = parts;
-    this.#announcements = new TxAnnouncements(parts);
+  constructor(options: TxRelayOptions) {
+    this.#options = options;
+    this.#announcements = new TxAnnouncements(options);
   }
 
   /** Takes a transaction into the pool and announces it; the value is its txid. */
@@ -125,7 +125,7 @@ export class TxRelay {
   }
 
   #take(tx: IdentifiedTx, source: "rpc" | "peer"): Result<Uint8Array> {
-    const { pool, metrics } = this.#parts;
+    const { pool, metrics } = this.#options;
     const admitted = pool.admit(tx);
     if (!admitted.ok) {
       if (admitted.code === "TX_KNOWN") metrics.count("mempool_duplicate_total");
@@ -135,14 +135,14 @@ export class TxRelay {
     metrics.count("mempool_admitted_total", { source });
     const { txid, witnessId } = admitted.value;
     this.#announcements.add(toHex(witnessId));
-    this.#parts.onAdmitted();
+    this.#options.onAdmitted();
     if (this.#early.size > 0) this.#bringIn(toHex(txid));
     return ok(txid);
   }
 
   /** Ids that a peer has: asks for those that are neither here nor on their way. */
   announced(peer: Peer, witnessIds: readonly Uint8Array[]): void {
-    const { metrics, clock } = this.#parts;
+    const { metrics, clock } = this.#options;
     const limits = this.#isValidator(peer.id) ? VALIDATOR_WANTS : STRANGER_WANTS;
     this.#late.heard(peer.id, clock.monotonicMs());
     let refused = 0;
@@ -156,20 +156,20 @@ export class TxRelay {
 
   /** Answers a peer's request with what is here and fits. */
   requested(peer: Peer, witnessIds: readonly Uint8Array[]): void {
-    if (!hasRoom(this.#parts, peer.id)) {
-      this.#parts.metrics.count("p2p_dropped_total", { reason: "answerRoom" });
+    if (!hasRoom(this.#options, peer.id)) {
+      this.#options.metrics.count("p2p_dropped_total", { reason: "answerRoom" });
       return;
     }
     const transactions: Transaction[] = [];
     let sizeBytes = 0;
     for (const witnessId of witnessIds) {
-      const held = this.#parts.pool.get(toHex(witnessId));
+      const held = this.#options.pool.get(toHex(witnessId));
       if (held === undefined) continue;
       sizeBytes += held.sizeBytes;
       if (sizeBytes > MAX_SYNC_ANSWER_BYTES) break;
       transactions.push(held.tx);
     }
-    if (transactions.length > 0) this.#parts.outbound.to(peer.id, { type: "txs", transactions });
+    if (transactions.length > 0) this.#options.outbound.to(peer.id, { type: "txs", transactions });
   }
 
   /** Takes bodies, one a piece; only those that were asked for count. What a piece costs at least, in ms. */
@@ -192,7 +192,7 @@ export class TxRelay {
   /** All that waits here is announced to a peer that has just come. */
   greet(peer: Peer, witnessIds: readonly HashHex[]): void {
     const ids = witnessIds.slice(0, MAX_TX_IDS).map((hex) => fromHex(hex, 32));
-    if (ids.length > 0) this.#parts.outbound.to(peer.id, { type: "txIds", witnessIds: ids });
+    if (ids.length > 0) this.#options.outbound.to(peer.id, { type: "txIds", witnessIds: ids });
   }
 
   /** A block is final. Those that wait for its transactions can come in, and what it passed over is said again. */
@@ -201,9 +201,9 @@ export class TxRelay {
     if (this.#early.size > 0) for (const txid of txids) this.#bringIn(toHex(txid));
     this.#wants.dropSettled((hex) => this.#isHere(hex));
     for (const peerId of this.#wants.announcers()) this.#ask(peerId);
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     if (nowMs - this.#saidAgainAtMs < this.#patienceMs()) return;
-    const passedOver = this.#parts.pool.passedOver(MAX_TX_IDS);
+    const passedOver = this.#options.pool.passedOver(MAX_TX_IDS);
     if (passedOver.length === 0) return;
     this.#saidAgainAtMs = nowMs;
     for (const witnessId of passedOver) this.#announcements.add(witnessId);
@@ -211,7 +211,7 @@ export class TxRelay {
 
   /** From time to time: a peer that does not deliver waits, and in the end is charged; the next one is asked. */
   check(): void {
-    const { clock, peers } = this.#parts;
+    const { clock, peers } = this.#options;
     const nowMs = clock.monotonicMs();
     this.#early.expire(nowMs);
     const answerMs = (id: string) => (this.#isValidator(id) ? this.#patienceMs() : ANSWER_MS);
@@ -245,11 +245,11 @@ export class TxRelay {
    * measured timeouts: in an overloaded network a fixed time had each body sent six times.
    */
   #patienceMs(): number {
-    return Math.max(ANSWER_MS, PATIENCE_PROPOSALS * this.#parts.core.proposeMs);
+    return Math.max(ANSWER_MS, PATIENCE_PROPOSALS * this.#options.core.proposeMs);
   }
 
   #isHere(hex: HashHex): boolean {
-    return this.#parts.pool.has(hex) || this.#early.has(hex) || this.#final.has(hex);
+    return this.#options.pool.has(hex) || this.#early.has(hex) || this.#final.has(hex);
   }
 
   /** What a block took meanwhile nobody holds any more. */
@@ -258,11 +258,11 @@ export class TxRelay {
   }
 
   #isValidator(peerId: string): boolean {
-    return this.#parts.peers.get(peerId)?.validatorIndex !== undefined;
+    return this.#options.peers.get(peerId)?.validatorIndex !== undefined;
   }
 
   #ask(peerId: string): void {
-    const { clock, outbound } = this.#parts;
+    const { clock, outbound } = this.#options;
     const nowMs = clock.monotonicMs();
     if (this.#late.isAwaited(peerId, nowMs)) return;
     const isHere = (hex: HashHex): boolean => this.#isHere(hex);
@@ -272,13 +272,13 @@ export class TxRelay {
 
   /** False where it proves that its sender does not check what it passes on. */
   #body(peer: Peer, tx: Transaction): boolean {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.#options.clock.monotonicMs();
     const identified = identify(tx);
     const witnessId = toHex(identified.witnessId);
     const isAsked =
       this.#wants.delivered(peer.id, witnessId) || this.#late.delivered(peer.id, witnessId, nowMs);
     if (!isAsked) {
-      this.#parts.metrics.count("p2p_dropped_total", { reason: "unsolicited" });
+      this.#options.metrics.count("p2p_dropped_total", { reason: "unsolicited" });
       return true;
     }
     // A block has overtaken the answer. That is no fault of the peer, and under load it happens all the time.
@@ -291,7 +291,7 @@ export class TxRelay {
     } else if (taken.code === "TX_INPUT_MISSING") {
       // It spends what is not here yet, or what is not there any more, or what never was.
       this.#hold(peer, 1);
-      if (this.#parts.isFinal(identified.txid)) return true;
+      if (this.#options.isFinal(identified.txid)) return true;
       if (this.#early.countOf(peer.id) >= FREE_EARLY) this.#charge(peer, 1);
       this.#early.keep({ ...identified, witnessId, peerId: peer.id }, nowMs);
     }
@@ -299,33 +299,33 @@ export class TxRelay {
   }
 
   #punish(peer: Peer, code: string): void {
-    this.#parts.punish(peer, `a transaction that nobody may pass on: ${code}`);
+    this.#options.punish(peer, `a transaction that nobody may pass on: ${code}`);
   }
 
   /** The peer's work waits for so many that did not come, or that are of no use. */
   #hold(peer: Peer, ids: number): void {
-    this.#parts.inVain(peer, Math.min(MAX_HOLD_MS, ids * HOLD_MS_PER_ID), 0);
+    this.#options.inVain(peer, Math.min(MAX_HOLD_MS, ids * HOLD_MS_PER_ID), 0);
   }
 
   /** The peer announced so many that it never brought, or whose inputs nobody knows. */
   #charge(peer: Peer, ids: number): void {
-    if (!this.#parts.isCurrent()) return;
+    if (!this.#options.isCurrent()) return;
     const before = this.#undelivered.get(peer.id) ?? 0;
     const now = before + ids;
     this.#undelivered.set(peer.id, now);
     const pointsOf = (count: number): number => Math.floor(Math.max(0, count) / IDS_PER_POINT);
     const points = pointsOf(now) - pointsOf(before);
-    if (points > 0) this.#parts.inVain(peer, 0, points);
+    if (points > 0) this.#options.inVain(peer, 0, points);
   }
 
   /** This transaction is in the pool or in the chain: takes in those that came before it. */
   #bringIn(txid: HashHex): void {
     for (const { tx, peerId, ...early } of this.#early.takeChildrenOf(txid)) {
       const taken = this.#take(identify(tx), "peer");
-      const peer = this.#parts.peers.get(peerId)?.peer;
+      const peer = this.#options.peers.get(peerId)?.peer;
       if (taken.ok) continue;
       if (taken.code === "TX_INPUT_MISSING")
-        this.#early.keep({ ...early, tx, peerId }, this.#parts.clock.monotonicMs());
+        this.#early.keep({ ...early, tx, peerId }, this.#options.clock.monotonicMs());
       else if (FAULTS.has(taken.code) && peer !== undefined) this.#punish(peer, taken.code);
     }
   }

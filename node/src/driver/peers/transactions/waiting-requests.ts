@@ -15,7 +15,7 @@ import type { Store } from "../../../ports.ts";
 import type { HashHex } from "../../../types/chain.ts";
 import type { MemberRequest } from "../../../types/member-request.ts";
 
-export interface WaitingRequestsParts {
+export interface WaitingRequestsOptions {
   readonly mempool: Pick<Mempool, "get" | "has" | "remove">;
   readonly store: Pick<Store, "head" | "utxo">;
   readonly params: LedgerParams;
@@ -28,12 +28,12 @@ function keysOf(request: MemberRequest): HashHex[] {
 }
 
 export class WaitingRequests {
-  readonly #parts: WaitingRequestsParts;
+  readonly #options: WaitingRequestsOptions;
   /** By each key that is in one. The mempool may have dropped it since. */
   readonly #waiting = new Map<HashHex, MempoolEntry>();
 
-  constructor(parts: WaitingRequestsParts) {
-    this.#parts = parts;
+  constructor(options: WaitingRequestsOptions) {
+    this.#options = options;
   }
 
   /** Why a transaction may not wait for what it asks. That it is well made and signed is for the mempool to say. */
@@ -41,7 +41,7 @@ export class WaitingRequests {
     const { payload } = tx.body;
     const request = payload.length === 0 ? undefined : requestIn(payload);
     // A caller that sends the very same transaction again learns that it waits.
-    if (request?.ok !== true || this.#parts.mempool.has(toHex(witnessId))) return undefined;
+    if (request?.ok !== true || this.#options.mempool.has(toHex(witnessId))) return undefined;
     return keysOf(request.value).some((key) => this.#waits(this.#waiting.get(key)))
       ? "another request of this key waits for a block already"
       : this.#refusal(request.value);
@@ -59,7 +59,7 @@ export class WaitingRequests {
     for (const [key, entry] of this.#waiting) {
       if (this.#waits(entry)) {
         if (entry.request === undefined || this.#refusal(entry.request) === undefined) continue;
-        removed.push(...this.#parts.mempool.remove(entry.id));
+        removed.push(...this.#options.mempool.remove(entry.id));
       }
       this.#waiting.delete(key);
     }
@@ -67,11 +67,11 @@ export class WaitingRequests {
   }
 
   #waits(entry: MempoolEntry | undefined): boolean {
-    return entry !== undefined && this.#parts.mempool.get(entry.id) === entry;
+    return entry !== undefined && this.#options.mempool.get(entry.id) === entry;
   }
 
   #refusal(request: MemberRequest): string | undefined {
-    const { store, params } = this.#parts;
+    const { store, params } = this.#options;
     const head = store.head();
     return head === undefined ? undefined : refuseRequest(request, { head, view: store, params });
   }

@@ -13,7 +13,7 @@ import { fail, ok } from "../../../types/errors.ts";
 import type { DriverPool } from "./tx-relay.ts";
 import { WaitingRequests } from "./waiting-requests.ts";
 
-export interface WaitingTransactionsParts {
+export interface WaitingTransactionsOptions {
   readonly mempool: Mempool;
   readonly store: Store;
   readonly params: LedgerParams;
@@ -32,9 +32,9 @@ function passedOver(mempool: Mempool, height: Height, limit: number): readonly H
   return ids;
 }
 
-export function waitingTransactions(parts: WaitingTransactionsParts): DriverPool {
-  const { mempool, store, params, clock, metrics } = parts;
-  const requests = new WaitingRequests(parts);
+export function waitingTransactions(options: WaitingTransactionsOptions): DriverPool {
+  const { mempool, store, params, clock, metrics } = options;
+  const requests = new WaitingRequests(options);
   /** When an entry came; it lives as long as the entry does. */
   const arrivedAtMs = new WeakMap<MempoolEntry, number>();
   const evicted = (reason: string, entries: readonly MempoolEntry[]): void => {

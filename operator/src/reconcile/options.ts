@@ -9,7 +9,7 @@ import { RepairPace } from "./drift/repair-pace.ts";
 import { Attempts } from "./failures/attempts.ts";
 import { LatencyFailures } from "./failures/latency-failures.ts";
 import { Streaks } from "./failures/streaks.ts";
-import type { GatherParts } from "./gather/gather.ts";
+import type { GatherOptions } from "./gather/gather.ts";
 import { GenesisReader } from "./gather/genesis-reader.ts";
 import { Losses } from "./gather/losses.ts";
 import { Journal } from "./journal.ts";
@@ -23,7 +23,7 @@ export interface NetworkObserver {
 }
 
 /** What differs between a process and a test. */
-export interface GivenParts extends Omit<GatherParts, "custody" | "genesisReader"> {
+export interface GivenOptions extends Omit<GatherOptions, "custody" | "genesisReader"> {
   readonly events: { record(event: EventInput): void };
   readonly observer: NetworkObserver;
   readonly operatorClass: string;
@@ -31,7 +31,7 @@ export interface GivenParts extends Omit<GatherParts, "custody" | "genesisReader
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
 }
 
-export interface ReconcileParts extends GivenParts, GatherParts {
+export interface ReconcileOptions extends GivenOptions, GatherOptions {
   readonly journal: Journal;
   readonly attempts: Attempts;
   readonly streaks: Streaks;
@@ -49,10 +49,10 @@ export interface ReconcileClocks {
   readonly memory: Clock;
 }
 
-export function makeParts(
-  given: GivenParts,
+export function reconcileOptionsOf(
+  given: GivenOptions,
   { logger, pauses, memory }: ReconcileClocks & { readonly logger: Logger },
-): ReconcileParts {
+): ReconcileOptions {
   const { http, randomBytes } = given;
   const attempts = new Attempts({ clock: pauses, logger });
   const journal = new Journal(logger);
