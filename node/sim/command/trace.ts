@@ -17,7 +17,6 @@ export function traced(
   const line = ({ options }: Machine, text: string): void =>
     say(`${nowMs().toFixed(1).padStart(9)} ms  v${options.index}  ${text}`);
   return {
-    ...events,
     signed(machine, request) {
       const { height, round, step, signBytes } = request;
       line(machine, `SIGNS ${STEPS[step]} ${height}/${round} of ${nameOf(hashIn(signBytes))}`);

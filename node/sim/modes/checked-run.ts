@@ -1,28 +1,145 @@
-// A run whose machines tell the checks what they do. What else a run does with it is its own.
+// What all runs share: the virtual clock, the network, machines that tell the checks what they do, and the one loop
+// that runs the clock. A kind of run says how long a frame takes, what happens to its machines and when it is over.
+// Extended by simulation.ts, twins.ts, members.ts and crash-scenario.ts.
 
-import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
-import type { Checks } from "../checks/checks.ts";
-import type { MachineEvents } from "../world/machine.ts";
+import type { SignRequest } from "../../src/ports.ts";
+import type { CertifiedBlock } from "../../src/types/chain.ts";
+import type { ForkFound } from "../../src/types/fork.ts";
+import type { ChainHead } from "../../src/types/ledger.ts";
+import { MemoryHub } from "../../test/memory/memory-hub.ts";
+import { VirtualClock } from "../../test/memory/virtual-clock.ts";
+import { Checks } from "../checks/checks.ts";
+import type { ChecksOptions } from "../checks/decisions.ts";
+import type { RunReport } from "../command/run-report.ts";
+import { traced } from "../command/trace.ts";
+import type { Chain } from "../world/chain.ts";
+import { FrameReader } from "../world/frame-reader.ts";
+import { type Losses, Machine, type MachineEvents, type MachineOptions } from "../world/machine.ts";
+import { EPOCH_MS } from "../world/machine-clock.ts";
+import { NODE_CONFIG, newDisksFor } from "./node-config.ts";
 
-export abstract class CheckedRun {
-  protected abstract readonly checks: Checks;
-  protected abstract readonly time: VirtualClock;
+export interface SeedOptions {
+  readonly seed: number;
+  /** Takes what every node hears, notes and signs, as lines. */
+  readonly trace?: ((line: string) => void) | undefined;
+}
 
-  signed: MachineEvents["signed"] = (machine, request) => this.checks.signs(machine, request);
+export interface CheckedRunOptions extends SeedOptions, ChecksOptions {}
 
-  refused: MachineEvents["refused"] = (machine, reason) => this.checks.refuses(machine, reason);
+export type End = Pick<RunReport, "outcome" | "reason">;
+export const OK: End = { outcome: "ok", reason: "" };
 
-  heard: NonNullable<MachineEvents["heard"]> = (machine, message, from) =>
+export abstract class CheckedRun implements MachineEvents {
+  protected readonly chain: Chain;
+  protected readonly time = new VirtualClock(EPOCH_MS);
+  protected readonly reader = new FrameReader();
+  protected readonly hub: MemoryHub;
+  protected readonly checks: Checks;
+  /** By place: the validators in their order, then the copies of twins. */
+  protected readonly machines: Machine[] = [];
+  protected readonly honest: Machine[] = [];
+  protected readonly counts = { events: 0, transactions: 0, deaths: 0 };
+  readonly #options: CheckedRunOptions;
+  readonly #events: MachineEvents;
+
+  constructor(options: CheckedRunOptions) {
+    const { chain, trace } = options;
+    this.#options = options;
+    this.chain = chain;
+    this.checks = new Checks(options);
+    this.#events = trace === undefined ? this : traced(this, trace, () => this.time.monotonicMs());
+    this.hub = new MemoryHub({
+      scheduler: this.time,
+      delayMs: (from, to, frame) => this.delayMs(from, to, frame),
+    });
+  }
+
+  /** One way, of a frame or without one of a dial; undefined: it is lost. */
+  protected abstract delayMs(from: string, to: string, frame?: Uint8Array): number | undefined;
+
+  /** Asked before each event: how the run has ended, or undefined where it goes on. */
+  protected abstract end(isDrained: boolean): End | undefined;
+
+  /** Runs the clock until a check fails, the run has ended or nothing happens any more. */
+  protected play(): End {
+    const { violations } = this.checks;
+    for (let isDrained = false; violations.length === 0; this.counts.events++) {
+      const end = this.end(isDrained);
+      if (end !== undefined) return end;
+      if (isDrained) return { outcome: "stuck", reason: "the event queue drained" };
+      isDrained = !this.time.next();
+    }
+    return { outcome: "unsafe", reason: violations[0] ?? "" };
+  }
+
+  /** The machine at the next place. It has fast disks and the usual configuration, unless `own` says otherwise. */
+  protected addMachine(index: number, own: Partial<MachineOptions> = {}): void {
+    const { chain, time, hub, reader } = this;
+    const { history = [] } = this.#options;
+    const world = { chain, time, hub, reader, history, events: this.#events };
+    const usual = { newDisks: newDisksFor("fast"), config: NODE_CONFIG };
+    const machine = new Machine({ ...world, ...usual, index, ...own });
+    this.machines.push(machine);
+    if (this.checks.isHonest(machine)) this.honest.push(machine);
+  }
+
+  protected start(machine: Machine, dieAt?: number): void {
+    if (machine.isUp) return;
+    this.checks.resumes(machine);
+    machine.start(dieAt);
+  }
+
+  /** For the reason of a run that is stuck: where each machine stands. */
+  protected get standing(): string {
+    return this.machines.map(({ height }) => height).join();
+  }
+
+  protected report(end: End, byzantine: string): RunReport {
+    const { seed, history = [] } = this.#options;
+    const { maxRound, convicted, counts: coverage } = this.checks;
+    const virtualMs = Math.round(this.time.monotonicMs());
+    const heights = Math.max(0, ...this.honest.map(({ height }) => height - history.length));
+    const met = { ...this.counts, maxRound, convicted, coverage };
+    return { seed, ...end, virtualMs, heights, byzantine, ...met };
+  }
+
+  /** Undefined in a run that does not judge what a node is shown. */
+  heard: MachineEvents["heard"] = (machine, message, from) =>
     this.checks.hears(machine, message, from);
 
-  punished: MachineEvents["punished"] = (machine, peerId, reason) =>
+  signed(machine: Machine, request: SignRequest): void {
+    this.checks.signs(machine, request);
+  }
+
+  refused(machine: Machine, reason: string): void {
+    this.checks.refuses(machine, reason);
+  }
+
+  committed(machine: Machine, certified: CertifiedBlock, head: ChainHead): void {
+    this.checks.commits(machine, certified, head);
+  }
+
+  punished(machine: Machine, peerId: string, reason: string): void {
     this.checks.punishes(machine, peerId, reason);
+  }
 
-  asked: MachineEvents["asked"] = (machine, frame) =>
+  asked(machine: Machine, frame: Uint8Array): void {
     this.checks.asks(machine, this.time.monotonicMs(), frame);
+  }
 
-  logged: MachineEvents["logged"] = (machine, message, fields) =>
+  logged(machine: Machine, message: string, fields: object): void {
     this.checks.notes(machine, message, fields);
+  }
 
-  forked: MachineEvents["forked"] = (machine, found) => this.checks.forks(machine, found);
+  forked(machine: Machine, found: ForkFound): void {
+    this.checks.forks(machine, found);
+  }
+
+  stopped(machine: Machine, error: unknown): void {
+    if (error !== undefined) this.checks.fails(machine, error, false);
+  }
+
+  losses(): Losses {
+    return { disk: "everything", batch: "lost" };
+  }
 }

@@ -6,23 +6,16 @@
 
 import { exitPayload, readyPayload, registerPayload } from "../../src/crypto/member-request.ts";
 import { keyHashOf } from "../../src/crypto/pure-keys.ts";
-import type { Transaction } from "../../src/types/chain.ts";
+import type { CertifiedBlock, Transaction } from "../../src/types/chain.ts";
 import type { ChainHead } from "../../src/types/ledger.ts";
 import { type Member, NEVER } from "../../src/types/validator-state.ts";
-import { ALL_CRASHES } from "../../test/memory/memory-disk.ts";
-import { MemoryHub } from "../../test/memory/memory-hub.ts";
-import { VirtualClock } from "../../test/memory/virtual-clock.ts";
-import { Checks } from "../checks/checks.ts";
 import type { RunReport } from "../command/run-report.ts";
-import { traced } from "../command/trace.ts";
 import { chainOf, joinersOf, keyOf, REQUESTS, requesting, WALLETS } from "../world/chain.ts";
-import { FrameReader } from "../world/frame-reader.ts";
 import { historyOf } from "../world/history.ts";
-import { Machine, type MachineEvents } from "../world/machine.ts";
+import { drawLosses, type Losses, type Machine } from "../world/machine.ts";
 import { EPOCH_MS } from "../world/machine-clock.ts";
 import { newRng, type Rng } from "../world/rng.ts";
-import { CheckedRun } from "./checked-run.ts";
-import { NODE_CONFIG, newDisksFor } from "./node-config.ts";
+import { CheckedRun, type End, OK, type SeedOptions } from "./checked-run.ts";
 
 export const FOUNDERS = 4;
 const JOINERS = 2;
@@ -39,11 +32,6 @@ const MOST_DOWN_MS = 500;
 /** Blocks of the last set. */
 const LAST_BLOCKS = 5;
 
-export interface MembersOptions {
-  readonly seed: number;
-  readonly trace?: ((line: string) => void) | undefined;
-}
-
 /** A request, and whether the chain has done it. */
 interface Step {
   readonly tx: (head: ChainHead) => Transaction;
@@ -53,100 +41,77 @@ interface Step {
 }
 
 /** Runs a seed until everybody has come and gone. */
-export const simulateMembers = (options: MembersOptions): RunReport =>
-  new MembersRun(options).run();
+export const simulateMembers = (options: SeedOptions): RunReport => new MembersRun(options).run();
 
-class MembersRun extends CheckedRun implements MachineEvents {
-  readonly #seed: number;
+class MembersRun extends CheckedRun {
   readonly #rng: Rng;
-  readonly #chain = chainOf(FOUNDERS, undefined, JOINERS);
-  protected readonly time = new VirtualClock(EPOCH_MS);
-  readonly #reader = new FrameReader();
-  protected readonly checks: Checks;
-  readonly #hub: MemoryHub;
-  readonly #machines: readonly Machine[];
-  readonly #events: MachineEvents;
-  readonly #startHeight: number;
   /** The founder that falls silent for good. */
   readonly #silent: number;
+  readonly #delayMs: number;
   readonly #steps: Step[];
   readonly #sizes: number[] = [FOUNDERS];
   #target = Infinity;
-  #eventCount = 0;
-  #deaths = 0;
-  #transactions = 0;
 
-  constructor({ seed, trace }: MembersOptions) {
-    super();
-    this.#seed = seed;
-    this.#rng = newRng(seed, "members");
-    this.#startHeight = this.#rng.pick(START_HEIGHTS);
-    this.#silent = this.#rng.int(FOUNDERS);
-    const delayMs = this.#rng.pick(DELAYS_MS);
-    this.#events = trace === undefined ? this : traced(this, trace, () => this.time.monotonicMs());
-    this.#hub = new MemoryHub({
-      scheduler: this.time,
-      delayMs: () => delayMs + this.#rng.int(delayMs + 1),
-    });
-    const history = historyOf(this.#chain, this.#startHeight, EPOCH_MS);
-    this.checks = new Checks({ chain: this.#chain, culprits: new Set(), second: true, history });
-    this.#machines = Array.from({ length: EVERYBODY }, (_, index) => this.#newMachine(index));
+  constructor(options: SeedOptions) {
+    const rng = newRng(options.seed, "members");
+    const chain = chainOf(FOUNDERS, { joiners: JOINERS });
+    const history = historyOf(chain, rng.pick(START_HEIGHTS), EPOCH_MS);
+    super({ ...options, chain, culprits: new Set(), second: true, history });
+    this.#rng = rng;
+    this.#silent = rng.int(FOUNDERS);
+    this.#delayMs = rng.pick(DELAYS_MS);
+    for (const index of chain.set.keys()) this.addMachine(index);
     this.#steps = this.#plannedSteps();
   }
 
   run(): RunReport {
-    for (const machine of this.#machines) machine.start();
+    for (const machine of this.machines) machine.start();
     this.#planDeaths();
-    const { violations } = this.checks;
-    while (violations.length === 0) {
-      const lowest = Math.min(...this.#live.map(({ height }) => height));
-      if (lowest >= this.#target) return this.#report("ok", "");
-      if (!this.time.next()) return this.#report("stuck", "the event queue drained");
-      this.#eventCount++;
-      if (this.time.monotonicMs() > DEADLINE_MS) {
-        const heights = this.#machines.map(({ height }) => height).join();
-        return this.#report("stuck", `${this.#steps.length} requests are left at ${heights}`);
-      }
-    }
-    return this.#report("unsafe", violations[0] ?? "");
+    const end = this.play();
+    return this.report(end, `silent at ${this.#silent}; sets of ${this.#sizes.join(", ")}`);
   }
 
-  losses: MachineEvents["losses"] = () => ({
-    disk: this.#rng.pick(ALL_CRASHES),
-    batch: this.#rng.pick(["lost", "kept"]),
-  });
+  protected delayMs(): number {
+    return this.#delayMs + this.#rng.int(this.#delayMs + 1);
+  }
 
-  committed: MachineEvents["committed"] = (machine, certified, head) => {
-    this.checks.commits(machine, certified, head);
+  protected end(): End | undefined {
+    if (this.time.monotonicMs() > DEADLINE_MS) {
+      const reason = `${this.#steps.length} requests are left at ${this.standing}`;
+      return { outcome: "stuck", reason };
+    }
+    return this.#live.every(({ height }) => height >= this.#target) ? OK : undefined;
+  }
+
+  override losses(): Losses {
+    return drawLosses(this.#rng);
+  }
+
+  override committed(machine: Machine, certified: CertifiedBlock, head: ChainHead): void {
+    super.committed(machine, certified, head);
     if (machine !== this.#live[0]) return;
-    this.#transactions += certified.block.transactions.length;
+    this.counts.transactions += certified.block.transactions.length;
     const size = head.validatorState.validators.length;
     if (size !== this.#sizes.at(-1)) this.#sizes.push(size);
     // Not inside the commit: the request goes in as one from outside does.
     this.time.startTimer(1, () => this.#goOn(head));
-  };
-
-  stopped: MachineEvents["stopped"] = (machine, error) => {
-    if (error !== undefined) this.checks.fails(machine, error, false);
-    if (machine.options.index === this.#silent) return;
-    this.time.startTimer(1 + this.#rng.int(MOST_DOWN_MS), () => this.#start(machine));
-  };
-
-  get #live(): readonly Machine[] {
-    return this.#machines.filter(({ options }) => options.index !== this.#silent);
   }
 
-  #start(machine: Machine): void {
-    if (machine.isUp) return;
-    this.checks.resumes(machine);
-    machine.start();
+  override stopped(machine: Machine, error: unknown): void {
+    super.stopped(machine, error);
+    if (machine.options.index === this.#silent) return;
+    this.time.startTimer(1 + this.#rng.int(MOST_DOWN_MS), () => this.start(machine));
+  }
+
+  get #live(): readonly Machine[] {
+    return this.machines.filter(({ options }) => options.index !== this.#silent);
   }
 
   /** One dies for good, at any time; others come back. */
   #planDeaths(): void {
     const die = (index: number) => {
-      this.#deaths++;
-      this.#machines[index]?.crash();
+      this.counts.deaths++;
+      this.machines[index]?.crash();
     };
     const withinMs = this.#rng.pick(DEATHS_WITHIN_MS);
     this.time.startTimer(this.#rng.int(withinMs), () => die(this.#silent));
@@ -160,7 +125,7 @@ class MembersRun extends CheckedRun implements MachineEvents {
   #goOn(head: ChainHead): void {
     const [step] = this.#steps;
     if (step === undefined) return;
-    const { publicKey } = keyOf(this.#chain, step.index);
+    const { publicKey } = keyOf(this.chain, step.index);
     const { members } = head.validatorState;
     const member = members.find(({ validator }) => validator.publicKey.join() === publicKey.join());
     if (step.isDone(member)) {
@@ -174,25 +139,25 @@ class MembersRun extends CheckedRun implements MachineEvents {
 
   /** Two join, one after the other; then two of the six leave, whoever they are. */
   #plannedSteps(): Step[] {
-    const { genesisHash } = this.#chain;
+    const { genesisHash } = this.chain;
     const joins = joinersOf(JOINERS).flatMap(({ vote, node }, i): Step[] => {
       const index = FOUNDERS + i;
       const wallet = WALLETS + REQUESTS * i;
       const owner = keyHashOf(vote.publicKey);
-      const { validatorBond } = this.#chain.genesis.parameters;
+      const { validatorBond } = this.chain.genesis.parameters;
       const register = (firstInput: Transaction["body"]["inputs"][number]) =>
         registerPayload(vote, node, { genesisHash, firstInput, owner });
       return [
         {
           index,
           isDone: (member) => member !== undefined,
-          tx: () => requesting(this.#chain, wallet, register, validatorBond),
+          tx: () => requesting(this.chain, wallet, register, validatorBond),
         },
         {
           index,
           isDone: (member) => member?.from !== NEVER,
           tx: ({ blockHash }) =>
-            requesting(this.#chain, wallet + 1, (firstInput) =>
+            requesting(this.chain, wallet + 1, (firstInput) =>
               readyPayload(vote, { genesisHash, firstInput, blockHash }),
             ),
         },
@@ -204,45 +169,14 @@ class MembersRun extends CheckedRun implements MachineEvents {
       .sort((a, b) => a.place - b.place || a.index - b.index)
       .slice(0, JOINERS);
     const exits = leaving.map(({ index }, i): Step => {
-      const key = keyOf(this.#chain, index);
+      const key = keyOf(this.chain, index);
       const wallet = WALLETS + REQUESTS * i + 2;
       return {
         index,
         isDone: (member) => member?.until !== NEVER,
-        tx: () => requesting(this.#chain, wallet, (input) => exitPayload(key, genesisHash, input)),
+        tx: () => requesting(this.chain, wallet, (input) => exitPayload(key, genesisHash, input)),
       };
     });
     return [...joins, ...exits];
-  }
-
-  #newMachine(index: number): Machine {
-    return new Machine({
-      chain: this.#chain,
-      index,
-      time: this.time,
-      hub: this.#hub,
-      reader: this.#reader,
-      newDisks: newDisksFor("fast"),
-      config: NODE_CONFIG,
-      history: historyOf(this.#chain, this.#startHeight, EPOCH_MS),
-      events: this.#events,
-    });
-  }
-
-  #report(outcome: RunReport["outcome"], reason: string): RunReport {
-    return {
-      seed: this.#seed,
-      outcome,
-      reason,
-      events: this.#eventCount,
-      virtualMs: Math.round(this.time.monotonicMs()),
-      heights: Math.max(...this.#machines.map(({ height }) => height)) - this.#startHeight,
-      byzantine: `silent at ${this.#silent}; sets of ${this.#sizes.join(", ")}`,
-      maxRound: this.checks.maxRound,
-      transactions: this.#transactions,
-      convicted: this.checks.convicted,
-      deaths: this.#deaths,
-      coverage: this.checks.counts,
-    };
   }
 }

@@ -7,24 +7,13 @@
 
 import { rebroadcastMs } from "../../src/consensus/timeouts.ts";
 import type { ConsensusNode } from "../../src/daemon/consensus-node.ts";
-import { MemoryHub } from "../../test/memory/memory-hub.ts";
-import { VirtualClock } from "../../test/memory/virtual-clock.ts";
-import { Checks } from "../checks/checks.ts";
 import type { RunReport } from "../command/run-report.ts";
-import { traced } from "../command/trace.ts";
 import { chainOf } from "../world/chain.ts";
-import { FrameReader } from "../world/frame-reader.ts";
-import {
-  Machine,
-  type MachineEvents,
-  type MachineOptions,
-  newTransport,
-} from "../world/machine.ts";
-import { EPOCH_MS } from "../world/machine-clock.ts";
+import { type Machine, type MachineOptions, newTransport } from "../world/machine.ts";
 import { newRng, type Rng } from "../world/rng.ts";
-import { TwinLinks } from "../world/twin-links.ts";
-import { CheckedRun } from "./checked-run.ts";
-import { NODE_CONFIG, newDisksFor } from "./node-config.ts";
+import { type ProcessLinks, TwinLinks } from "../world/twin-links.ts";
+import { CheckedRun, type End, OK, type SeedOptions } from "./checked-run.ts";
+import { NODE_CONFIG } from "./node-config.ts";
 import { showTwins, TWINS_ROUNDS, TWINS_VALIDATORS, twinsScenario } from "./twins-scenario.ts";
 
 /** The key that runs twice, and the process that is its copy. */
@@ -39,91 +28,66 @@ const CONFIG: MachineOptions["config"] = {
   consensus: { ...NODE_CONFIG.consensus, ...WAITS, adaptive: false },
 };
 
-export interface TwinsOptions {
-  readonly seed: number;
-  readonly trace?: ((line: string) => void) | undefined;
-}
-
 /** Runs the scenario of a seed until the honest three have decided a height. */
-export const simulateTwins = (options: TwinsOptions): RunReport => new TwinsRun(options).run();
+export const simulateTwins = (options: SeedOptions): RunReport => new TwinsRun(options).run();
 
-class TwinsRun extends CheckedRun implements MachineEvents {
-  readonly #seed: number;
-  readonly #chain = chainOf(TWINS_VALIDATORS);
+class TwinsRun extends CheckedRun {
   readonly #rng: Rng;
   readonly #scenario;
-  protected readonly time = new VirtualClock(EPOCH_MS);
-  readonly #reader = new FrameReader();
-  protected readonly checks = new Checks({ chain: this.#chain, culprits: new Set([TWIN]) });
-  readonly #hub: MemoryHub;
   readonly #twins: TwinLinks;
-  readonly #machines: readonly Machine[];
-  readonly #events: MachineEvents;
   /** By process: its round, and until when what it says stays in its group. */
   readonly #rounds = Array.from({ length: COPY + 1 }, () => ({ round: 0, apartUntilMs: 0 }));
   /** Of each honest validator's frames on their way to the twins: which of the two hears them. */
   readonly #onTheirWay = new Map<string, (readonly boolean[])[]>();
-  #eventCount = 0;
+  /** What a node is shown is not judged here. */
+  override heard = undefined;
 
-  constructor({ seed, trace }: TwinsOptions) {
-    super();
-    this.#seed = seed;
-    this.#rng = newRng(seed);
-    this.#scenario = twinsScenario(seed);
-    this.#events = trace === undefined ? this : traced(this, trace, () => this.time.monotonicMs());
-    this.#hub = new MemoryHub({
-      scheduler: this.time,
-      delayMs: (from, to, frame) => this.#delayMs(from, to, frame),
-    });
+  constructor(options: SeedOptions) {
+    super({ ...options, chain: chainOf(TWINS_VALIDATORS), culprits: new Set([TWIN]) });
+    this.#rng = newRng(options.seed);
+    this.#scenario = twinsScenario(options.seed);
     this.#twins = new TwinLinks(
-      () => newTransport(this.#options(TWIN)),
+      () => newTransport({ chain: this.chain, index: TWIN, hub: this.hub }),
       (twin, peer) => this.#hears(twin, peer.id),
     );
-    this.#machines = Array.from({ length: COPY + 1 }, (_, process) => this.#newMachine(process));
+    for (let process = 0; process <= COPY; process++) {
+      const isTwin = process === TWIN || process === COPY;
+      this.addMachine(process % TWINS_VALIDATORS, {
+        config: CONFIG,
+        prepare: (node) => this.#lead(node),
+        openLinks: isTwin ? () => this.#linksOf(process) : undefined,
+      });
+    }
   }
 
   run(): RunReport {
-    for (const machine of this.#machines) machine.start();
-    const honest = this.#machines.filter((machine) => this.checks.isHonest(machine));
-    const { violations } = this.checks;
-    while (violations.length === 0) {
-      if (honest.every(({ height }) => height > 0)) return this.#report("ok", "");
-      if (!this.time.next() || this.time.monotonicMs() > DEADLINE_MS) {
-        const ms = Math.round(this.time.monotonicMs());
-        return this.#report("stuck", `nothing decided after ${ms} ms`);
-      }
-      this.#eventCount++;
-    }
-    return this.#report("unsafe", violations[0] ?? "");
+    for (const machine of this.machines) machine.start();
+    return this.report(this.play(), `0 and its twin; ${showTwins(this.#scenario)}`);
   }
 
-  /** What a node is shown is not judged here. */
-  override heard = (): void => undefined;
+  protected end(): End | undefined {
+    const ms = this.time.monotonicMs();
+    if (ms > DEADLINE_MS)
+      return { outcome: "stuck", reason: `nothing decided after ${Math.round(ms)} ms` };
+    return this.honest.every(({ height }) => height > 0) ? OK : undefined;
+  }
 
-  committed: MachineEvents["committed"] = (machine, certified, head) =>
-    this.checks.commits(machine, certified, head);
-
-  losses: MachineEvents["losses"] = () => ({ disk: "everything", batch: "lost" });
-
-  override logged: MachineEvents["logged"] = (machine, message, fields) => {
-    this.checks.notes(machine, message, fields);
+  override logged(machine: Machine, message: string, fields: object): void {
+    super.logged(machine, message, fields);
     if (message !== "newRound") return;
     const { round } = fields as { round: number };
     const params = { ...WAITS, precisionMs: 0, messageDelayMs: 0 };
     const saidAgainMs = rebroadcastMs({ params, context: {} }, round);
     const apartUntilMs =
       round < TWINS_ROUNDS && machine.height === 0 ? this.time.monotonicMs() + saidAgainMs : 0;
-    this.#rounds[this.#machines.indexOf(machine)] = { round, apartUntilMs };
-  };
+    this.#rounds[this.machines.indexOf(machine)] = { round, apartUntilMs };
+  }
 
-  /** Nobody dies here. */
-  stopped: MachineEvents["stopped"] = (machine, error) => this.checks.fails(machine, error, false);
-
-  #delayMs(fromId: string, toId: string, frame: Uint8Array | undefined): number | undefined {
+  protected delayMs(fromId: string, toId: string, frame?: Uint8Array): number | undefined {
     const delayMs = LEAST_DELAY_MS + this.#rng.int(JITTER_MS + 1);
     if (frame === undefined) return delayMs;
-    const from = this.#chain.nodeIds.indexOf(fromId);
-    const to = this.#chain.nodeIds.indexOf(toId);
+    const from = this.chain.nodeIds.indexOf(fromId);
+    const to = this.chain.nodeIds.indexOf(toId);
     if (to === TWIN) {
       const heard = [!this.#isApart(from, TWIN), !this.#isApart(from, COPY)];
       this.#onTheirWay.set(fromId, [...(this.#onTheirWay.get(fromId) ?? []), heard]);
@@ -151,37 +115,14 @@ class TwinsRun extends CheckedRun implements MachineEvents {
     return groups !== undefined && groups[from] !== groups[to];
   }
 
-  #newMachine(process: number): Machine {
-    const options = this.#options(process % TWINS_VALIDATORS);
-    if (process !== TWIN && process !== COPY) return new Machine(options);
-    const links = () => this.#twins.open(process === TWIN ? 0 : 1);
-    return new Machine({
-      ...options,
-      openLinks: () => {
-        const end = links();
-        return {
-          ...end,
-          send: (peerId, frame) => {
-            this.#speaking = process;
-            return end.send(peerId, frame);
-          },
-        };
-      },
-    });
-  }
-
-  #options(index: number): MachineOptions {
+  #linksOf(process: number): ProcessLinks {
+    const links = this.#twins.open(process === TWIN ? 0 : 1);
     return {
-      chain: this.#chain,
-      index,
-      time: this.time,
-      hub: this.#hub,
-      reader: this.#reader,
-      newDisks: newDisksFor("fast"),
-      config: CONFIG,
-      history: [],
-      events: this.#events,
-      prepare: (node) => this.#lead(node),
+      ...links,
+      send: (peerId, frame) => {
+        this.#speaking = process;
+        return links.send(peerId, frame);
+      },
     };
   }
 
@@ -194,23 +135,6 @@ class TwinsRun extends CheckedRun implements MachineEvents {
     chain.nextContext = () => {
       const context = nextContext();
       return context.height === 1 ? { ...context, leaderOrder } : context;
-    };
-  }
-
-  #report(outcome: RunReport["outcome"], reason: string): RunReport {
-    return {
-      seed: this.#seed,
-      outcome,
-      reason,
-      events: this.#eventCount,
-      virtualMs: Math.round(this.time.monotonicMs()),
-      heights: Math.max(...this.#machines.map(({ height }) => height)),
-      byzantine: `0 and its twin; ${showTwins(this.#scenario)}`,
-      maxRound: this.checks.maxRound,
-      transactions: 0,
-      convicted: this.checks.convicted,
-      deaths: 0,
-      coverage: this.checks.counts,
     };
   }
 }

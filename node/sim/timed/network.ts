@@ -205,6 +205,7 @@ export class TimedNetwork implements TimedWorld {
       punished: () => undefined,
       refused: (_, reason) => fail(`was refused a signature: ${reason}`),
       asked: () => undefined,
+      heard: undefined,
       // The core notes when it enters a round.
       logged: (_, message, fields) => {
         if (message !== "newRound") return;

@@ -2,6 +2,7 @@
 // Made once a size, since a run must not pay for what no seed changes. The signature scheme is the
 // simulator's (keyring.ts): everything else about keys, hashes and ids is the production code's.
 
+import { inspect } from "node:util";
 import { compareBytes } from "../../src/codec/bytes.ts";
 import { txSignBytes } from "../../src/codec/sign-bytes.ts";
 import { txidOf } from "../../src/crypto/ids.ts";
@@ -76,15 +77,19 @@ export const addressesOf = ({ nodeIds }: Chain): string[] =>
 
 const chains = new Map<string, Chain>();
 
-/**
- * The chain of `validators` members, and of `joiners` that may become some; evidence of more than
- * `maxEvidenceAgeBlocks` ago convicts nobody.
- */
-export function chainOf(validators: number, maxEvidenceAgeBlocks = 120_960, joiners = 0): Chain {
-  const key = `${validators}/${maxEvidenceAgeBlocks}/${joiners}`;
-  const known = chains.get(key);
-  if (known !== undefined) return known;
-  const chain = newChain(validators, maxEvidenceAgeBlocks, joiners);
+export interface ChainOptions {
+  /** Validators that may join. */
+  readonly joiners?: number;
+  /** WALLETS by default. */
+  readonly wallets?: number | undefined;
+  /** In place of the simulator's own. */
+  readonly parameters?: Partial<Genesis["parameters"]>;
+}
+
+/** The chain of `validators` members. */
+export function chainOf(validators: number, options: ChainOptions = {}): Chain {
+  const key = `${validators}/${inspect(options)}`;
+  const chain = chains.get(key) ?? newChain(validators, options);
   chains.set(key, chain);
   return chain;
 }
@@ -161,7 +166,8 @@ export const joinersOf = (count: number): readonly Joiner[] =>
     compareBytes(a.vote.publicKey, b.vote.publicKey),
   );
 
-function newChain(validators: number, maxEvidenceAgeBlocks: number, joiners: number): Chain {
+function newChain(validators: number, options: ChainOptions): Chain {
+  const { joiners = 0, wallets = WALLETS } = options;
   const keys = Array.from({ length: validators }, (_, index) => fakeKey(keyBytes(1, index)));
   const proof = new Uint8Array(64);
   const genesis: Genesis = {
@@ -177,7 +183,7 @@ function newChain(validators: number, maxEvidenceAgeBlocks: number, joiners: num
       minFee: 1000n,
       feePermille: 1,
       dust: 546n,
-      maxEvidenceAgeBlocks,
+      maxEvidenceAgeBlocks: 120_960,
       validatorBond: 1_000_000n,
       minValidators: 4,
       // Enough for a run in which the set changes; the limit itself is the ledger tests'.
@@ -189,6 +195,7 @@ function newChain(validators: number, maxEvidenceAgeBlocks: number, joiners: num
       precisionMs: 100,
       messageDelayMs: 500,
       faultInjection: true,
+      ...options.parameters,
     },
     validators: keys.map(({ publicKey }, index) => ({
       name: `v${index}`,
@@ -197,7 +204,7 @@ function newChain(validators: number, maxEvidenceAgeBlocks: number, joiners: num
       possession: proof,
       nodePossession: proof,
     })),
-    allocations: Array.from({ length: WALLETS + REQUESTS * joiners }, (_, index) => ({
+    allocations: Array.from({ length: wallets + REQUESTS * joiners }, (_, index) => ({
       address: keyHashOf(walletKey(index).publicKey),
       amount: ALLOCATION + BigInt(index),
     })),

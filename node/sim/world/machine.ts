@@ -18,7 +18,7 @@ import type { LastingSigner, Log, Metrics, SignRequest, Transport } from "../../
 import type { CertifiedBlock, Height } from "../../src/types/chain.ts";
 import type { ForkFound } from "../../src/types/fork.ts";
 import type { BlockCommit, ChainHead } from "../../src/types/ledger.ts";
-import type { CrashKeeps } from "../../test/memory/memory-disk.ts";
+import { ALL_CRASHES, type CrashKeeps } from "../../test/memory/memory-disk.ts";
 import type { MemoryHub } from "../../test/memory/memory-hub.ts";
 import { type BatchKeeps, MemoryStore } from "../../test/memory/memory-store.ts";
 import { MemoryTransport } from "../../test/memory/memory-transport.ts";
@@ -31,6 +31,7 @@ import { fakeVerify } from "./keyring.ts";
 import { MachineClock, type Power } from "./machine-clock.ts";
 import { type PointKind, ProcessDeath, ProcessGate } from "./process-gate.ts";
 import { gatedStore, gatedTransport } from "./process-ports.ts";
+import type { Rng } from "./rng.ts";
 import type { ProcessLinks } from "./twin-links.ts";
 
 /** From handing a block to the store to its being durable. */
@@ -41,6 +42,11 @@ export interface Losses {
   readonly disk: CrashKeeps;
   readonly batch: BatchKeeps;
 }
+
+export const drawLosses = (rng: Rng): Losses => ({
+  disk: rng.pick(ALL_CRASHES),
+  batch: rng.pick(["lost", "kept"]),
+});
 
 /** What the run hears of its machines. */
 export interface MachineEvents {
@@ -53,7 +59,7 @@ export interface MachineEvents {
   /** It asks a peer for a proposal whose block it lacks. */
   asked(machine: Machine, frame: Uint8Array): void;
   /** A frame was read that came from this peer. */
-  heard?(machine: Machine, message: Message, from: string): void;
+  readonly heard: ((machine: Machine, message: Message, from: string) => void) | undefined;
   /** It saw two certified blocks at one height, and has written its halt marker. */
   forked(machine: Machine, found: ForkFound): void;
   /** A line of its log, debug lines included: what the core notes comes this way. */
