@@ -9,27 +9,19 @@ import { FAULT_NAMES } from "../faults/weights.ts";
 import { TWINS_VALIDATORS } from "../modes/twins-scenario.ts";
 import { plantedName } from "../planted/plant.ts";
 import { PLANTED_BUGS } from "../planted/planted-bugs.ts";
-import { DEFAULT_MODE, MIXED_SIZES, MODES, type Mode } from "./run-request.ts";
+import { DEFAULT_MODE, MIXED_SIZES, MODES, type Mode, type RunRequest } from "./run-request.ts";
+import { wholeNumber } from "./tool-options.ts";
 
-export interface CliOptions {
-  readonly seed: number;
+export interface CliOptions extends Omit<RunRequest, "nodes"> {
   /** Runs of each size; undefined where time is the bound. */
   readonly runs: number;
   readonly seconds: number | undefined;
   readonly sizes: readonly number[];
-  readonly heights: number;
   readonly jobs: number;
-  readonly faulty: "f" | "f+1";
-  readonly change: PlanChange;
-  readonly only: readonly FaultName[] | undefined;
-  readonly without: readonly FaultName[];
   /** A coverage counter at zero is a failure. */
   readonly covers: boolean;
   readonly json: boolean;
   readonly trace: boolean;
-  readonly mode: Mode;
-  readonly twins: boolean;
-  readonly members: boolean;
   /** Give way to everything else on the machine. */
   readonly idle: boolean;
 }
@@ -87,12 +79,12 @@ export function readOptions(args: readonly string[], nowMs: number): CliOptions 
   }
   const only = values["only-faults"];
   return {
-    seed: values.seed === "today" ? seedOfDay(nowMs) : number("seed", values.seed, 0),
-    runs: number("runs", values.runs, 1),
+    seed: values.seed === "today" ? seedOfDay(nowMs) : wholeNumber("seed", values.seed, 0),
+    runs: wholeNumber("runs", values.runs, 1),
     seconds: secondsOf(values),
     sizes: twins || members ? [TWINS_VALIDATORS] : sizesOf(values.nodes),
-    heights: twins || members ? 1 : number("heights", values.heights, 1),
-    jobs: values.jobs === "all" ? availableParallelism() : number("jobs", values.jobs, 1),
+    heights: twins || members ? 1 : wholeNumber("heights", values.heights, 1),
+    jobs: values.jobs === "all" ? availableParallelism() : wholeNumber("jobs", values.jobs, 1),
     faulty,
     change: changeOf(values.plan),
     only: only === undefined ? undefined : faultsIn("only-faults", only),
@@ -111,7 +103,7 @@ const sizesOf = (given: string): readonly number[] =>
   given === "mixed" ? [MIXED_SIZES] : given.split(",").map(sizeOf);
 
 function sizeOf(given: string): number {
-  const size = number("nodes", given, 1);
+  const size = wholeNumber("nodes", given, 1);
   if (size <= MAX_VALIDATORS) return size;
   throw new RangeError(`--nodes is at most ${MAX_VALIDATORS}, not ${size}`);
 }
@@ -129,8 +121,8 @@ const DAY_MS = 86_400_000;
 const seedOfDay = (nowMs: number): number => Math.floor(nowMs / DAY_MS) * SEEDS_A_DAY;
 
 function secondsOf(values: { readonly seconds?: string; readonly minutes?: string }) {
-  if (values.minutes !== undefined) return number("minutes", values.minutes, 1) * 60;
-  return values.seconds === undefined ? undefined : number("seconds", values.seconds, 1);
+  if (values.minutes !== undefined) return wholeNumber("minutes", values.minutes, 1) * 60;
+  return values.seconds === undefined ? undefined : wholeNumber("seconds", values.seconds, 1);
 }
 
 /** "none" and nothing are no fault. */
@@ -163,12 +155,4 @@ function changeOf(json: string): PlanChange {
     if (!isOfKind) throw new RangeError(`--plan: "${part}" is ${kind}`);
   }
   return change;
-}
-
-function number(name: string, given: string, least: number): number {
-  const value = Number(given);
-  if (!Number.isSafeInteger(value) || value < least) {
-    throw new RangeError(`--${name} is a whole number from ${least}, not "${given}"`);
-  }
-  return value;
 }

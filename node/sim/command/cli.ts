@@ -9,6 +9,7 @@ import { type CliOptions, readOptions, USAGE } from "./cli-options.ts";
 import { runJobs } from "./jobs.ts";
 import { MIXED_SIZES, type RunRequest, replayLine, runRequest, withSeed } from "./run-request.ts";
 import { shrink } from "./shrink.ts";
+import type { Console } from "./tool-options.ts";
 
 /** About this much work in one batch: n² a run. */
 const BATCH_WEIGHT = 1_000;
@@ -18,11 +19,6 @@ const PROGRESS_MS = 10_000;
 /** Failures beyond these are shown as they came. */
 const SHRUNK_FAILURES = 2;
 const LOWEST_PRIORITY = 19;
-
-export interface Console {
-  log(line: string): void;
-  error(line: string): void;
-}
 
 /** Runs `npm run sim -- <args>`. */
 export async function simCli(args: readonly string[], out: Console): Promise<0 | 1 | 2> {

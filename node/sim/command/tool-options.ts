@@ -1,10 +1,21 @@
-// Options of the measuring tools: a wrong one is answered with the reason and the usage, and exit code
-// 2. Called by tools whose work
-// begins at once.
+// What the command lines of the simulator and of the measuring tools share. It loads no module of the product, so
+// it may be read before a bug is planted.
 
 import { type ParseArgsConfig, parseArgs } from "node:util";
 
-/** `parseArgs`; ends the process with code 2 where it refuses. */
+export interface Console {
+  log(line: string): void;
+  error(line: string): void;
+}
+
+/** @throws RangeError where the value of option `name` is no whole number from `least` on. */
+export function wholeNumber(name: string, given: string, least: number): number {
+  const value = Number(given);
+  if (Number.isSafeInteger(value) && value >= least) return value;
+  throw new RangeError(`--${name} is a whole number from ${least}, not "${given}"`);
+}
+
+/** `parseArgs`, for tools whose work begins at once. A wrong option ends the process with the usage and code 2. */
 export function readToolOptions<const T extends NonNullable<ParseArgsConfig["options"]>>(
   options: T,
   usage: string,

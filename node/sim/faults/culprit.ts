@@ -13,6 +13,7 @@ import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { type Chain, keyOf } from "../world/chain.ts";
 import type { FrameReader } from "../world/frame-reader.ts";
 import { fakeVerify } from "../world/keyring.ts";
+import { portWith } from "../world/port-with.ts";
 import type { Rng } from "../world/rng.ts";
 import type { Plot } from "./plot.ts";
 import { Seen } from "./seen.ts";
@@ -89,7 +90,7 @@ export class CulpritAdapter {
 
   /** Stands between a node and its links. */
   corrupt(transport: Transport): Transport {
-    return {
+    return portWith(transport, {
       start: (events) => transport.start(this.#listening(events)),
       send: (peerId, frame) => {
         for (const { frame: other, delayMs, tries = 0 } of this.#outgoing(peerId, frame)) {
@@ -103,17 +104,7 @@ export class CulpritAdapter {
         }
         return true;
       },
-      peers: () => transport.peers(),
-      queuedBytes: (peerId) => transport.queuedBytes(peerId),
-      disconnect: (peerId, reason, banMs) => transport.disconnect(peerId, reason, banMs),
-      workWaitMs: (peerId) => transport.workWaitMs(peerId),
-      worked: (peerId, ms) => transport.worked(peerId, ms),
-      penalise: (peerId, points, reason) => transport.penalise(peerId, points, reason),
-      accuse: (peerId, points, reason) => transport.accuse(peerId, points, reason),
-      learn: (addresses, from) => transport.learn(addresses, from),
-      known: () => transport.known(),
-      stop: (done) => transport.stop(done),
-    };
+    });
   }
 
   /** The vote, where it is one that the node itself has signed. */

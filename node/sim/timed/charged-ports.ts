@@ -18,8 +18,8 @@ import type { BlockCommit } from "../../src/types/ledger.ts";
 import type { Scheduler } from "../../test/memory/memory-hub.ts";
 import type { FrameReader } from "../world/frame-reader.ts";
 import { readUint32 } from "../world/keyring.ts";
+import { portWith } from "../world/port-with.ts";
 import { type Costs, costOf, HANDLED, type TaskType, transactionsOf } from "./costs.ts";
-import { portWith } from "./port-with.ts";
 import type { Thread } from "./processor.ts";
 
 export interface ChargedNode {

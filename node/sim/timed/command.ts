@@ -3,6 +3,7 @@
 // option. Called by main.ts of the simulator.
 
 import { parseArgs } from "node:util";
+import { type Console, wholeNumber } from "../command/tool-options.ts";
 import { editWhileLoading } from "../planted/plant.ts";
 import { edit } from "../planted/planted-bug.ts";
 import type { ScalingOptions } from "./scaling.ts";
@@ -44,11 +45,6 @@ export function admitValidators(most: number): void {
   editWhileLoading([edit("types/limits.ts", bound(ADMITTED), bound(most))]);
 }
 
-export interface Console {
-  log(line: string): void;
-  error(line: string): void;
-}
-
 export const asksForTable = (args: readonly string[]): boolean =>
   args.some((arg) => arg === "--table" || arg.startsWith("--table="));
 
@@ -84,7 +80,7 @@ function tableOptions({ scale, nodes, delays, placement }: Values): Omit<TableOp
     throw new RangeError("--placement: drawn or row");
   return {
     scale: number("scale", scale, 0.001),
-    sizes: nodes?.split(",").map((size) => whole("nodes", size, 1)),
+    sizes: nodes?.split(",").map((size) => wholeNumber("nodes", size, 1)),
     delaysMs: delays?.split(",").map((given) => number("delays", given, 0)),
     placement,
   };
@@ -120,7 +116,7 @@ async function scaling(
 
 /** One for each size, kind of votes and delay. */
 function scalingOptions(values: Values): readonly ScalingOptions[] {
-  const sizes = (values.nodes ?? "4").split(",").map((size) => whole("nodes", size, 1));
+  const sizes = (values.nodes ?? "4").split(",").map((size) => wholeNumber("nodes", size, 1));
   const delays = (values.delays ?? "50")
     .split(",")
     .map((given) => (given === "regions" ? given : number("delays", given, 0)));
@@ -129,14 +125,14 @@ function scalingOptions(values: Values): readonly ScalingOptions[] {
     return given;
   });
   const shared = {
-    cores: values.cores === "own" ? ("own" as const) : whole("cores", values.cores, 1),
-    heights: whole("heights", values.heights, 1),
-    warmUpHeights: whole("warm-up", values["warm-up"], 1),
-    emptyBlockIntervalMs: whole("interval", values.interval, 1),
+    cores: values.cores === "own" ? ("own" as const) : wholeNumber("cores", values.cores, 1),
+    heights: wholeNumber("heights", values.heights, 1),
+    warmUpHeights: wholeNumber("warm-up", values["warm-up"], 1),
+    emptyBlockIntervalMs: wholeNumber("interval", values.interval, 1),
     megabitsPerSecond: number("megabits", values.megabits, 0.001),
     lateShare: number("late", values.late, 0),
     inOrder: !values.unordered,
-    seed: whole("seed", values.seed, 0),
+    seed: wholeNumber("seed", values.seed, 0),
   };
   return sizes.flatMap((nodes) =>
     votes.flatMap((way) => delays.map((delayMs) => ({ nodes, votes: way, delayMs, ...shared }))),
@@ -148,11 +144,5 @@ function number(name: string, given: string, least: number): number {
   if (!Number.isFinite(value) || value < least) {
     throw new RangeError(`--${name} is a number from ${least}, not "${given}"`);
   }
-  return value;
-}
-
-function whole(name: string, given: string, least: number): number {
-  const value = number(name, given, least);
-  if (!Number.isSafeInteger(value)) throw new RangeError(`--${name} is a whole number`);
   return value;
 }

@@ -1,7 +1,9 @@
 // Timed runs: they repeat, the clock measures what it says, and what the model charges is felt by the
 // nodes. Figures as such are benchmarks, not tests, but for two small tables that show every change.
 
+import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
+import { MAX_VALIDATORS } from "../../src/types/limits.ts";
 import { timedCommand } from "./command.ts";
 import { type Costs, HANDLED, measuredCosts, noCosts } from "./costs.ts";
 import { evenDelay } from "./regions.ts";
@@ -279,5 +281,20 @@ describe("the command", () => {
       expect(code).toBe(2);
       expect(text).toContain("usage: npm run sim -- --mode timed");
     }
+  });
+});
+
+describe("the bound on validators", () => {
+  it("is raised for a process that asks before it is read, and for no other", () => {
+    const script = [
+      'import { admitValidators } from "./command.ts";',
+      "admitValidators(400);",
+      'const { MAX_VALIDATORS } = await import("../../src/types/limits.ts");',
+      "console.log(MAX_VALIDATORS);",
+    ].join("\n");
+    const args = ["--input-type=module", "--eval", script];
+    const answer = execFileSync(process.execPath, args, { cwd: import.meta.dirname });
+    expect(answer.toString().trim()).toBe("400");
+    expect(MAX_VALIDATORS).toBeLessThan(400);
   });
 });

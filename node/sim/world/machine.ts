@@ -29,6 +29,7 @@ import type { FrameReader } from "./frame-reader.ts";
 import { lastSigned } from "./history.ts";
 import { fakeVerify } from "./keyring.ts";
 import { MachineClock, type Power } from "./machine-clock.ts";
+import { portWith } from "./port-with.ts";
 import { type PointKind, ProcessDeath, ProcessGate } from "./process-gate.ts";
 import { gatedStore, gatedTransport } from "./process-ports.ts";
 import type { Rng } from "./rng.ts";
@@ -230,18 +231,7 @@ export class Machine {
   #heard(signer: LastingSigner): LastingSigner {
     const { events } = this.options;
     let hasSigned = false;
-    return {
-      publicKey: signer.publicKey,
-      get minHeight() {
-        return signer.minHeight;
-      },
-      get last() {
-        return signer.last;
-      },
-      get isLost() {
-        return signer.isLost;
-      },
-      forget: (height) => signer.forget(height),
+    return portWith(signer, {
       sign: (request: SignRequest) => {
         const result = signer.sign(request);
         if (result.ok) events.signed(this, request);
@@ -249,7 +239,7 @@ export class Machine {
         hasSigned ||= result.ok;
         return result;
       },
-    };
+    });
   }
 
   #log(): Log {

@@ -7,6 +7,7 @@ import { encodeFrame } from "../../src/codec/frames.ts";
 import type { Clock, Store, Transport } from "../../src/ports.ts";
 import type { BlockCommit } from "../../src/types/ledger.ts";
 import type { Disks } from "./disks.ts";
+import { portWith } from "./port-with.ts";
 import type { ProcessGate } from "./process-gate.ts";
 
 /** `store` with a point before a batch is handed over and one after. */
@@ -25,24 +26,7 @@ export function gatedStore(
     }
     gate.pass("store");
   };
-  return {
-    head: () => store.head(),
-    genesisHash: () => store.genesisHash(),
-    initialise: (genesisHash, utxos, head, done) =>
-      store.initialise(genesisHash, utxos, head, done),
-    base: () => store.base(),
-    block: (height) => store.block(height),
-    heightOf: (blockHash) => store.heightOf(blockHash),
-    utxo: (outPoint) => store.utxo(outPoint),
-    utxosOf: (address, limit, done) => store.utxosOf(address, limit, done),
-    balanceOf: (address) => store.balanceOf(address),
-    transaction: (txid) => store.transaction(txid),
-    commit,
-    holes: () => store.holes(),
-    audit: (height) => store.audit(height),
-    restore: (block, done) => store.restore(block, done),
-    close: (done) => store.close(done),
-  };
+  return portWith(store, { commit });
 }
 
 interface LinkEvents {
@@ -63,7 +47,7 @@ export function gatedTransport(
   gate: ProcessGate,
   events: LinkEvents,
 ): Transport {
-  return {
+  return portWith(transport, {
     start: (heard) =>
       transport.start({
         ...heard,
@@ -77,18 +61,9 @@ export function gatedTransport(
       if (frame[0] === GET_PROPOSAL) events.asked(frame);
       return transport.send(peerId, frame);
     },
-    peers: () => transport.peers(),
-    queuedBytes: (peerId) => transport.queuedBytes(peerId),
     disconnect(peerId, reason, banMs) {
       if (banMs > 0) events.punished(peerId, reason);
       transport.disconnect(peerId, reason, banMs);
     },
-    workWaitMs: (peerId) => transport.workWaitMs(peerId),
-    worked: (peerId, ms) => transport.worked(peerId, ms),
-    penalise: (peerId, points, reason) => transport.penalise(peerId, points, reason),
-    accuse: (peerId, points, reason) => transport.accuse(peerId, points, reason),
-    learn: (addresses, from) => transport.learn(addresses, from),
-    known: () => transport.known(),
-    stop: (done) => transport.stop(done),
-  };
+  });
 }

@@ -3,7 +3,7 @@
 // of a daemon that count and log are given as a daemon has them. Called by handling.ts.
 
 import { type TaskType, transactionsOf } from "../../../../node/sim/timed/costs.ts";
-import { portWith } from "../../../../node/sim/timed/port-with.ts";
+import { portWith } from "../../../../node/sim/world/port-with.ts";
 import type { Message } from "../../../../node/src/codec/frames.ts";
 import type { NodePorts } from "../../../../node/src/daemon/consensus-node.ts";
 import type { LastingSigner, Log, Metrics, Transport } from "../../../../node/src/ports.ts";

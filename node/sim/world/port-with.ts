@@ -1,6 +1,6 @@
 // A port with some of its methods replaced: all others go to the port itself, getters too. For what stands
-// between a node and its ports and changes one or two of them. Called by charged-ports.ts and
-// e2e/bench/parts/costs/meter.ts.
+// between a node and its ports and changes one or two of them. Called by process-ports.ts, culprits, timed
+// runs and e2e/bench/parts/costs/meter.ts.
 
 /** `port` with `changes` in place of its own members. */
 export function portWith<T extends object>(port: T, changes: Partial<T>): T {
