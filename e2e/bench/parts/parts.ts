@@ -5,10 +5,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { noCosts } from "../../../node/sim/timed/costs.ts";
-import { TimedNetwork } from "../../../node/sim/timed/network.ts";
-import { evenDelay } from "../../../node/sim/timed/regions.ts";
-import { newRng } from "../../../node/sim/world/rng.ts";
+import { assertOk } from "../../../node/sim/command/run-report.ts";
+import { Simulation } from "../../../node/sim/modes/simulation.ts";
+import { devnetRun } from "../../../node/sim/timed/devnet.ts";
 import { openLevelStore } from "../../../node/src/adapters/level-store/open.ts";
 import { decodeBlock, encodeBlock } from "../../../node/src/codec/chain.ts";
 import { applyBlock } from "../../../node/src/ledger/apply-block.ts";
@@ -89,34 +88,23 @@ async function measureBlock(store: Store): Promise<BlockCommit> {
   return full;
 }
 
+/** A run that notes the CPU time at which all nodes are warm. */
+class WarmedRun extends Simulation {
+  warmAt: NodeJS.CpuUsage | undefined;
+
+  protected override isDone(): boolean {
+    const isWarm = this.machines.every(({ height }) => height >= WARM_HEIGHT);
+    if (isWarm) this.warmAt ??= process.cpuUsage();
+    return super.isDone();
+  }
+}
+
 /** The driver of each node with the consensus core in it, on memory alone. */
 function measureHeights(nodes: number): number {
-  const heights = new Map<number, number>();
-  const options = {
-    nodes,
-    delay: evenDelay(2),
-    lateShare: 0,
-    inOrder: true,
-    megabitsPerSecond: 1_000,
-    costs: noCosts(),
-    cores: "own" as const,
-    minBlockMs: 50,
-    emptyBlockIntervalMs: 1_000,
-  };
-  const network: TimedNetwork = new TimedNetwork(options, newRng(1), {
-    entered: () => undefined,
-    committed: ({ index }, { certificate }) => {
-      heights.set(index, certificate.height);
-    },
-  });
-  const reach = (height: number): void => {
-    while (heights.size < nodes || Math.min(...heights.values()) < height) network.time.next();
-  };
-  network.start();
-  reach(WARM_HEIGHT);
-  const from = process.cpuUsage();
-  reach(LAST_HEIGHT);
-  const { user, system } = process.cpuUsage(from);
+  const devnet = devnetRun({ nodes, delayMs: 2 });
+  const run = new WarmedRun({ ...devnet, heights: LAST_HEIGHT, mode: "whole", judges: "nothing" });
+  assertOk(run.run());
+  const { user, system } = process.cpuUsage(run.warmAt);
   return (user + system) / nodes / (LAST_HEIGHT - WARM_HEIGHT);
 }
 

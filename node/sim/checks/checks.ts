@@ -44,6 +44,7 @@ export class Checks {
   /** What broke, in order; empty in a safe run. */
   readonly violations: string[] = [];
   readonly coverage = new Coverage();
+  readonly decisions: Decisions;
   /** What the first halt marker of an honest validator says, with f + 1 faulty. */
   conflict: Conflict | undefined;
   /** What ended an honest process that saw more than its protocol can bear, with f + 1 faulty. */
@@ -58,7 +59,6 @@ export class Checks {
   readonly #found: FoundOut;
   readonly #forks: SeenForks;
   readonly #options: ChecksOptions;
-  readonly #decisions: Decisions;
   readonly #heights = new Map<Machine, Height>();
   /** By height: the highest round that an honest node entered. */
   readonly #entered: number[] = [];
@@ -73,35 +73,35 @@ export class Checks {
     const { chain, history = [] } = options;
     this.#first = history.length;
     const report = (what: string) => this.report(what);
-    this.#decisions = new Decisions(options, report);
+    this.decisions = new Decisions(options, report);
     this.#signatures = new Signatures(chain.set.length, {
       // Its own words: a quorum of the product's may be what is wrong.
-      quorumAt: (height) => Math.floor((2 * this.#decisions.setAt(height).length) / 3) + 1,
+      quorumAt: (height) => Math.floor((2 * this.decisions.setAt(height).length) / 3) + 1,
       report,
       coverage: this.coverage,
     });
     const { culprits } = options;
     const { genesisHash } = chain;
-    const setAt = (height: Height) => this.#decisions.setAt(height);
+    const setAt = (height: Height) => this.decisions.setAt(height);
     this.#forks = new SeenForks({ genesisHash, setAt, report });
     this.#words = new OwnWords({ chain, culprits, report });
-    const genuine = new Genuine(chain, this.#decisions);
-    this.#shown = new ShownProofs({ culprits, decisions: this.#decisions, genuine, report });
+    const genuine = new Genuine(chain, this.decisions);
+    this.#shown = new ShownProofs({ culprits, decisions: this.decisions, genuine, report });
     this.#trueWords = new TrueWords(genuine, report);
     const votes = (peerId: string, height: Height) =>
-      this.#decisions.votersAt(height).includes(chain.nodeIds.indexOf(peerId));
+      this.decisions.votersAt(height).includes(chain.nodeIds.indexOf(peerId));
     this.#found = new FoundOut({ genuine, votes, report });
-    this.#reasons = new RoundReasons((height) => this.#decisions.votersAt(height), report);
+    this.#reasons = new RoundReasons((height) => this.decisions.votersAt(height), report);
   }
 
   /** Two honest validators decided differently, with f + 1 faulty. */
   get isForked(): boolean {
-    return this.#decisions.isForked;
+    return this.decisions.isForked;
   }
 
   /** Validators that evidence in a block has convicted. */
   get convicted(): number {
-    return this.#decisions.convicted;
+    return this.decisions.convicted;
   }
 
   get counts(): Counts {
@@ -161,7 +161,7 @@ export class Checks {
   /** Two heights above a fork, the sets may differ on its two sides. */
   #hearsFork(machine: Machine, message: Message): void {
     const at = this.#rounds.get(machine);
-    const { forkedAt = Infinity } = this.#decisions;
+    const { forkedAt = Infinity } = this.decisions;
     if (at === undefined || at.height <= machine.height || at.height > forkedAt + 1) return;
     this.#forks.hears(machine, message, { ...at, nowMs: nowMsOf(machine) });
   }
@@ -192,7 +192,7 @@ export class Checks {
     if (height !== last + 1) this.report(`heights: ${place} after ${last}`);
     this.#heights.set(machine, height);
     this.#words.writes(machine, height, nowMsOf(machine));
-    const isFirst = this.#decisions.decides(place, certified, head);
+    const isFirst = this.decisions.decides(place, certified, head);
     if (isFirst && this.#options.mayFork !== true)
       this.#words.decided(certified.block, head.blockHash);
     const aheadMs = head.timestampMs - machine.options.time.nowMs();

@@ -135,6 +135,8 @@ function faultsIn(option: string, given: string): readonly FaultName[] {
   });
 }
 
+const kindOf = (value: unknown): string => (Array.isArray(value) ? "list" : typeof value);
+
 function changeOf(json: string): PlanChange {
   let change: unknown;
   try {
@@ -150,9 +152,8 @@ function changeOf(json: string): PlanChange {
     if (!drawn.has(part)) {
       throw new RangeError(`--plan has no "${part}", but: ${[...drawn.keys()].join(", ")}`);
     }
-    const kind = Array.isArray(drawn.get(part)) ? "a list" : "a number";
-    const isOfKind = kind === "a list" ? Array.isArray(value) : typeof value === "number";
-    if (!isOfKind) throw new RangeError(`--plan: "${part}" is ${kind}`);
+    const kind = kindOf(drawn.get(part));
+    if (kindOf(value) !== kind) throw new RangeError(`--plan: "${part}" is a ${kind}`);
   }
   return change;
 }

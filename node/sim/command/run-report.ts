@@ -26,3 +26,8 @@ export interface RunReport {
 /** Did the run show a fault of the protocol? Beyond f faulty it may stop, but not unseen. */
 export const isFailure = ({ outcome }: RunReport, faulty: "f" | "f+1" = "f"): boolean =>
   outcome === "unsafe" || (outcome === "stuck" && faulty !== "f+1");
+
+/** For runs that measure. @throws Error where the run did not end well. */
+export function assertOk({ seed, outcome, reason }: RunReport): void {
+  if (outcome !== "ok") throw new Error(`seed ${seed}: ${outcome}: ${reason}`);
+}

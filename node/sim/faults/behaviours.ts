@@ -172,6 +172,7 @@ export const BEHAVIOURS: Readonly<Record<CulpritKind, Behaviour>> = {
   equivocator: (culprit) =>
     splitting(culprit, new Plot(drawSides(culprit.count, [culprit.index], culprit.rng))),
   plotter: (culprit) => splitting(culprit, culprit.world.plot),
+  colluder: (culprit) => culprit.world.collusion(culprit),
   staleProposer,
   reviver,
   badProposer,

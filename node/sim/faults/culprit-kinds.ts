@@ -45,5 +45,8 @@ export const SIDELINES = [
   "liar",
 ] as const satisfies readonly (typeof CULPRIT_KINDS)[number][];
 
-/** A plotter is an equivocator whose two blocks all plotters vote for, each for its side. */
-export type CulpritKind = (typeof CULPRIT_KINDS)[number] | "plotter";
+/**
+ * A plotter is an equivocator whose two blocks all plotters vote for, each for its side. Colluders equivocate
+ * together to make rounds fail; no seed draws them.
+ */
+export type CulpritKind = (typeof CULPRIT_KINDS)[number] | "plotter" | "colluder";

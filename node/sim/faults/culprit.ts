@@ -46,7 +46,9 @@ export interface CulpritWorld {
   readonly time: VirtualClock;
   readonly reader: FrameReader;
   readonly rng: Rng;
+  /** What all plotters of the run share, and all colluders. */
   readonly plot: Plot;
+  readonly collusion: Behaviour;
   /** In how many ms the last timer that the validator started will fire. */
   readonly dueMs: (index: number) => number;
   /** Told of every vote that is signed here: a polka with it is a polka. */

@@ -65,6 +65,13 @@ const LAST_WALLET = WALLETS - 1;
 const NOTHING: FaultPlan = {
   delayMs: 1,
   healAtMs: 0,
+  clockErrorMs: 20,
+  inRegions: false,
+  spread: 0,
+  lateShare: 0,
+  isUnordered: false,
+  dialDelays: 1,
+  lineMegabits: 0,
   jitterMs: 0,
   loss: 0,
   prevoteLoss: 0,

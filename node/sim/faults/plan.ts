@@ -80,12 +80,32 @@ export interface Culprit {
   readonly kind: CulpritKind;
   /** What it does besides, now and then. */
   readonly also?: readonly CulpritKind[];
+  /** A colluder begins nothing up to this height. */
+  readonly afterHeight?: number;
 }
 
-export interface FaultPlan {
+/** The parts of a plan that are no faults. A seed draws the first two; the tables of timed runs set all. */
+interface Conditions {
   /** One way, of a frame. */
   readonly delayMs: number;
   readonly healAtMs: number;
+  /** How far wall clocks are off at most after healing. */
+  readonly clockErrorMs: number;
+  /** The validators stand in the 13 regions, and links have their delays in place of `delayMs`. */
+  readonly inRegions: boolean;
+  /** 0.2: each frame takes 0.8 to 1.2 of its link's delay. */
+  readonly spread: number;
+  /** The share of frames that take four delays. Unlike `straggle` it never heals. */
+  readonly lateShare: number;
+  /** A frame may overtake a late one of its link, which TCP does not allow. */
+  readonly isUnordered: boolean;
+  /** How many of its link's delays a dial takes. */
+  readonly dialDelays: number;
+  /** Each way of each validator's line, which all its links share; 0 is no bound. */
+  readonly lineMegabits: number;
+}
+
+export interface FaultPlan extends Conditions {
   readonly jitterMs: number;
   readonly loss: number;
   /** Of prevotes, on top: only some nodes see a polka and lock. */
@@ -135,7 +155,7 @@ export interface FaultPlan {
   readonly startHeight: number;
 }
 
-export type FaultName = Exclude<keyof FaultPlan, "delayMs" | "healAtMs">;
+export type FaultName = Exclude<keyof FaultPlan, keyof Conditions>;
 
 /** Parts of a plan that replace the drawn ones. */
 export type PlanChange = Partial<FaultPlan>;
@@ -158,8 +178,9 @@ export const wordsFor = ({ kind, index, also = [] }: Culprit): string =>
   `${[kind, ...also].join("+")} at ${index}`;
 
 /** Are links slow or dead for good? */
-export const isSlow = ({ deadLinks, slowWays, farMs, bandwidth }: FaultPlan): boolean =>
-  deadLinks.length > 0 || slowWays.length > 0 || farMs > 0 || bandwidth > 0;
+export const isSlow = (plan: FaultPlan): boolean =>
+  plan.deadLinks.length + plan.slowWays.length + plan.farMs + plan.bandwidth + plan.lineMegabits >
+  0;
 
 /** Can a frame of `from` not reach `to` while the partition stands? */
 export function isApart(partition: Partition, from: number, to: number): boolean {

@@ -1,6 +1,6 @@
 // Two blocks in one round, each for its side of the honest, and votes for both: what an equivocator does
 // alone and plotters do together. Where both blocks have a commit, some of those who have not decided yet are
-// shown both. The colluders of timed runs have the same plot and vote otherwise (timed/collusion.ts).
+// shown both. Colluders have the same plot and vote otherwise (collusion.ts).
 
 import type { Message } from "../../src/codec/frames.ts";
 import { quorumPower } from "../../src/crypto/certificate.ts";

@@ -24,7 +24,14 @@ export interface SeedOptions {
   readonly trace?: ((line: string) => void) | undefined;
 }
 
-export interface CheckedRunOptions extends SeedOptions, ChecksOptions {}
+export interface CheckedRunOptions extends SeedOptions, ChecksOptions {
+  /**
+   * "all" by default. A run that measures saves time with less: "blocks" judges only what is decided, "nothing" not even
+   * that. A fork, a refused signature and a process that ends by itself fail a run in any case.
+   */
+  readonly judges?: "all" | "blocks" | "nothing" | undefined;
+  readonly isUnordered?: boolean;
+}
 
 export type End = Pick<RunReport, "outcome" | "reason">;
 export const OK: End = { outcome: "ok", reason: "" };
@@ -41,15 +48,22 @@ export abstract class CheckedRun implements MachineEvents {
   protected readonly counts = { events: 0, transactions: 0, deaths: 0 };
   readonly #options: CheckedRunOptions;
   readonly #events: MachineEvents;
+  /** The checks, where all of them are wanted. */
+  readonly #all: Checks | undefined;
+  /** Undefined in a run that does not judge what a node is shown. */
+  readonly heard: MachineEvents["heard"];
 
   constructor(options: CheckedRunOptions) {
-    const { chain, trace } = options;
+    const { chain, trace, judges = "all", isUnordered = false } = options;
     this.#options = options;
     this.chain = chain;
     this.checks = new Checks(options);
+    this.#all = judges === "all" ? this.checks : undefined;
+    this.heard = this.#all?.hears.bind(this.#all);
     this.#events = trace === undefined ? this : traced(this, trace, () => this.time.monotonicMs());
     this.hub = new MemoryHub({
       scheduler: this.time,
+      reorder: isUnordered,
       delayMs: (from, to, frame) => this.delayMs(from, to, frame),
     });
   }
@@ -85,7 +99,7 @@ export abstract class CheckedRun implements MachineEvents {
 
   protected start(machine: Machine, dieAt?: number): void {
     if (machine.isUp) return;
-    this.checks.resumes(machine);
+    this.#all?.resumes(machine);
     machine.start(dieAt);
   }
 
@@ -103,12 +117,8 @@ export abstract class CheckedRun implements MachineEvents {
     return { seed, ...end, virtualMs, heights, byzantine, ...met };
   }
 
-  /** Undefined in a run that does not judge what a node is shown. */
-  heard: MachineEvents["heard"] = (machine, message, from) =>
-    this.checks.hears(machine, message, from);
-
   signed(machine: Machine, request: SignRequest): void {
-    this.checks.signs(machine, request);
+    this.#all?.signs(machine, request);
   }
 
   refused(machine: Machine, reason: string): void {
@@ -116,19 +126,22 @@ export abstract class CheckedRun implements MachineEvents {
   }
 
   committed(machine: Machine, certified: CertifiedBlock, head: ChainHead): void {
-    this.checks.commits(machine, certified, head);
+    this.#all?.commits(machine, certified, head);
+    if (this.#options.judges !== "blocks" || !this.checks.isHonest(machine)) return;
+    const place = `validator ${machine.options.index} at height ${head.height}`;
+    this.checks.decisions.decides(place, certified, head);
   }
 
   punished(machine: Machine, peerId: string, reason: string): void {
-    this.checks.punishes(machine, peerId, reason);
+    this.#all?.punishes(machine, peerId, reason);
   }
 
   asked(machine: Machine, frame: Uint8Array): void {
-    this.checks.asks(machine, this.time.monotonicMs(), frame);
+    this.#all?.asks(machine, this.time.monotonicMs(), frame);
   }
 
   logged(machine: Machine, message: string, fields: object): void {
-    this.checks.notes(machine, message, fields);
+    this.#all?.notes(machine, message, fields);
   }
 
   forked(machine: Machine, found: ForkFound): void {

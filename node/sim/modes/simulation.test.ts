@@ -15,8 +15,10 @@ const failed = (reports: readonly RunReport[]) =>
     .filter(({ outcome }) => outcome !== "ok")
     .map(({ seed, outcome, reason }) => `npm run sim -- --seed ${seed}: ${outcome}: ${reason}`);
 
-const sum = (reports: readonly RunReport[], key: "transactions" | "deaths" | "maxRound") =>
-  reports.reduce((total, report) => total + report[key], 0);
+const sum = (
+  reports: readonly RunReport[],
+  key: "transactions" | "deaths" | "maxRound" | "convicted",
+) => reports.reduce((total, report) => total + report[key], 0);
 
 describe.each([
   ["fast", 120],
@@ -52,6 +54,13 @@ describe("simulate", () => {
     const reports = runs(1, 20, { kind: "lateVoter", heights: 12 });
     expect(failed(reports)).toEqual([]);
     expect(reports.filter(({ convicted }) => convicted === 1).length).toBeGreaterThan(12);
+  });
+
+  it("colluders make rounds fail and are convicted, and do no other harm", () => {
+    expect(failed(runs(7_000, 4, { kind: "colluder", nodes: 7, heights: 4 }))).toEqual([]);
+    const reports = runs(1, 4, { kind: "colluder", only: [] });
+    expect(failed(reports)).toEqual([]);
+    expect([sum(reports, "maxRound") > 0, sum(reports, "convicted") > 0]).toEqual([true, true]);
   });
 
   it.each([

@@ -2,28 +2,41 @@
 // under the faults of the seed's plan. A run is unsafe where a check fails, and stuck where nothing happens
 // any more or where, after all faults have healed, the honest nodes do not reach the target within
 // LIVENESS_BOUND_MS of virtual time, or over slow links the next height within SLOW_BOUND_MS. Same options,
-// same report.
+// same report. The tables of timed runs are such runs with a plan of their own (timed/run.ts).
 
 import type { CertifiedBlock } from "../../src/types/chain.ts";
 import type { ChainHead } from "../../src/types/ledger.ts";
 import { conflictLine } from "../checks/fork-proof.ts";
 import type { RunReport } from "../command/run-report.ts";
 import { BEHAVIOURS } from "../faults/behaviours.ts";
-import { CulpritAdapter } from "../faults/culprit.ts";
+import { newCollusion } from "../faults/collusion.ts";
+import { type Behaviour, CulpritAdapter } from "../faults/culprit.ts";
 import { drawFaults, type FaultOptions } from "../faults/draw.ts";
 import { type Culprit, type FaultPlan, isJudgedTwice, isSlow, wordsFor } from "../faults/plan.ts";
 import { drawSides, Plot } from "../faults/plot.ts";
 import { Stranger } from "../faults/stranger.ts";
-import { TimedProcesses } from "../timed/timed-processes.ts";
-import { chainOf } from "../world/chain.ts";
+import { type Processors, TimedProcesses } from "../timed/timed-processes.ts";
+import { type Chain, chainOf } from "../world/chain.ts";
 import { historyOf } from "../world/history.ts";
 import { Links } from "../world/links.ts";
-import { drawLosses, type Losses, type Machine, newTransport } from "../world/machine.ts";
+import {
+  drawLosses,
+  type Losses,
+  type Machine,
+  type MachineOptions,
+  newTransport,
+} from "../world/machine.ts";
 import { EPOCH_MS, MachineClock } from "../world/machine-clock.ts";
 import { newRng, type Rng } from "../world/rng.ts";
 import { roundPlaceOf } from "../world/round-cuts.ts";
 import { type ProcessLinks, TwinLinks } from "../world/twin-links.ts";
-import { CheckedRun, type End, OK, type SeedOptions } from "./checked-run.ts";
+import {
+  CheckedRun,
+  type CheckedRunOptions,
+  type End,
+  OK,
+  type SeedOptions,
+} from "./checked-run.ts";
 import { type DisksMode, newDisksFor, nodeConfigFor } from "./node-config.ts";
 import { isWitnessed } from "./old-copy.ts";
 import { schedule } from "./schedule.ts";
@@ -42,8 +55,6 @@ const MAX_EVENTS = 4_000_000;
  * first halt.
  */
 const FORK_MS = 300;
-/** How far wall clocks are off at most once they are looked after again. */
-const DISCIPLINED_MS = 20;
 /** How long a machine may be down before its next process starts: some come back at once. */
 const DOWN_MS = [5, 100, 1_500, 1_500] as const;
 /** In one run of so many, evidence is soon too old. */
@@ -55,18 +66,27 @@ export interface SimulationOptions extends SeedOptions, Omit<FaultOptions, "node
   readonly mode?: DisksMode | "timed" | undefined;
   readonly nodes?: number | undefined;
   readonly heights?: number | undefined;
+  /** The rest is for runs that measure. By default the seed chooses chain and configuration. */
+  readonly chain?: Chain;
+  readonly config?: MachineOptions["config"];
+  readonly processors?: Processors;
+  readonly judges?: CheckedRunOptions["judges"];
+  readonly maxEvents?: number;
+  /** What a node gets in place of its ports, where the mode is not timed. */
+  readonly ports?: MachineOptions["ports"];
 }
 
 /** Runs one seed to its end. */
 export const simulate = (options: SimulationOptions): RunReport => new Simulation(options).run();
 
-class Simulation extends CheckedRun {
+export class Simulation extends CheckedRun {
   readonly #options: SimulationOptions;
   readonly #rng: Rng;
   readonly #plan: FaultPlan;
-  readonly #links: Links;
-  readonly #timed: TimedProcesses | undefined;
+  protected readonly links: Links;
+  protected readonly timed: TimedProcesses | undefined;
   readonly #plot: Plot;
+  readonly #collusion: Behaviour;
   readonly #twins = new Map<number, TwinLinks>();
   /** Machines whose disk was in trouble since their process started. */
   readonly #troubled = new Set<Machine>();
@@ -81,9 +101,10 @@ class Simulation extends CheckedRun {
   #forkedMs: number | undefined;
 
   constructor(options: SimulationOptions) {
-    const { seed, nodes = 4, heights = 8, trace } = options;
+    const { seed, nodes = 4, heights = 8, trace, judges = "all" } = options;
     const mayFork = options.faulty === "f+1";
-    const chain = chainOf(nodes, !mayFork && seed % RUNS_PER_SHORT_AGE === 0 ? SHORT_AGE : {});
+    const isShort = !mayFork && seed % RUNS_PER_SHORT_AGE === 0;
+    const { chain = chainOf(nodes, isShort ? SHORT_AGE : {}) } = options;
     const plan = drawFaults({ ...options, nodes });
     const places = plan.culprits.map(({ index }) => index);
     super({
@@ -92,7 +113,9 @@ class Simulation extends CheckedRun {
       chain,
       culprits: new Set(places),
       mayFork,
-      second: !mayFork && isJudgedTwice(seed, plan),
+      judges,
+      isUnordered: plan.isUnordered,
+      second: judges === "all" && !mayFork && isJudgedTwice(seed, plan),
       history: historyOf(chain, plan.startHeight, EPOCH_MS),
     });
     this.#options = options;
@@ -101,14 +124,15 @@ class Simulation extends CheckedRun {
     this.#target = plan.startHeight + heights;
     this.#deadlineMs = plan.healAtMs + (isSlow(plan) ? SLOW_BOUND_MS : LIVENESS_BOUND_MS);
     const { time, reader } = this;
-    this.#links = new Links(plan, this.#rng, {
+    this.links = new Links(plan, this.#rng, {
       nodeIds: chain.nodeIds,
       nowMs: () => time.monotonicMs(),
       placeOf: (frame) => roundPlaceOf(reader.tryRead(frame)),
     });
-    this.#timed =
-      options.mode === "timed" ? new TimedProcesses({ chain, time, reader }) : undefined;
+    const world = { chain, time, reader, links: this.links, ...options.processors };
+    this.timed = options.mode === "timed" ? new TimedProcesses(world) : undefined;
     this.#plot = new Plot(drawSides(nodes, places, this.#rng));
+    this.#collusion = newCollusion(nodes, plan.culprits, this.#rng);
     const twins = plan.culprits.filter(({ kind }) => kind === "twins").map(({ index }) => index);
     for (const index of [...chain.nodeIds.keys(), ...twins]) this.#addMachine(index);
   }
@@ -119,8 +143,9 @@ class Simulation extends CheckedRun {
   }
 
   protected delayMs(from: string, to: string, frame?: Uint8Array): number | undefined {
-    const delayMs = this.#links.delayMs(from, to, frame);
-    return delayMs === undefined ? undefined : delayMs + (this.#timed?.aheadMs(from) ?? 0);
+    const aheadMs = this.timed?.aheadMs(from) ?? 0;
+    const delayMs = this.links.delayMs(from, to, frame, aheadMs);
+    return delayMs === undefined ? undefined : delayMs + aheadMs;
   }
 
   protected end(isDrained: boolean): End | undefined {
@@ -133,7 +158,7 @@ class Simulation extends CheckedRun {
       const isOver = isDrained || nowMs > this.#forkedMs + FORK_MS;
       return isOver ? { outcome: "forked", reason: conflictLine(conflict) } : undefined;
     }
-    if (this.counts.events > MAX_EVENTS || nowMs > this.#deadlineMs) {
+    if (this.counts.events > (this.#options.maxEvents ?? MAX_EVENTS) || nowMs > this.#deadlineMs) {
       if (isForked) return { outcome: "unsafe", reason: "conflict: nobody saw the fork" };
       return { outcome: "stuck", reason: `not at height ${this.#target}, but at ${this.standing}` };
     }
@@ -149,7 +174,7 @@ class Simulation extends CheckedRun {
 
   override stopped(machine: Machine, error: unknown): void {
     this.counts.deaths++;
-    this.#timed?.ended(this.machines.indexOf(machine));
+    this.timed?.ended(machine);
     if (error !== undefined) this.checks.fails(machine, error, this.#troubled.has(machine));
     const downMs = 1 + this.#rng.int(this.#rng.pick(DOWN_MS));
     this.time.startTimer(downMs, () => this.start(machine));
@@ -176,7 +201,7 @@ class Simulation extends CheckedRun {
     schedule(this.#plan, {
       chain: this.chain,
       time: this.time,
-      links: this.#links,
+      links: this.links,
       machines: this.machines,
       troubled: this.#troubled,
       wiped: (machine, isOld) => this.#wiped(machine, isOld),
@@ -192,7 +217,7 @@ class Simulation extends CheckedRun {
   }
 
   #addMachine(index: number): void {
-    const { mode = "fast", seed } = this.#options;
+    const { mode = "fast", seed, config, ports } = this.#options;
     const place = this.machines.length;
     const drawn = this.#plan.culprits.find((culprit) => culprit.index === index);
     const kind = drawn?.kind;
@@ -201,12 +226,11 @@ class Simulation extends CheckedRun {
     this.addMachine(index, {
       clock: new MachineClock(this.time, this.#plan.clocks[place] ?? { rate: 1, skewMs: 0 }),
       newDisks: newDisksFor(mode === "timed" ? "fast" : mode),
-      config: nodeConfigFor(seed, this.#plan),
+      config: config ?? nodeConfigFor(seed, this.#plan),
       corrupt: culprit?.corrupt.bind(culprit),
       forgetful: kind === "amnesia",
       openLinks: kind === "twins" ? () => this.#twinLinks(index, place) : undefined,
-      ports: (ports) =>
-        this.#timed?.started(place, this.chain.nodeIds[index] ?? "", ports) ?? ports,
+      ports: this.timed?.started.bind(this.timed) ?? ports,
     });
   }
 
@@ -227,6 +251,7 @@ class Simulation extends CheckedRun {
       reader: this.reader,
       rng: this.#rng,
       plot: this.#plot,
+      collusion: this.#collusion,
       dueMs: (other) => this.machines[other]?.clock.dueMs ?? 0,
       voted: (vote) => this.checks.forges(vote),
     });
@@ -243,12 +268,13 @@ class Simulation extends CheckedRun {
 
   /** The world behaves from now on; Byzantine validators do not. */
   #heal(): void {
-    this.#links.heal();
+    const { clockErrorMs } = this.#plan;
+    this.links.heal();
     for (const machine of this.machines) {
       machine.gate.dieAt(Infinity);
       machine.nextDiesAt = Infinity;
       machine.disks.trouble = undefined;
-      machine.clock.discipline(this.#rng.int(2 * DISCIPLINED_MS + 1) - DISCIPLINED_MS);
+      machine.clock.discipline(this.#rng.int(2 * clockErrorMs + 1) - clockErrorMs);
     }
     this.#raiseTarget(HEIGHTS_AFTER_HEAL);
   }
@@ -267,6 +293,11 @@ class Simulation extends CheckedRun {
       this.#deadlineMs = Math.max(this.#deadlineMs, this.time.monotonicMs() + SLOW_BOUND_MS);
     }
     this.#lowest = lowest;
-    return lowest >= this.#target;
+    return this.isDone();
+  }
+
+  /** Asked after each block. */
+  protected isDone(): boolean {
+    return this.#lowest >= this.#target;
   }
 }

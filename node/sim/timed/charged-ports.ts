@@ -1,6 +1,6 @@
 // The ports of a production node on a simulated processor: every input becomes a task of its thread, and
 // every way out of the node charges what it costs on a real machine (costs.ts). Nothing is done otherwise
-// than by the ports below; only when it is done changes. Called by network.ts and timed-processes.ts.
+// than by the ports below; only when it is done changes. Called by timed-processes.ts.
 
 import type { VerifyFunction } from "../../src/crypto/verify/verify.ts";
 import type { NodePorts } from "../../src/daemon/consensus-node.ts";
@@ -30,7 +30,7 @@ export interface ChargedNode {
   readonly time: Scheduler;
   readonly reader: FrameReader;
   /** When a frame that reaches the node now is there as a whole. */
-  readonly receivedMs: (sizeBytes: number) => number;
+  readonly receivedMs: (frame: Uint8Array) => number;
 }
 
 export function chargedPorts(ports: NodePorts, node: ChargedNode): NodePorts {
@@ -100,7 +100,7 @@ function threadTransport(transport: Transport, node: ChargedNode): Transport {
         }
         inner.frame(peer, frame);
       };
-      thread.enqueue(handle, receivedMs(frame.length));
+      thread.enqueue(handle, receivedMs(frame));
     },
   });
   return portWith(transport, {

@@ -118,25 +118,3 @@ export function transactionsOf(message: Message): number {
       return 0;
   }
 }
-
-/** Everything takes no time: links and protocol alone. */
-export function noCosts(): Costs {
-  const free = { baseUs: 0, perByteUs: 0, perPeerUs: 0, perTxUs: 0 };
-  const disk = { us: 0, waitMs: 0, perTxUs: 0 };
-  return {
-    handle: Object.fromEntries(HANDLED.map((type) => [type, free])) as Costs["handle"],
-    send: free,
-    receive: free,
-    handshakeUs: 0,
-    verifyUs: 0,
-    signUs: 0,
-    verifyAgainUs: 0,
-    ownVote: free,
-    ownProposal: free,
-    decide: free,
-    guard: disk,
-    log: disk,
-    store: disk,
-    upkeepUsPerSecond: 0,
-  };
-}

@@ -2,7 +2,6 @@
 // four delays. Called by tables.ts and the bar sim.round-zero.
 
 import type { Costs } from "./costs.ts";
-import { evenDelay } from "./regions.ts";
 import { runTimed } from "./run.ts";
 import { quantile, TABLE_RUN } from "./view-change.ts";
 
@@ -31,9 +30,8 @@ export interface RoundZeroOptions {
 
 /** Measures one size at one delay, in one run. */
 export function roundZeroCell(options: RoundZeroOptions): RoundZeroCell {
-  const { delayMs, nodes, heights, ...rest } = options;
-  const nobody = { adversary: "none", placement: "drawn", delay: evenDelay(delayMs) } as const;
-  const report = runTimed({ ...TABLE_RUN, ...nobody, ...rest, nodes, heights });
+  const { delayMs, nodes, heights } = options;
+  const report = runTimed({ ...TABLE_RUN, ...options });
   const inRoundZero = report.heights.filter(({ decidedRound }) => decidedRound === 0).length;
   const took = report.heights.map(({ tookMs }) => tookMs).sort((a, b) => a - b);
   return {

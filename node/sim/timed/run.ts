@@ -1,30 +1,40 @@
-// One timed run: a network of production nodes, f of them the adversary's where there is one, until every
-// honest node has decided the heights asked for. What is measured: view changes, how each height went,
-// and what each node spent and sent in the heights after the first few. Same options, same report.
-// Called by view-change.ts, round-zero.ts and scaling.ts.
+// One run of a table: a run of the simulator in timed mode, with no fault but its adversary, until every honest node
+// has decided the heights asked for. This module writes its plan and takes its times: view changes, how each height
+// went, and what each node spent and sent after the first few heights. Same options, same report. Called by
+// view-change.ts, round-zero.ts and scaling.ts.
 
-import { encodeTransaction } from "../../src/codec/chain.ts";
 import type { HeightContext } from "../../src/consensus/api.ts";
 import { leaderOf } from "../../src/consensus/proposer.ts";
+import { faultyPower } from "../../src/crypto/certificate.ts";
+import { leadersOf } from "../../src/ledger/validator-state.ts";
 import type { CertifiedBlock } from "../../src/types/chain.ts";
-import { Decisions } from "../checks/decisions.ts";
-import { payment } from "../world/chain.ts";
-import { newRng } from "../world/rng.ts";
-import { type Adversary, type AdversaryPlace, adversaryOf } from "./adversary.ts";
-import { type NetworkOptions, TimedNetwork, type TimedNode } from "./network.ts";
+import type { ChainHead } from "../../src/types/ledger.ts";
+import { assertOk } from "../command/run-report.ts";
+import type { Culprit } from "../faults/plan.ts";
+import { Simulation } from "../modes/simulation.ts";
+import type { Machine } from "../world/machine.ts";
+import { newRng, shuffled } from "../world/rng.ts";
+import { type DevnetOptions, devnetChain, devnetRun } from "./devnet.ts";
 import { SPENT_ON, type SpentOn } from "./processor.ts";
+import type { Processors } from "./timed-processes.ts";
 import { type ViewChange, ViewChangeClock } from "./view-change-clock.ts";
 
-export interface RunOptions extends NetworkOptions {
+/** The kind of culprit behind each adversary. It holds f validators, the most that the protocol bears. */
+const KINDS = { silent: "silent", equivocating: "colluder" } as const;
+export type Adversary = keyof typeof KINDS;
+
+/** Where the f stand in the order of leaders: drawn by the seed, or in a row. */
+export type AdversaryPlace = "drawn" | "row";
+
+export interface RunOptions extends DevnetOptions, Processors {
   readonly seed: number;
   /** Heights that are measured. */
   readonly heights: number;
   /** Heights before those, in which links are measured and nobody equivocates. */
   readonly warmUpHeights: number;
-  readonly adversary: Adversary;
-  readonly placement: AdversaryPlace;
-  /** Payments that are all made at once, after the warm-up; none by default. */
-  readonly payments?: number;
+  /** None by default. */
+  readonly adversary?: Adversary | undefined;
+  readonly placement?: AdversaryPlace;
 }
 
 export interface HeightTiming {
@@ -34,6 +44,7 @@ export interface HeightTiming {
   readonly lastRound: number;
   /** First honest node begins the height to last honest node has it on its disk. */
   readonly tookMs: number;
+  readonly transactions: number;
 }
 
 export interface LedViewChange extends ViewChange {
@@ -56,148 +67,110 @@ export interface TimedReport {
   readonly heights: readonly HeightTiming[];
   readonly viewChanges: readonly LedViewChange[];
   readonly stretch: Stretch;
-  /** Of its transactions. */
-  readonly largestBlockBytes: number;
 }
 
-/** A run that takes longer than this for a height is stuck. */
-const STUCK_MS = 600_000;
+/** @throws Error where a check fails or the nodes stop deciding: that is a finding, not a figure. */
+export const runTimed = (options: RunOptions): TimedReport => new TimedRun(options).measure();
 
-/** @throws Error where the nodes stop deciding: that is a finding, not a figure. */
-export const runTimed = (options: RunOptions): TimedReport => new TimedRun(options).run();
+function culpritsOf(options: RunOptions): readonly Culprit[] {
+  const { seed, nodes, adversary, placement, warmUpHeights } = options;
+  if (adversary === undefined) return [];
+  const order = leadersOf(devnetChain(options).state.head.validatorState, 1);
+  return (placement === "row" ? order : shuffled(order, newRng(seed)))
+    .slice(0, faultyPower(nodes))
+    .map((index) => ({ index, kind: KINDS[adversary], afterHeight: warmUpHeights }));
+}
 
-class TimedRun {
-  readonly #options: RunOptions;
-  readonly #network: TimedNetwork;
+class TimedRun extends Simulation {
+  readonly #warmUpHeights: number;
   readonly #clock: ViewChangeClock;
-  readonly #honest: readonly TimedNode[];
-  readonly #culprits: ReadonlySet<number>;
   /** By height: what fixed it. */
   readonly #contexts: (HeightContext | undefined)[] = [];
-  /** By node: the height and round it is in. */
-  readonly #places = new Map<TimedNode, { height: number; round: number }>();
-  readonly #decidedRounds: number[] = [];
-  readonly #decidedMs: number[] = [];
-  #target: number;
+  /** By height, in their order. */
+  readonly #timings = new Map<number, Omit<HeightTiming, "lastRound">>();
+  #lastHeight: number;
+  /** Honest nodes that have the last height. */
   #done = 0;
-  #lastDecisionMs = 0;
   #begin: Snapshot | undefined;
-  #largestBlockBytes = 0;
 
   constructor(options: RunOptions) {
-    this.#options = options;
-    this.#target = options.warmUpHeights + options.heights;
-    const rng = newRng(options.seed);
-    const adversary = adversaryOf(options, rng);
-    this.#culprits = adversary.indices;
-    const network = { ...options, wallets: options.payments, disks: "fast" } as const;
-    this.#network = new TimedNetwork(network, rng, {
-      entered: (node, height, round) => this.#entered(node, height, round),
-      committed: (node, certified, head) => {
-        if (!this.#culprits.has(node.index))
-          decisions.decides(`validator ${node.index} at height ${head.height}`, certified, head);
-        this.#committed(node, certified);
-      },
-      corrupt: (index, world) => adversary.corrupt(index, world),
+    const { seed, nodes, costs, cores, warmUpHeights } = options;
+    const heights = warmUpHeights + options.heights;
+    const devnet = devnetRun(options, { culprits: culpritsOf(options) });
+    super({
+      ...devnet,
+      seed,
+      heights,
+      mode: "timed",
+      processors: { costs, cores },
+      judges: "blocks",
     });
-    const { chain } = this.#network;
-    const decisions = new Decisions({ chain, culprits: this.#culprits }, (violation) => {
-      throw new Error(`seed ${options.seed}: ${violation}`);
-    });
-    this.#clock = new ViewChangeClock(options.nodes);
-    this.#honest = this.#network.nodes.filter(({ index }) => !this.#culprits.has(index));
+    this.#warmUpHeights = warmUpHeights;
+    this.#lastHeight = heights;
+    this.#clock = new ViewChangeClock(nodes);
   }
 
-  run(): TimedReport {
-    const { time } = this.#network;
-    this.#network.start();
-    while (this.#done < this.#honest.length) {
-      if (!time.next()) throw new Error("the event queue drained");
-      if (time.monotonicMs() > this.#lastDecisionMs + STUCK_MS) {
-        throw new Error(`seed ${this.#options.seed}: nobody decides any more`);
-      }
-    }
+  measure(): TimedReport {
+    assertOk(this.run());
+    const isMeasured = (height: number) =>
+      height > this.#warmUpHeights && height <= this.#lastHeight;
     return {
-      heights: this.#heightTimings(),
-      viewChanges: this.#ledViewChanges(),
+      heights: [...this.#timings]
+        .filter(([height]) => isMeasured(height))
+        .map(([height, timing]) => ({ ...timing, lastRound: this.#clock.lastRound(height) })),
+      viewChanges: this.#clock
+        .viewChanges()
+        .filter(({ height }) => isMeasured(height))
+        .map((change) => ({ ...change, ledByCulprit: this.#isLedByCulprit(change) })),
       stretch: this.#stretch(),
-      largestBlockBytes: this.#largestBlockBytes,
     };
   }
 
-  #entered(node: TimedNode, height: number, round: number): void {
-    if (this.#culprits.has(node.index)) return;
-    if (round === 0) this.#contexts[height] ??= node.machine.node?.chain.nextContext();
-    const last = this.#places.get(node);
-    const from = last?.height === height ? last.round : -1;
-    this.#places.set(node, { height, round });
-    this.#clock.entered(height, from, round, this.#nowMs(node));
+  protected override isDone(): boolean {
+    return this.#done === this.honest.length;
   }
 
-  #committed(node: TimedNode, { block, certificate }: CertifiedBlock): void {
-    if (this.#culprits.has(node.index)) return;
-    const { height } = certificate;
-    this.#lastDecisionMs = this.#network.time.monotonicMs();
-    this.#decidedRounds[height] ??= certificate.round;
-    this.#decidedMs[height] = this.#nowMs(node);
-    if (height === this.#options.warmUpHeights && this.#begin === undefined) {
-      this.#begin = this.#snapshot();
-      this.#pay();
-    }
-    const bytes = block.transactions.reduce((sum, tx) => sum + encodeTransaction(tx).length, 0);
-    this.#largestBlockBytes = Math.max(this.#largestBlockBytes, bytes);
-    // The adversary is found out: it is gone in two heights.
-    if (block.evidence.length > 0) this.#target = Math.min(this.#target, height + 1);
-    if (height === this.#target) this.#done++;
+  /** The core notes when it enters a round. */
+  override logged(machine: Machine, message: string, fields: object): void {
+    super.logged(machine, message, fields);
+    if (message !== "newRound" || !this.checks.isHonest(machine)) return;
+    const { height, round } = fields as { readonly height: number; readonly round: number };
+    if (round === 0) this.#contexts[height] ??= machine.node?.chain.nextContext();
+    this.#clock.entered(machine.options.index, height, round, this.#nowMs(machine));
   }
 
-  /** Each account pays the next, to the node of its number. */
-  #pay(): void {
-    const { payments = 0 } = this.#options;
-    const { chain, nodes, time } = this.#network;
-    for (let i = 0; i < payments; i++) {
-      const driver = nodes[i % nodes.length]?.machine.node?.driver;
-      const spend = { from: i, to: (i + 1) % payments, outputs: 1 };
-      time.startTimer(1, () => driver?.submit(payment(chain, spend)));
-    }
-  }
-
-  #nowMs({ thread }: TimedNode): number {
-    return this.#network.time.monotonicMs() + thread.aheadMs;
-  }
-
-  #ledViewChanges(): LedViewChange[] {
-    const isMeasured = ({ height }: ViewChange) => height > this.#options.warmUpHeights;
-    return this.#clock
-      .viewChanges(this.#target)
-      .filter(isMeasured)
-      .map((change) => {
-        const context = this.#contexts[change.height];
-        const leader = context === undefined ? undefined : leaderOf(context, change.round);
-        const key = leader === undefined ? undefined : context?.validators[leader]?.publicKey;
-        const index = this.#network.chain.set.findIndex((known) => known.publicKey === key);
-        return { ...change, ledByCulprit: this.#culprits.has(index) };
-      });
-  }
-
-  #heightTimings(): HeightTiming[] {
-    const { warmUpHeights } = this.#options;
-    return Array.from({ length: this.#target - warmUpHeights }, (_, i) => {
-      const height = warmUpHeights + i + 1;
-      return {
-        decidedRound: this.#decidedRounds[height] ?? -1,
-        lastRound: this.#clock.lastRound(height),
-        tookMs: (this.#decidedMs[height] ?? 0) - this.#clock.startedMs(height),
-      };
+  override committed(machine: Machine, certified: CertifiedBlock, head: ChainHead): void {
+    super.committed(machine, certified, head);
+    if (!this.checks.isHonest(machine)) return;
+    const { height, round } = certified.certificate;
+    const { transactions, evidence } = certified.block;
+    this.#timings.set(height, {
+      decidedRound: this.#timings.get(height)?.decidedRound ?? round,
+      tookMs: this.#nowMs(machine) - this.#clock.startedMs(height),
+      transactions: transactions.length,
     });
+    if (height === this.#warmUpHeights) this.#begin ??= this.#snapshot();
+    // The adversary is found out: it is gone in two heights.
+    if (evidence.length > 0) this.#lastHeight = Math.min(this.#lastHeight, height + 1);
+    if (height === this.#lastHeight) this.#done++;
+  }
+
+  #nowMs({ id }: Machine): number {
+    return this.time.monotonicMs() + (this.timed?.aheadMs(id) ?? 0);
+  }
+
+  #isLedByCulprit({ height, round }: ViewChange): boolean {
+    const context = this.#contexts[height];
+    const key = context?.validators[leaderOf(context, round)]?.publicKey;
+    const leader = this.machines[this.chain.set.findIndex(({ publicKey }) => publicKey === key)];
+    return leader !== undefined && !this.checks.isHonest(leader);
   }
 
   #snapshot(): Snapshot {
-    const { nodes, wire, time } = this.#network;
     return {
-      atMs: time.monotonicMs(),
-      cpuMs: nodes.map(({ thread }) => ({ ...thread.totalMs })),
-      sentBytes: nodes.map(({ index }) => wire.outBytes(index)),
+      atMs: this.time.monotonicMs(),
+      cpuMs: this.machines.map((machine) => ({ ...this.timed?.threadOf(machine)?.totalMs })),
+      sentBytes: [...this.links.sentBytes],
     };
   }
 
@@ -205,12 +178,12 @@ class TimedRun {
     const end = this.#snapshot();
     const begin = this.#begin ?? end;
     const spent = end.cpuMs.map((total, i) =>
-      SPENT_ON.map((on) => total[on] - (begin.cpuMs[i]?.[on] ?? 0)),
+      SPENT_ON.map((on) => (total[on] ?? 0) - (begin.cpuMs[i]?.[on] ?? 0)),
     );
     const sent = end.sentBytes.map((bytes, i) => bytes - (begin.sentBytes[i] ?? 0));
     const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
     return {
-      heights: this.#target - this.#options.warmUpHeights,
+      heights: this.#lastHeight - this.#warmUpHeights,
       elapsedMs: end.atMs - begin.atMs,
       cpuMs: Object.fromEntries(
         SPENT_ON.map((on, kind) => [on, sum(spent.map((of) => of[kind] ?? 0))]),
@@ -225,6 +198,6 @@ class TimedRun {
 interface Snapshot {
   readonly atMs: number;
   /** By node. */
-  readonly cpuMs: readonly Readonly<Record<SpentOn, number>>[];
+  readonly cpuMs: readonly Partial<Record<SpentOn, number>>[];
   readonly sentBytes: readonly number[];
 }

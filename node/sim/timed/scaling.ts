@@ -4,7 +4,6 @@
 
 import { FAST_VALIDATORS } from "../../src/genesis.ts";
 import { measuredCosts } from "./costs.ts";
-import { delayInRegions, evenDelay } from "./regions.ts";
 import { type RunOptions, runTimed, type Stretch } from "./run.ts";
 import { markdownRow } from "./tables.ts";
 
@@ -43,15 +42,12 @@ export interface ScalingRow extends ScalingOptions {
 
 export function scalingRow(options: ScalingOptions): ScalingRow {
   const startedAtMs = performance.now();
-  const { nodes, delayMs, votes } = options;
+  const { nodes, votes } = options;
   const minBlockMs = nodes <= FAST_VALIDATORS ? 50 : 1_000;
   const report = runTimed({
     ...options,
     costs: measuredCosts().costs,
-    delay: delayMs === "regions" ? delayInRegions(nodes) : evenDelay(delayMs),
     minBlockMs: Math.min(minBlockMs, options.emptyBlockIntervalMs),
-    adversary: "none",
-    placement: "drawn",
     consensus: { voteRelay: votes },
   });
   const { stretch, heights } = report;

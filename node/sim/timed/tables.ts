@@ -1,7 +1,6 @@
 // The cells of the timed runs as whole tables, and as markdown. Called by command.ts, the bars and through
 // them docs/benchmarks/consensus.md.
 
-import type { Adversary, AdversaryPlace } from "./adversary.ts";
 import { measuredCosts } from "./costs.ts";
 import {
   ROUND_ZERO_DELAYS_MS,
@@ -9,6 +8,7 @@ import {
   type RoundZeroCell,
   roundZeroCell,
 } from "./round-zero.ts";
+import type { Adversary, AdversaryPlace } from "./run.ts";
 import {
   type Cell,
   VIEW_CHANGE_DELAYS_MS,
@@ -27,7 +27,7 @@ export interface TableOptions {
 }
 
 interface Row {
-  readonly adversary: Exclude<Adversary, "none">;
+  readonly adversary: Adversary;
   readonly placement: AdversaryPlace;
   /** Runs of so many heights each, with the seeds from 1 on. */
   readonly runs: number;

@@ -1,52 +1,81 @@
-// The processes of a run by seed, each on a core of its own: their work takes the time that costs.json says. So
-// frames and timers queue before a busy node, under all faults and checks of that run. Called by modes/simulation.ts.
+// The processes of a timed run: their work takes the time that a table of costs says. So frames and timers queue
+// before a busy node, under all faults and checks of that run. Called by modes/simulation.ts.
 
 import type { NodePorts } from "../../src/daemon/consensus-node.ts";
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import type { Chain } from "../world/chain.ts";
 import type { FrameReader } from "../world/frame-reader.ts";
+import type { Links } from "../world/links.ts";
+import type { Machine } from "../world/machine.ts";
 import { chargedPorts } from "./charged-ports.ts";
-import { measuredCosts } from "./costs.ts";
+import { type Costs, measuredCosts } from "./costs.ts";
 import { Processor, Thread } from "./processor.ts";
 
-interface World {
+const UPKEEP_MS = 100;
+
+export interface Processors {
+  /** By default those that were measured, without an idle daemon's upkeep. */
+  readonly costs: Costs;
+  /** "own", the default: each node has a core of its own; otherwise so many cores for all of them. */
+  readonly cores: "own" | number;
+}
+
+interface TimedProcessesOptions extends Partial<Processors> {
   readonly chain: Chain;
   readonly time: VirtualClock;
   readonly reader: FrameReader;
+  readonly links: Links;
 }
 
 export class TimedProcesses {
-  readonly #world: World;
-  readonly #costs = measuredCosts().costs;
+  readonly #options: TimedProcessesOptions;
+  readonly #costs: Costs;
   readonly #processor: Processor;
-  /** By the place of the machine in its run. Twins have one node id and two places. */
-  readonly #running = new Map<number, { readonly id: string; readonly thread: Thread }>();
+  /** By node id, then by machine: twins have one id. */
+  readonly #running = new Map<string, Map<Machine, Thread>>();
 
-  constructor(world: World) {
-    this.#world = world;
-    this.#processor = new Processor(world.time, Infinity);
+  constructor(options: TimedProcessesOptions) {
+    const { time, costs, cores = "own" } = options;
+    this.#options = options;
+    this.#costs = costs ?? { ...measuredCosts().costs, upkeepUsPerSecond: 0 };
+    this.#processor = new Processor(time, cores === "own" ? Infinity : cores);
   }
 
   /** A process starts: the ports that it gets in place of its machine's. */
-  started(place: number, id: string, ports: NodePorts): NodePorts {
-    const { chain, time, reader } = this.#world;
+  started(ports: NodePorts, machine: Machine): NodePorts {
+    const { chain, time, reader, links } = this.#options;
     const thread = new Thread(this.#processor);
-    this.#running.set(place, { id, thread });
-    // The run's own links have made the frame wait for their bandwidth already.
-    const receivedMs = () => time.monotonicMs();
+    const own = this.#running.get(machine.id) ?? new Map<Machine, Thread>();
+    this.#running.set(machine.id, own.set(machine, thread));
+    if (this.#costs.upkeepUsPerSecond > 0) this.#upkeep(thread);
+    const receivedMs = (frame: Uint8Array) => links.receivedAtMs(machine.options.index, frame);
     const peers = chain.set.length - 1;
     return chargedPorts(ports, { peers, thread, costs: this.#costs, time, reader, receivedMs });
   }
 
   /** What the process had not begun is never done. */
-  ended(place: number): void {
-    this.#running.get(place)?.thread.stop();
-    this.#running.delete(place);
+  ended(machine: Machine): void {
+    this.threadOf(machine)?.stop();
+    this.#running.get(machine.id)?.delete(machine);
+  }
+
+  threadOf(machine: Machine): Thread | undefined {
+    return this.#running.get(machine.id)?.get(machine);
   }
 
   /** How much later than now a frame leaves the node with this id, which sends it in the middle of a task. */
   aheadMs(nodeId: string): number {
-    const own = [...this.#running.values()].filter(({ id }) => id === nodeId);
-    return Math.max(0, ...own.map(({ thread }) => thread.aheadMs));
+    let mostMs = 0;
+    for (const { aheadMs } of this.#running.get(nodeId)?.values() ?? [])
+      mostMs = Math.max(mostMs, aheadMs);
+    return mostMs;
+  }
+
+  #upkeep(thread: Thread): void {
+    const us = (this.#costs.upkeepUsPerSecond * UPKEEP_MS) / 1_000;
+    this.#options.time.startTimer(UPKEEP_MS, () => {
+      thread.enqueue(() => thread.spend("handle", us));
+      this.#upkeep(thread);
+    });
   }
 }

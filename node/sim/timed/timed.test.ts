@@ -3,10 +3,11 @@
 
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
+import { encodeTransaction } from "../../src/codec/chain.ts";
 import { MAX_VALIDATORS } from "../../src/types/limits.ts";
+import { chainOf, payment } from "../world/chain.ts";
 import { timedCommand } from "./command.ts";
-import { type Costs, HANDLED, measuredCosts, noCosts } from "./costs.ts";
-import { evenDelay } from "./regions.ts";
+import { type Costs, HANDLED, measuredCosts } from "./costs.ts";
 import { type RoundZeroCell, roundZeroCell } from "./round-zero.ts";
 import { type RunOptions, runTimed } from "./run.ts";
 import { scalingMarkdown, scalingRow } from "./scaling.ts";
@@ -14,16 +15,36 @@ import { roundZeroMarkdown, viewChangeMarkdown } from "./tables.ts";
 import { quantile, TABLE_RUN, viewChangeCell } from "./view-change.ts";
 import { ViewChangeClock } from "./view-change-clock.ts";
 
+/** Everything takes no time: links and protocol alone. */
+function noCosts(): Costs {
+  const free = { baseUs: 0, perByteUs: 0, perPeerUs: 0, perTxUs: 0 };
+  const disk = { us: 0, waitMs: 0, perTxUs: 0 };
+  return {
+    handle: Object.fromEntries(HANDLED.map((type) => [type, free])) as Costs["handle"],
+    send: free,
+    receive: free,
+    handshakeUs: 0,
+    verifyUs: 0,
+    signUs: 0,
+    verifyAgainUs: 0,
+    ownVote: free,
+    ownProposal: free,
+    decide: free,
+    guard: disk,
+    log: disk,
+    store: disk,
+    upkeepUsPerSecond: 0,
+  };
+}
+
 const options = (changed: Partial<RunOptions>): RunOptions => ({
   ...TABLE_RUN,
   seed: 1,
   nodes: 4,
-  delay: evenDelay(50),
+  delayMs: 50,
   heights: 8,
   warmUpHeights: 2,
   costs: noCosts(),
-  adversary: "none",
-  placement: "drawn",
   ...changed,
 });
 
@@ -38,7 +59,7 @@ const ROUND_COSTS: Costs = {
 };
 
 describe("a timed run", () => {
-  it.each(["none", "silent", "equivocating"] as const)("repeats: %s", (adversary) => {
+  it.each([undefined, "silent", "equivocating"] as const)("repeats: %s", (adversary) => {
     const run = options({ adversary, nodes: 7, costs: ROUND_COSTS });
     expect(runTimed(run)).toEqual(runTimed(run));
   });
@@ -65,7 +86,7 @@ describe("a timed run", () => {
   });
 
   it("ends when those who equivocate are found out, without any timeout of their own", () => {
-    const run = options({ adversary: "equivocating", nodes: 10, heights: 40, delay: evenDelay(2) });
+    const run = options({ adversary: "equivocating", nodes: 10, heights: 40, delayMs: 2 });
     const { heights, viewChanges } = runTimed(run);
     expect(heights.length).toBeLessThan(40);
     const failed = viewChanges.filter(({ ledByCulprit }) => ledByCulprit);
@@ -105,15 +126,18 @@ describe("what is charged", () => {
   });
 
   it("makes a large block late: its size over the line's rate, for each receiver of a quorum", () => {
-    const slow = { payments: 500, heights: 6, consensus: { compactFromBytes: 2 ** 24 } };
+    const paysAtMs = Array<number>(500).fill(600);
+    const slow = { paysAtMs, heights: 6, consensus: { compactFromBytes: 2 ** 24 } };
     const [fast, narrow] = [
       runTimed(options({ ...slow, lateShare: 0 })),
       runTimed(options({ ...slow, lateShare: 0, megabitsPerSecond: 4 })),
     ];
     const longest = ({ heights }: typeof fast): number =>
       Math.max(...heights.map(({ tookMs }) => tookMs));
-    expect(fast.largestBlockBytes).toBeGreaterThan(20_000);
-    const onceMs = (narrow.largestBlockBytes * 8) / 4_000;
+    const each = encodeTransaction(payment(chainOf(4), { from: 0, to: 1, outputs: 1 })).length;
+    const largestBytes = each * Math.max(...narrow.heights.map((h) => h.transactions));
+    expect(largestBytes).toBeGreaterThan(20_000);
+    const onceMs = (largestBytes * 8) / 4_000;
     expect(longest(narrow)).toBeGreaterThan(longest(fast) + 2 * onceMs);
   });
 });
@@ -132,15 +156,14 @@ describe("the table of costs", () => {
 describe("the view-change clock", () => {
   it("runs from the first to enter the failed round to the quorum in the next", () => {
     const clock = new ViewChangeClock(4);
-    clock.entered(1, -1, 0, 10);
-    clock.entered(1, -1, 0, 20);
-    clock.entered(1, -1, 0, 30);
-    clock.entered(1, 0, 1, 310);
-    clock.entered(1, 0, 1, 330);
-    expect(clock.viewChanges(1)).toEqual([]);
-    clock.entered(1, 0, 2, 350);
-    expect(clock.viewChanges(1)).toEqual([{ height: 1, round: 0, tookMs: 340 }]);
-    expect(clock.viewChanges(0)).toEqual([]);
+    clock.entered(0, 1, 0, 10);
+    clock.entered(1, 1, 0, 20);
+    clock.entered(2, 1, 0, 30);
+    clock.entered(0, 1, 1, 310);
+    clock.entered(1, 1, 1, 330);
+    expect(clock.viewChanges()).toEqual([]);
+    clock.entered(2, 1, 2, 350);
+    expect(clock.viewChanges()).toEqual([{ height: 1, round: 0, tookMs: 340 }]);
     expect(clock.lastRound(1)).toBe(2);
     expect(clock.startedMs(1)).toBe(10);
   });
@@ -174,13 +197,13 @@ describe("the tables", () => {
           "heights": 36,
           "honestLedMaxMs": 0,
           "honestLedViewChanges": 0,
-          "maxMs": 372,
+          "maxMs": 415,
           "nodes": 4,
-          "p50Ms": 371,
-          "p99Ms": 372,
+          "p50Ms": 374,
+          "p99Ms": 415,
           "placement": "drawn",
           "viewChanges": 3,
-          "worstHeightMs": 540,
+          "worstHeightMs": 667,
           "worstRounds": 2,
         },
         {
@@ -188,16 +211,16 @@ describe("the tables", () => {
           "delayMs": 50,
           "faulty": 1,
           "heights": 15,
-          "honestLedMaxMs": 118,
-          "honestLedViewChanges": 1,
-          "maxMs": 178,
+          "honestLedMaxMs": 0,
+          "honestLedViewChanges": 0,
+          "maxMs": 166,
           "nodes": 4,
-          "p50Ms": 172,
-          "p99Ms": 178,
+          "p50Ms": 156,
+          "p99Ms": 166,
           "placement": "drawn",
           "viewChanges": 3,
-          "worstHeightMs": 373,
-          "worstRounds": 3,
+          "worstHeightMs": 316,
+          "worstRounds": 2,
         },
       ]
     `);
@@ -214,7 +237,7 @@ describe("the tables", () => {
           "delayMs": 2,
           "heights": 40,
           "inRoundZero": 40,
-          "maxMs": 12,
+          "maxMs": 14,
           "nodes": 4,
           "p50Ms": 11,
           "share": 1,
@@ -223,9 +246,9 @@ describe("the tables", () => {
           "delayMs": 100,
           "heights": 40,
           "inRoundZero": 40,
-          "maxMs": 375,
+          "maxMs": 350,
           "nodes": 4,
-          "p50Ms": 324,
+          "p50Ms": 320,
           "share": 1,
         },
       ]

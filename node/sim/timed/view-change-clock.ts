@@ -21,13 +21,18 @@ export class ViewChangeClock {
   private readonly quorum: number;
   /** By height and round, of power 1 per node. */
   private readonly entries = new Map<number, RoundEntries[]>();
+  /** By node: the height and round that it is in. */
+  private readonly places = new Map<number, { height: number; round: number }>();
 
   constructor(nodes: number) {
     this.quorum = quorumPower(nodes);
   }
 
-  /** An honest node that was in round `from` (-1: none) of the height enters round `to`. */
-  entered(height: number, from: number, to: number, nowMs: number): void {
+  /** An honest node enters round `to`, and with it those that it skips. */
+  entered(node: number, height: number, to: number, nowMs: number): void {
+    const last = this.places.get(node);
+    const from = last?.height === height ? last.round : -1;
+    this.places.set(node, { height, round: to });
     const rounds = this.entries.get(height) ?? [];
     this.entries.set(height, rounds);
     for (let round = from + 1; round <= to; round++) {
@@ -37,11 +42,10 @@ export class ViewChangeClock {
     }
   }
 
-  /** All view changes of the heights up to `last`, in order. */
-  viewChanges(last: number): ViewChange[] {
+  /** All view changes, in order. */
+  viewChanges(): ViewChange[] {
     const changes: ViewChange[] = [];
     for (const [height, rounds] of this.entries) {
-      if (height > last) continue;
       for (let round = 0; round + 1 < rounds.length; round++) {
         const endMs = rounds[round + 1]?.quorumMs;
         const startMs = rounds[round]?.firstMs;

@@ -2,10 +2,15 @@
 // equivocating leaders, on production nodes with production's timeouts. Deterministic by the seeds. Called
 // by tables.ts and by the bar sim.view-change.
 
-import type { Adversary, AdversaryPlace } from "./adversary.ts";
 import type { Costs } from "./costs.ts";
-import { evenDelay } from "./regions.ts";
-import { type HeightTiming, type LedViewChange, type RunOptions, runTimed } from "./run.ts";
+import {
+  type Adversary,
+  type AdversaryPlace,
+  type HeightTiming,
+  type LedViewChange,
+  type RunOptions,
+  runTimed,
+} from "./run.ts";
 
 export const VIEW_CHANGE_DELAYS_MS = [2, 50, 100, 250, 500] as const;
 
@@ -16,7 +21,6 @@ export const VIEW_CHANGE_SIZES = [4, 10, 22] as const;
 export const TABLE_RUN = {
   lateShare: 0.01,
   inOrder: false,
-  megabitsPerSecond: 1_000,
   cores: "own",
   minBlockMs: 5,
   emptyBlockIntervalMs: 5,
@@ -25,7 +29,7 @@ export const TABLE_RUN = {
 
 export interface CellOptions {
   readonly nodes: number;
-  readonly adversary: Exclude<Adversary, "none">;
+  readonly adversary: Adversary;
   readonly placement: AdversaryPlace;
   readonly delayMs: number;
   readonly costs: Costs;
@@ -59,7 +63,7 @@ export function viewChangeCell(options: CellOptions): Cell {
   const changes: LedViewChange[] = [];
   const timed: HeightTiming[] = [];
   for (const seed of seeds) {
-    const who = { nodes, adversary, placement, delay: evenDelay(delayMs) };
+    const who = { nodes, adversary, placement, delayMs };
     const report = runTimed({ ...TABLE_RUN, ...who, costs, seed, heights });
     changes.push(...report.viewChanges);
     timed.push(...report.heights);

@@ -166,6 +166,28 @@ export const joinersOf = (count: number): readonly Joiner[] =>
     compareBytes(a.vote.publicKey, b.vote.publicKey),
   );
 
+const PARAMETERS: Genesis["parameters"] = {
+  minBlockMs: 5,
+  emptyBlockIntervalMs: 20,
+  maxBlockBytes: 64 * 1024,
+  maxBlockTxs: 100,
+  minFee: 1000n,
+  feePermille: 1,
+  dust: 546n,
+  maxEvidenceAgeBlocks: 120_960,
+  validatorBond: 1_000_000n,
+  minValidators: 4,
+  // Enough for a run in which the set changes; the limit itself is the ledger tests'.
+  setChangesPerEpoch: 8,
+  maxSilentBlocks: 0,
+  // Short enough for several of them in a run.
+  slotReward: 1_000_000n,
+  rewardSlotMs: 500,
+  precisionMs: 100,
+  messageDelayMs: 500,
+  faultInjection: true,
+};
+
 function newChain(validators: number, options: ChainOptions): Chain {
   const { joiners = 0, wallets = WALLETS } = options;
   const keys = Array.from({ length: validators }, (_, index) => fakeKey(keyBytes(1, index)));
@@ -175,28 +197,7 @@ function newChain(validators: number, options: ChainOptions): Chain {
     profile: "Devnet",
     nonce: new Uint8Array(32).fill(validators),
     timeMs: 1_000_000,
-    parameters: {
-      minBlockMs: 5,
-      emptyBlockIntervalMs: 20,
-      maxBlockBytes: 64 * 1024,
-      maxBlockTxs: 100,
-      minFee: 1000n,
-      feePermille: 1,
-      dust: 546n,
-      maxEvidenceAgeBlocks: 120_960,
-      validatorBond: 1_000_000n,
-      minValidators: 4,
-      // Enough for a run in which the set changes; the limit itself is the ledger tests'.
-      setChangesPerEpoch: 8,
-      maxSilentBlocks: 0,
-      // Short enough for several of them in a run.
-      slotReward: 1_000_000n,
-      rewardSlotMs: 500,
-      precisionMs: 100,
-      messageDelayMs: 500,
-      faultInjection: true,
-      ...options.parameters,
-    },
+    parameters: { ...PARAMETERS, ...options.parameters },
     validators: keys.map(({ publicKey }, index) => ({
       name: `v${index}`,
       publicKey,

@@ -1,10 +1,12 @@
 // What the links of a run lose, hold and slow down, until they heal and after.
 
 import { describe, expect, it } from "vitest";
+import { PRESETS } from "../../src/chaos/plan/regions.ts";
 import { decodeFrame, encodeFrame, type Message } from "../../src/codec/frames.ts";
 import { drawFaults } from "../faults/draw.ts";
 import type { FaultPlan, Partition } from "../faults/plan.ts";
 import { Links } from "./links.ts";
+import { delayInRegions } from "./regions.ts";
 import { newRng } from "./rng.ts";
 import { roundPlaceOf } from "./round-cuts.ts";
 
@@ -123,11 +125,55 @@ describe("links", () => {
     expect(delay(links, 1, 0, large)).toBe(110);
   });
 
+  it("make some frames late, also after healing, and take several delays for a dial", () => {
+    const links = linksWith({ lateShare: 1, dialDelays: 3 });
+    links.heal();
+    expect([delay(links, 0, 1), links.delayMs("v0", "v1")]).toEqual([40, 30]);
+  });
+
   it("may be uneven, and slow one way", () => {
     const unevenLinks = Array.from({ length: 25 }, (_, way) => (way === 1 ? 3 : 1));
     const slowWays = Array.from({ length: 25 }, (_, way) => (way === 2 ? 500 : 0));
     const links = linksWith({ unevenLinks, slowWays });
     expect([delay(links, 0, 1), delay(links, 0, 2), delay(links, 2, 0)]).toEqual([30, 510, 10]);
+  });
+});
+
+describe("a line", () => {
+  /** With what the line adds, a millisecond at eight megabits. */
+  const sent = new Uint8Array(920);
+
+  it("takes a frame's size over its rate, both ways", () => {
+    const links = linksWith({ lineMegabits: 8 }, 100);
+    expect(delay(links, 0, 1, sent)).toBe(1 + 10);
+    expect([links.receivedAtMs(0, sent), links.receivedAtMs(0, sent)]).toEqual([101, 102]);
+    expect(links.sentBytes).toEqual([1_000, 0, 0, 0, 0]);
+  });
+
+  it("lets frames to different nodes wait for each other, from when they are sent", () => {
+    const links = linksWith({ lineMegabits: 8 });
+    expect(links.delayMs("v0", "v1", sent, 5)).toBe(1 + 10);
+    expect([delay(links, 0, 2, sent), delay(links, 1, 2, sent)]).toEqual([5 + 2 + 10, 1 + 10]);
+  });
+});
+
+describe("regions", () => {
+  it("have a delay for each pair, about the same both ways", () => {
+    const { regions, oneWayMs, source, date } = PRESETS["aws-13"];
+    expect(regions).toHaveLength(13);
+    expect([source.length > 0, /^\d{4}-\d\d-\d\d$/.test(date)]).toEqual([true, true]);
+    for (const [from, row] of oneWayMs.entries()) {
+      expect(row).toHaveLength(13);
+      for (const [to, ms] of row.entries()) {
+        expect(Math.abs(ms - (oneWayMs[to]?.[from] ?? -1))).toBeLessThanOrEqual(3);
+      }
+    }
+  });
+
+  it("take validators in turn, and give the delays of their places", () => {
+    const between = delayInRegions(26);
+    expect([between(0, 3), between(3, 0), between(3, 16)]).toEqual([38, 38, 0.5]);
+    expect(delay(linksWith({ inRegions: true }), 0, 3)).toBe(delayInRegions(NODES)(0, 3));
   });
 });
 

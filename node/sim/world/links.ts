@@ -1,14 +1,20 @@
-// The links of a run: how long a frame takes from one node to another now, or that it is lost. FIFO within
-// a link, as a TCP connection is, whatever the delays drawn (memory-hub.ts). Links neither duplicate nor
-// reorder, because the transport cannot.
+// The links of a run: how long a frame takes from one node to another now, or that it is lost. FIFO within a link,
+// as a TCP connection is, whatever the delays drawn (memory-hub.ts), unless the plan is unordered. No frame is doubled.
+// Where the plan gives each node a line, a frame waits until its sender's line is free and takes its size over the
+// line's rate to leave. In timed runs it comes in through the receiver's line in the same way.
 
 import { PRECOMMIT } from "../../src/types/chain.ts";
 import { type FaultPlan, isApart, type Partition } from "../faults/plan.ts";
+import { delayInRegions } from "./regions.ts";
 import type { Rng } from "./rng.ts";
 import { isCutOff, type RoundPlace } from "./round-cuts.ts";
 
 /** Delay of a late frame in link delays, which is what makes TCP wait: a segment sent again. */
 const STRAGGLER_FACTOR = 6;
+/** The same of the plan's `lateShare`. */
+const LATE_FACTOR = 4;
+/** What TLS 1.3 (22), WebSocket (6), TCP and IP (52) add to a frame on a line. */
+const OVERHEAD_BYTES = 80;
 const PROPOSAL_BYTE = 0x10;
 const VOTE_BYTE = 0x11;
 const COMPACT_BYTE = 0x14;
@@ -21,6 +27,8 @@ interface World {
 }
 
 export class Links {
+  /** By validator: the bytes that have left through its line, with all that the line adds. */
+  readonly sentBytes: number[];
   readonly #plan: FaultPlan;
   readonly #rng: Rng;
   readonly #nodes: number;
@@ -32,12 +40,17 @@ export class Links {
   readonly #dead: ReadonlySet<number>;
   /** By from × nodes + to: when the last byte of what was sent has left; where bandwidth is bounded. */
   readonly #freeAtMs: number[] = [];
+  /** By validator: the same of its line, each way. */
+  readonly #lines = { out: [] as number[], in: [] as number[] };
+  readonly #meanMs: (from: number, to: number) => number;
   #healed = false;
 
   constructor(plan: FaultPlan, rng: Rng, { nodeIds, nowMs, placeOf }: World) {
     this.#plan = plan;
     this.#rng = rng;
     this.#nodes = nodeIds.length;
+    this.sentBytes = nodeIds.map(() => 0);
+    this.#meanMs = plan.inRegions ? delayInRegions(this.#nodes) : () => plan.delayMs;
     this.#nowMs = nowMs;
     this.#placeOf = placeOf;
     this.#indexOf = new Map(nodeIds.map((id, index) => [id, index]));
@@ -58,8 +71,11 @@ export class Links {
     this.#active.clear();
   }
 
-  /** One-way delay in ms of a frame sent now; undefined: it is lost. Without a frame, of a dial. */
-  delayMs(fromId: string, toId: string, frame: Uint8Array | undefined): number | undefined {
+  /**
+   * One-way delay in ms of a frame; undefined: it is lost. Without a frame, of a dial.
+   * @param aheadMs it is sent so much later than now, by a node in the middle of a task. The delay begins then.
+   */
+  delayMs(fromId: string, toId: string, frame?: Uint8Array, aheadMs = 0): number | undefined {
     const from = this.#indexOf.get(fromId);
     const to = this.#indexOf.get(toId);
     const { delayMs, jitterMs, farMs, straggle } = this.#plan;
@@ -68,11 +84,12 @@ export class Links {
     const way = from * this.#nodes + to;
     if (this.#dead.has(way)) return undefined;
     const usualMs =
-      delayMs * (this.#plan.unevenLinks[way] ?? 1) +
+      this.#meanMs(from, to) * (this.#plan.unevenLinks[way] ?? 1) * this.#factorOf(frame) +
       farMs +
       this.#rng.next() * jitterMs +
       (this.#plan.slowWays[way] ?? 0) +
-      this.#queuedMs(way, frame);
+      this.#queuedMs(way, frame) +
+      this.#leavesMs(from, frame, this.#nowMs() + aheadMs);
     if (this.#healed) return usualMs;
     if (this.#isLost(from, to, frame)) return undefined;
     const heldMs = this.#heldMs(from);
@@ -80,7 +97,35 @@ export class Links {
     return Math.max(heldMs, isLate ? usualMs * STRAGGLER_FACTOR : usualMs);
   }
 
-  /** What waits before it, and its own bytes. */
+  /** When a frame that reaches the line of validator `to` now is there as a whole. */
+  receivedAtMs(to: number, frame: Uint8Array): number {
+    const nowMs = this.#nowMs();
+    return this.#plan.lineMegabits === 0 ? nowMs : this.#pass(this.#lines.in, to, frame, nowMs);
+  }
+
+  /** How many of its link's delays it takes. */
+  #factorOf(frame: Uint8Array | undefined): number {
+    const { dialDelays, lateShare, spread } = this.#plan;
+    if (frame === undefined) return dialDelays;
+    if (this.#rng.chance(lateShare)) return LATE_FACTOR;
+    return spread === 0 ? 1 : 1 + spread * (2 * this.#rng.next() - 1);
+  }
+
+  /** How long it takes to leave through its sender's line. */
+  #leavesMs(from: number, frame: Uint8Array | undefined, sentMs: number): number {
+    if (this.#plan.lineMegabits === 0 || frame === undefined) return 0;
+    this.sentBytes[from] = (this.sentBytes[from] ?? 0) + frame.length + OVERHEAD_BYTES;
+    return this.#pass(this.#lines.out, from, frame, sentMs) - sentMs;
+  }
+
+  /** When a frame that comes to a line at `atMs` has passed it. */
+  #pass(freeAtMs: number[], index: number, frame: Uint8Array, atMs: number): number {
+    const takesMs = ((frame.length + OVERHEAD_BYTES) * 8) / (this.#plan.lineMegabits * 1_000);
+    freeAtMs[index] = Math.max(atMs, freeAtMs[index] ?? 0) + takesMs;
+    return freeAtMs[index];
+  }
+
+  /** What waits before it on its link, and its own bytes. */
   #queuedMs(way: number, frame: Uint8Array | undefined): number {
     const { bandwidth } = this.#plan;
     if (bandwidth === 0 || frame === undefined) return 0;

@@ -95,7 +95,7 @@ export interface MachineOptions {
   /** True: nothing remembers what this key has signed. */
   readonly forgetful?: boolean;
   /** What the node gets in place of its ports. */
-  readonly ports?: ((ports: NodePorts) => NodePorts) | undefined;
+  readonly ports?: ((ports: NodePorts, machine: Machine) => NodePorts) | undefined;
 }
 
 interface Running extends ConsensusNode {
@@ -212,7 +212,7 @@ export class Machine {
       },
       ...(this.options.forgetful === true ? { hold: new HeedlessHold() } : {}),
     };
-    const node = buildNode(this.options.ports?.(ports) ?? ports, {
+    const node = buildNode(this.options.ports?.(ports, this) ?? ports, {
       genesis,
       config,
       onFatal: (error) => this.#stop(error),

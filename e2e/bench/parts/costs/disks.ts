@@ -3,7 +3,7 @@
 
 import { join } from "node:path";
 import type { Costs } from "../../../../node/sim/timed/costs.ts";
-import { timedChain } from "../../../../node/sim/timed/network.ts";
+import { devnetChain } from "../../../../node/sim/timed/devnet.ts";
 import { historyOf } from "../../../../node/sim/world/history.ts";
 import { openFileWal } from "../../../../node/src/adapters/file-wal.ts";
 import { openLevelStore } from "../../../../node/src/adapters/level-store/open.ts";
@@ -51,7 +51,7 @@ const END_MS = 1_700_000_000_000;
 
 /** Empty blocks one by one, then one that makes many outputs. */
 async function measureStore(directory: string): Promise<Costs["store"]> {
-  const chain = timedChain(4, { minBlockMs: 50, emptyBlockIntervalMs: 1_000 });
+  const chain = devnetChain({ nodes: 4 });
   const commits = historyOf(chain, EMPTY_BLOCKS + 1, END_MS);
   const store = await openLevelStore({ directory });
   const { utxos, head } = chain.state;

@@ -2,17 +2,10 @@
 // (meter.ts), at several sizes and with blocks of many transactions. The figures of a type become a line
 // over its frames' bytes, or over the number of peers where its frames have one size. Called by main.ts.
 
-import {
-  type CostLine,
-  type Costs,
-  costOf,
-  HANDLED,
-  noCosts,
-} from "../../../../node/sim/timed/costs.ts";
-import { TimedNetwork } from "../../../../node/sim/timed/network.ts";
-import { evenDelay } from "../../../../node/sim/timed/regions.ts";
-import { payment } from "../../../../node/sim/world/chain.ts";
-import { newRng } from "../../../../node/sim/world/rng.ts";
+import { assertOk } from "../../../../node/sim/command/run-report.ts";
+import { simulate } from "../../../../node/sim/modes/simulation.ts";
+import { type CostLine, type Costs, costOf, HANDLED } from "../../../../node/sim/timed/costs.ts";
+import { devnetRun } from "../../../../node/sim/timed/devnet.ts";
 import { createLog } from "../../../../node/src/adapters/log.ts";
 import { createMetrics } from "../../../../node/src/adapters/metrics.ts";
 import { decodeFrame } from "../../../../node/src/codec/frames.ts";
@@ -123,45 +116,23 @@ function run(size: RunSize, sendUs: number): readonly Measured[] {
   const { nodes, heights, wallets, compactFromBytes = 16 * 1024 } = size;
   const meter = new Meter(decodeFrame);
   const log = createLog({ level: "info", format: "json", stream: { write: () => undefined } });
-  const done = new Set<number>();
-  const options = {
-    nodes,
-    delay: evenDelay(2),
-    lateShare: 0,
-    inOrder: true,
-    megabitsPerSecond: 1_000,
-    costs: noCosts(),
-    cores: "own" as const,
-    minBlockMs: 50,
-    emptyBlockIntervalMs: 1_000,
-    consensus: { compactFromBytes },
-    ...(wallets === undefined ? {} : { wallets }),
-  };
-  const network: TimedNetwork = new TimedNetwork(options, newRng(1), {
-    entered: () => undefined,
-    committed: ({ index }, { certificate: { height } }) => {
-      if (height === heights) done.add(index);
-    },
+  // Every account pays once, a hundred every two seconds.
+  const paysAtMs = Array.from(
+    { length: wallets ?? 0 },
+    (_, i) => 2_000 * (1 + Math.floor(i / 100)),
+  );
+  const report = simulate({
+    ...devnetRun({ nodes, delayMs: 2, paysAtMs, consensus: { compactFromBytes } }),
+    heights,
+    mode: "whole",
+    judges: "nothing",
     ports: (ports) => meter.ports(ports, { log, metrics: createMetrics({ runtime: false }) }),
   });
-  network.start();
-  if (wallets !== undefined) payAll(network, wallets);
-  while (done.size < nodes) network.time.next();
+  assertOk(report);
   const from = wallets === undefined ? Math.floor(meter.samples.length * WARM_UP_SHARE) : 0;
   return meter.samples
     .slice(from)
     .map((sample) => ({ ...sample, us: sample.us - sample.sends * sendUs, peers: nodes - 1 }));
-}
-
-/** Every account pays once, a hundred every two seconds. */
-function payAll({ time, nodes, chain }: TimedNetwork, wallets: number): void {
-  for (let wallet = 0; wallet < wallets; wallet++) {
-    const node = nodes[wallet % nodes.length];
-    const spend = { from: wallet, to: (wallet + 1) % wallets, outputs: 1 };
-    time.startTimer(2_000 + Math.floor(wallet / 100) * 2_000, () =>
-      node?.machine.node?.driver.submit(payment(chain, spend)),
-    );
-  }
 }
 
 /** One figure: a type and deed at one size of the network and of frames. */

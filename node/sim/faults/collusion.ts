@@ -1,31 +1,33 @@
-// How f colluding validators vote in a timed run. Their two blocks and two sides are a plot as in every other run
-// (faults/plot.ts). A plotter there tries to fork the chain; these try to make rounds fail. They are honest until
-// one of them leads, as whoever votes twice is out two heights later. Then all f follow one of three plans in each
-// round, drawn by the seed:
+// Colluders have two blocks and two sides, as plotters do (plot.ts). A plotter tries to fork the chain; colluders try
+// to make rounds fail, which is what the view-change table measures. They are honest until one of them leads, as
+// whoever votes twice is out two heights later. Then all follow one of three plans in each round, drawn by the seed:
 //   like: each half is voted with, in both steps: the larger half may decide alone;
 //   lock: each half is prevoted with, and precommitted nil: the larger half locks and nobody decides;
 //   swap: each half is prevoted against: no polka anywhere, and all votes are in at once.
 // In a round of an honest leader half of the honest hear the culprits' votes, the others nil. They show no
-// certificates. Called by adversary.ts.
+// certificates. Called by modes/simulation.ts.
 
 import { ZERO_HASH } from "../../src/codec/bytes.ts";
 import { PREVOTE } from "../../src/types/chain.ts";
 import type { Vote } from "../../src/types/consensus.ts";
-import { type Behaviour, sent } from "../faults/culprit.ts";
-import { Plot } from "../faults/plot.ts";
 import type { Rng } from "../world/rng.ts";
+import { type Behaviour, sent } from "./culprit.ts";
+import type { Culprit } from "./plan.ts";
+import { Plot } from "./plot.ts";
 
 const PLANS = ["like", "lock", "swap"] as const;
 
 /** Culprits and honest are each split in halves. These change places with each height, so both meet both blocks. */
-export function plotOfHalves(nodes: number, culprits: readonly number[]): Plot {
+function plotOfHalves(nodes: number, culprits: readonly number[]): Plot {
   let honest = 0;
   const places = [...Array(nodes).keys()].map((i) => (culprits.includes(i) ? i : honest++));
   return new Plot((index, height) => ((places[index] ?? 0) + height) % 2 === 0);
 }
 
-/** One behaviour for all culprits of a run. Up to `afterHeight` they are honest in any case. */
-export function collusion(afterHeight: number, rng: Rng): Behaviour {
+/** One behaviour for all colluders of a run. */
+export function newCollusion(nodes: number, culprits: readonly Culprit[], rng: Rng): Behaviour {
+  const indices = culprits.map(({ index }) => index);
+  const plot = plotOfHalves(nodes, indices);
   const plans = new Map<string, (typeof PLANS)[number]>();
   let fromHeight = Infinity;
   const planOf = ({ height, round }: Pick<Vote, "height" | "round">) => {
@@ -33,15 +35,15 @@ export function collusion(afterHeight: number, rng: Rng): Behaviour {
     plans.set(`${height}/${round}`, plan);
     return plan;
   };
-  const hashFor = (plot: Plot, vote: Vote, index: number): Uint8Array => {
+  const hashFor = (vote: Vote, index: number): Uint8Array => {
     const [plan, blocks] = [planOf(vote), plot.blocksFor(index, vote)];
     if (blocks === undefined) return plot.isFirst(index, vote.height) ? vote.blockHash : ZERO_HASH;
     if (plan === "lock" && vote.type !== PREVOTE) return ZERO_HASH;
     return blocks[plan === "swap" ? 1 : 0];
   };
-  return (culprit) =>
-    (message, { index }) => {
-      const { plot } = culprit.world;
+  return (culprit) => {
+    const { afterHeight = 0 } = culprits.find(({ index }) => index === culprit.index) ?? {};
+    return (message, { index }) => {
       if (message.type === "certificate" || message.type === "roundCertificate")
         return message.certificate.height < fromHeight ? undefined : sent();
       const proposal = culprit.ownProposal(message)?.proposal;
@@ -51,7 +53,8 @@ export function collusion(afterHeight: number, rng: Rng): Behaviour {
       }
       const own = culprit.ownVote(message);
       if (own === undefined || own.height < fromHeight) return undefined;
-      const vote = culprit.vote(own, { blockHash: hashFor(plot, own, index) });
+      const vote = culprit.vote(own, { blockHash: hashFor(own, index) });
       return sent({ type: "vote", vote });
     };
+  };
 }

@@ -1,0 +1,18 @@
+// The delays between validators that stand in the regions of a table, which is data with a source and a date.
+// Called by links.ts.
+
+import { PRESETS, placeByWeight } from "../../src/chaos/plan/regions.ts";
+
+/** The mean one-way delay between any two of so many validators that stand in the 13 regions, equally many in each. */
+export function delayInRegions(nodes: number): (from: number, to: number) => number {
+  const { regions, sameRegionMs, oneWayMs } = PRESETS["aws-13"];
+  const placeOf = placeByWeight(
+    regions.map(() => 1),
+    nodes,
+  );
+  return (from, to) => {
+    const [a, b] = [placeOf[from], placeOf[to]];
+    if (a === undefined || b === undefined) throw new RangeError(`no place of ${from} or ${to}`);
+    return a === b ? sameRegionMs : (oneWayMs[a]?.[b] ?? 0);
+  };
+}
