@@ -9,18 +9,24 @@ import type { Clock, Timer } from "../../ports.ts";
 type StartTimeout = Extract<Effect, { type: "startTimeout" }>;
 export type FiredTimeout = { readonly height: number; readonly round: number; readonly step: Step };
 
+interface Wait {
+  readonly timer: Timer;
+  readonly timeout: FiredTimeout;
+  readonly isHurried: boolean;
+}
+
 export class ConsensusTimers {
   readonly #clock: Clock;
   readonly #fire: (timeout: FiredTimeout) => void;
   readonly #running = new Set<Timer>();
-  #beforeHeight: { readonly timer: Timer; readonly timeout: FiredTimeout } | undefined;
+  #beforeHeight: Wait | undefined;
 
   constructor(clock: Clock, fire: (timeout: FiredTimeout) => void) {
     this.#clock = clock;
     this.#fire = fire;
   }
 
-  start(effect: StartTimeout): void {
+  start(effect: StartTimeout, isHurried = false): void {
     const { height, round, step } = effect;
     const timeout = { height, round, step };
     const timer = this.#clock.startTimer(effect.delayMs, () => {
@@ -29,17 +35,20 @@ export class ConsensusTimers {
       this.#fire(timeout);
     });
     this.#running.add(timer);
-    if (step === "newHeight") this.#beforeHeight = { timer, timeout };
+    if (step === "newHeight") this.#beforeHeight = { timer, timeout, isHurried };
   }
 
-  /** Restarts the wait before the height with a shorter delay; nothing where no such wait runs. */
+  /**
+   * Restarts the wait before the height with a shorter delay; nothing where no such wait runs. A wait is restarted
+   * only once. Each new transaction asks for it, and a timer that is restarted for each of a flood never fires.
+   */
   hurry(delayMs: number): void {
     const waiting = this.#beforeHeight;
-    if (waiting === undefined) return;
+    if (waiting === undefined || waiting.isHurried) return;
     waiting.timer.cancel();
     this.#running.delete(waiting.timer);
     this.#beforeHeight = undefined;
-    this.start({ type: "startTimeout", ...waiting.timeout, delayMs });
+    this.start({ type: "startTimeout", ...waiting.timeout, delayMs }, true);
   }
 
   get waitsForHeight(): boolean {
