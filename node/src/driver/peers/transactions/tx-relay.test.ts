@@ -528,3 +528,13 @@ it.each([
     expect(idsSent("getTxs")).toHaveLength(2);
   },
 );
+
+it("takes the late answer of a validator, and does not let its work wait", () => {
+  const { relay, receive, all, clock, held, vain } = world(1, { areValidators: true });
+  relay.announced(first(all), [witnessIdOf(txOf(0))]);
+  clock.advance(2_000);
+  relay.check();
+  receive(first(all), [txOf(0)]);
+  expect([...held.keys()]).toEqual([idOf(txOf(0))]);
+  expect(vain).toEqual([]);
+});

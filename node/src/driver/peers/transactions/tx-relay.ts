@@ -32,7 +32,8 @@ const FINAL_IDS = 10_000;
 /** A question and its answer both wait behind consensus, each for up to two T_propose. */
 const PATIENCE_PROPOSALS = 4;
 
-const VALIDATOR_WANTS: WantLimits = { perQuestion: MAX_TX_IDS, offers: 20_000 };
+/** A peer's own questions wait while its answer is checked. With 1,000 in an answer they waited too long. */
+const VALIDATOR_WANTS: WantLimits = { perQuestion: 250, offers: 20_000 };
 const STRANGER_WANTS: WantLimits = { perQuestion: 100, offers: 1_000 };
 
 /** Of ids in a row that a peer announced and did not deliver, one point for each so many. */
@@ -218,9 +219,10 @@ export class TxRelay {
     for (const { peerId, ids, sentAtMs } of this.#wants.overdue(nowMs, answerMs)) {
       const peer = peers.get(peerId)?.peer;
       const missing = this.#missing(ids);
-      if (peer === undefined || missing.size === 0) continue;
+      // A validator is not held: its answer and its own questions would wait, and be late in turn.
+      if (peer === undefined || missing.size === 0 || this.#isValidator(peerId)) continue;
       this.#hold(peer, missing.size);
-      if (!this.#isValidator(peerId)) this.#late.add(peerId, missing, { sentAtMs, nowMs });
+      this.#late.add(peerId, missing, { sentAtMs, nowMs });
     }
     for (const { peerId, ids } of this.#late.lies(nowMs)) {
       const peer = peers.get(peerId)?.peer;
@@ -277,7 +279,8 @@ export class TxRelay {
     const witnessId = toHex(identified.witnessId);
     const isAsked =
       this.#wants.delivered(peer.id, witnessId) || this.#late.delivered(peer.id, witnessId, nowMs);
-    if (!isAsked) {
+    // A validator's late answer counts, too. It has one answer for each question (open-questions.ts).
+    if (!isAsked && !this.#isValidator(peer.id)) {
       this.#options.metrics.count("p2p_dropped_total", { reason: "unsolicited" });
       return true;
     }
