@@ -30,7 +30,7 @@ const GREETED_TXS = 1_000;
 const FIRST_PINGS = 8;
 /** In a large set the delay is taken from many links, so each needs fewer. */
 const FEW_FIRST_PINGS = 2;
-/** A new link is told addresses at every greeting, so that a young network finds itself; then at each twelfth. */
+/** A new link is told addresses whenever more are known, so that a young network finds itself; then at each twelfth greeting. */
 const NEW_LINK_MS = 30_000;
 const GREETINGS_PER_INTRODUCTION = 12;
 /** What each validator tells each other one grows with n². Beyond so many links to validators they take turns. */
@@ -117,9 +117,11 @@ export class PeerMessages {
     const isDue = this.#greetings % GREETINGS_PER_INTRODUCTION === 0;
     const greeted = isDue ? peers.all() : this.#inTurn(this.#greetings);
     outbound.toEach(greeted, { type: "status", status: this.#status() });
-    for (const { peer } of greeted) {
+    const known = this.#options.transport.known().length;
+    for (const { peer, addressesTold } of greeted) {
       this.#ping(peer);
-      if (isDue || clock.nowMs() - peer.connectedAtMs < NEW_LINK_MS) this.#introduce(peer);
+      const isNew = clock.nowMs() - peer.connectedAtMs < NEW_LINK_MS;
+      if (isDue || (isNew && known > addressesTold)) this.#introduce(peer);
     }
   }
 
@@ -235,6 +237,8 @@ export class PeerMessages {
   /** Peer exchange: the addresses known here, so that a node needs only a few to start from. */
   #introduce(peer: Peer): void {
     const addresses = this.#options.transport.known().slice(0, MAX_PEER_ADDRESSES);
+    const state = this.#options.peers.get(peer.id);
+    if (state !== undefined) state.addressesTold = addresses.length;
     if (addresses.length > 0) this.#options.outbound.to(peer.id, { type: "peers", addresses });
   }
 }

@@ -29,6 +29,8 @@ export class PeerState {
   rttSamples = 0;
   /** The last round trips (median.ts), the newest last. */
   rttRecentMs: readonly number[] = [];
+  /** How many addresses it was told last. */
+  addressesTold = 0;
   pingSent: { readonly nonce: number; readonly atMs: number } | undefined;
 
   constructor(peer: Peer, validatorIndex: number | undefined) {

@@ -180,8 +180,10 @@ describe("the guard of one of four", () => {
     const { guard, heard } = guardOfFour();
     for (const index of [1, 2, 3]) heard(index, 800, 10);
     for (let i = 0; i < 3; i++) for (const index of [1, 2, 3]) heard(index, 0, 2_000);
+    guard.check();
     expect(guard.offsetMs).toBe(795);
     for (const index of [1, 2, 3]) heard(index, 0, 2_000);
+    guard.check();
     expect(guard.offsetMs).toBe(0);
   });
 

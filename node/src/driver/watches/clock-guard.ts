@@ -144,7 +144,8 @@ export class ClockGuard {
     const sample = { roundTripMs, aheadMs: theirNowMs - (atMs - roundTripMs / 2), atMs };
     const samples = (this.#samples.get(peerId) ?? []).filter((one) => isOneClock(one, sample));
     this.#samples.set(peerId, [...samples.slice(1 - SAMPLES), sample]);
-    this.check();
+    // Only a first sample, or one after a jump, is judged at once. The next tick judges all others together.
+    if (samples.length === 0) this.check();
   }
 
   disconnected(peerId: string): void {
