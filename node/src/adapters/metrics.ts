@@ -24,6 +24,8 @@ type Labels = Readonly<Record<string, string>>;
 type Instrument = Counter | Gauge | Histogram;
 
 const NO_LABELS: Labels = {};
+/** The key of no combination of label values. */
+const OTHER = "other";
 
 function instrumentOf(row: MetricRow, registry: Registry): Instrument {
   const shape = {
@@ -37,34 +39,52 @@ function instrumentOf(row: MetricRow, registry: Registry): Instrument {
   return new Histogram({ ...shape, buckets: [...(row.buckets ?? [])] });
 }
 
-/** Folds label values into "other" once a metric has MAX_SERIES combinations of them. */
+interface Series {
+  readonly labels: Labels;
+  /** Of a counter: what was counted since the last scrape. */
+  counted: number;
+}
+
+/** The series of one metric. Folds label values into "other" once it has MAX_SERIES combinations of them. */
 class SeriesBound {
   readonly #row: MetricRow;
-  readonly #seen = new Set<string>();
-  readonly #other: Labels;
+  readonly #seen = new Map<string, Series>();
 
   constructor(row: MetricRow) {
     this.#row = row;
-    this.#other = Object.fromEntries(row.labels.map((name) => [name, "other"]));
   }
 
   /** Four times for each frame of a peer, so what was seen before is looked up and judged no more. */
-  bounded(labels: Labels): Labels {
+  of(labels: Labels): Series {
     let key = "";
     for (const name of this.#row.labels) key += `${labels[name]}\u0000`;
-    if (this.#seen.has(key)) return labels;
+    const known = this.#seen.get(key);
+    if (known !== undefined) return known;
     const { name, labels: wanted } = this.#row;
     const fits =
       Object.keys(labels).length === wanted.length && wanted.every((label) => label in labels);
     invariant(fits, `metric ${name} takes the labels [${wanted.join(", ")}]`);
-    if (this.#seen.size >= MAX_SERIES) return this.#other;
-    this.#seen.add(key);
-    return labels;
+    if (this.#seen.size < MAX_SERIES) return this.#add(key, labels);
+    const other = Object.fromEntries(wanted.map((label) => [label, "other"]));
+    return this.#seen.get(OTHER) ?? this.#add(OTHER, other);
+  }
+
+  /** Hands the counts to the library. Doing so at each count took 2 % of a daemon's CPU time. */
+  flush(counter: Counter): void {
+    for (const series of this.#seen.values()) {
+      counter.inc(series.labels, series.counted);
+      series.counted = 0;
+    }
+  }
+
+  #add(key: string, labels: Labels): Series {
+    const series = { labels: { ...labels }, counted: 0 };
+    this.#seen.set(key, series);
+    return series;
   }
 }
 
 interface Entry {
-  readonly row: MetricRow;
   readonly instrument: Instrument;
   readonly series: SeriesBound;
 }
@@ -99,7 +119,7 @@ export function createMetrics(options: { readonly runtime: boolean }): PromMetri
   const entries = new Map<MetricName, Entry>(
     METRIC_ROWS.map((row) => [
       row.name,
-      { row, instrument: instrumentOf(row, registry), series: new SeriesBound(row) },
+      { instrument: instrumentOf(row, registry), series: new SeriesBound(row) },
     ]),
   );
   const find = (name: MetricName): Entry => {
@@ -110,21 +130,26 @@ export function createMetrics(options: { readonly runtime: boolean }): PromMetri
   if (options.runtime) collectRuntime(registry);
   return {
     contentType: registry.contentType,
-    text: () => registry.metrics(),
+    text() {
+      for (const { instrument, series } of entries.values())
+        if (instrument instanceof Counter) series.flush(instrument);
+      return registry.metrics();
+    },
     count(name, labels = NO_LABELS, by = 1) {
-      const { row, instrument, series } = find(name);
-      invariant(instrument instanceof Counter, `metric ${name} is a ${row.type}, not a counter`);
-      instrument.inc(series.bounded(labels), by);
+      const { instrument, series } = find(name);
+      invariant(instrument instanceof Counter, "what is counted is a counter");
+      invariant(by >= 0 && by < Infinity, "a counter grows by a finite number");
+      series.of(labels).counted += by;
     },
     gauge(name, value, labels = NO_LABELS) {
-      const { row, instrument, series } = find(name);
-      invariant(instrument instanceof Gauge, `metric ${name} is a ${row.type}, not a gauge`);
-      instrument.set(series.bounded(labels), value);
+      const { instrument, series } = find(name);
+      invariant(instrument instanceof Gauge, "what is set is a gauge");
+      instrument.set(series.of(labels).labels, value);
     },
     observe(name, value, labels = NO_LABELS) {
-      const { row, instrument, series } = find(name);
-      invariant(instrument instanceof Histogram, `metric ${name} is a ${row.type}`);
-      instrument.observe(series.bounded(labels), value);
+      const { instrument, series } = find(name);
+      invariant(instrument instanceof Histogram, "what is observed is a histogram");
+      instrument.observe(series.of(labels).labels, value);
     },
   };
 }

@@ -57,12 +57,14 @@ const SYNC_GRACE_MS = 300;
 export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode {
   const { genesis, config } = options;
   const genesisHash = genesisHashOf(genesis);
-  const verify = ports.verify ?? createVerifiedCache(verifySignature).verify;
+  const cache = ports.verify === undefined ? createVerifiedCache(verifySignature) : undefined;
+  const plain = ports.verify ?? verifySignature;
   const params = ledgerParamsOf(genesis, genesisHash);
-  const rules = { params, verify };
-  const rulesOnce = { params, verify: ports.verify ?? verifySignature };
-  // Blocks ask the mempool what it has checked, and not the memory of signatures.
-  const mempool = new Mempool(rulesOnce, { ...DEFAULT_MEMPOOL_LIMITS, ...config.mempool });
+  const rules = { params, verify: cache?.verify ?? plain };
+  const rulesOnce = { params, verify: plain };
+  // Blocks ask the mempool what it has checked, so it adds nothing to the memory of signatures.
+  const poolRules = { params, verify: cache?.verifyOnce ?? plain };
+  const mempool = new Mempool(poolRules, { ...DEFAULT_MEMPOOL_LIMITS, ...config.mempool });
   const { store, signer } = ports;
   const chain = new ChainState(store, {
     genesisHash,

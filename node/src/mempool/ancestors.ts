@@ -2,8 +2,10 @@
 // and never over inputs: 24 ancestors can have hundreds of those, and a selection asks for the ancestors of thousands
 // of transactions. A leader took 3.6 s for 400 of them. Called by the mempool.
 
+import { toHex } from "../codec/hex.ts";
 import { BLOCK_BYTES_FLOOR } from "../ledger/params.ts";
 import type { PricedTx } from "../ledger/validate-transaction.ts";
+import type { HashHex, Transaction } from "../types/chain.ts";
 import { invariant } from "../types/errors.ts";
 import type { MempoolEntry } from "./rate-order.ts";
 
@@ -52,4 +54,17 @@ export function checkFamily(
   const { bytes, rate } = packageOf(entry, ancestors);
   invariant(ancestors.size <= most && bytes <= BLOCK_BYTES_FLOOR, "a chain is within its bounds");
   invariant(rate === entry.rate, "a rate is that of the ancestors that still wait");
+}
+
+/** The waiting transactions whose outputs `tx` spends. */
+export function parentsOf(
+  tx: Transaction,
+  byTxid: ReadonlyMap<HashHex, MempoolEntry>,
+): Set<MempoolEntry> {
+  const parents = new Set<MempoolEntry>();
+  for (const { txid } of tx.body.inputs) {
+    const parent = byTxid.get(toHex(txid));
+    if (parent !== undefined) parents.add(parent);
+  }
+  return parents;
 }

@@ -24,7 +24,7 @@ import {
 import type { HashHex, Height, OutPoint, Transaction } from "../types/chain.ts";
 import { fail, invariant, ok, type Result } from "../types/errors.ts";
 import type { Utxo } from "../types/ledger.ts";
-import { ancestorsFrom, checkFamily, packageOf } from "./ancestors.ts";
+import { ancestorsFrom, checkFamily, packageOf, parentsOf } from "./ancestors.ts";
 import { type MempoolEntry, RateOrder } from "./rate-order.ts";
 
 export const DEFAULT_MEMPOOL_LIMITS = {
@@ -140,7 +140,7 @@ export class Mempool {
     }
     const priced = checkSpend(named, this.#viewOver(view, height), this.#rules.params);
     if (!priced.ok) return priced;
-    const parents = this.#parentsOf(tx);
+    const parents = parentsOf(tx, this.#byTxid);
     const ancestors = ancestorsFrom(parents, this.limits.maxAncestors);
     const { maxAncestors } = this.limits;
     const { bytes, rate } = packageOf(priced.value, ancestors);
@@ -207,9 +207,10 @@ export class Mempool {
       const entry = this.#byTxid.get(toHex(txid));
       if (entry === undefined) continue;
       for (const child of entry.children) relieved.add(child);
-      this.#delete(entry);
+      this.#forget(entry);
       committed.push(entry);
     }
+    this.#byRate.removeAll(new Set(committed));
     for (const { inputs } of transactions) {
       for (const outPoint of inputs) {
         const rival = this.#spenders.get(outPointKey(outPoint));
@@ -243,7 +244,7 @@ export class Mempool {
       for (const outPoint of entry.tx.body.inputs) {
         invariant(this.#spenders.get(outPointKey(outPoint)) === entry, "an entry owns its inputs");
       }
-      checkFamily(entry, this.#parentsOf(entry.tx), this.limits.maxAncestors);
+      checkFamily(entry, parentsOf(entry.tx, this.#byTxid), this.limits.maxAncestors);
     }
     invariant(bytes === this.#sizeBytes, "the size is the sum of the entries");
     invariant(this.#byTxid.size === this.#entries.size, "every txid has an entry");
@@ -264,16 +265,6 @@ export class Mempool {
         return outputOf(parent.tx, outPoint, height + 1);
       },
     };
-  }
-
-  /** Those waiting whose outputs a transaction spends. */
-  #parentsOf(tx: Transaction): Set<MempoolEntry> {
-    const parents = new Set<MempoolEntry>();
-    for (const { txid } of tx.body.inputs) {
-      const parent = this.#byTxid.get(toHex(txid));
-      if (parent !== undefined) parents.add(parent);
-    }
-    return parents;
   }
 
   /**
@@ -327,6 +318,12 @@ export class Mempool {
   }
 
   #delete(entry: MempoolEntry): void {
+    this.#forget(entry);
+    this.#byRate.remove(entry);
+  }
+
+  /** Takes it out of everything but the order. */
+  #forget(entry: MempoolEntry): void {
     invariant(this.#entries.delete(entry.id), "what is removed was there");
     for (const child of entry.children) child.parents.delete(entry);
     for (const parent of entry.parents) parent.children.delete(entry);
@@ -335,7 +332,6 @@ export class Mempool {
     for (const outPoint of entry.tx.body.inputs) {
       this.#spenders.delete(outPointKey(outPoint));
     }
-    this.#byRate.remove(entry);
     this.#sizeBytes -= entry.sizeBytes;
   }
 

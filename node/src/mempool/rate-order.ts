@@ -27,7 +27,7 @@ const compareEntries = (a: MempoolEntry, b: MempoolEntry): number =>
   b.rate - a.rate || a.arrival - b.arrival;
 
 export class RateOrder {
-  readonly #sorted: MempoolEntry[] = [];
+  #sorted: MempoolEntry[] = [];
 
   get length(): number {
     return this.#sorted.length;
@@ -41,6 +41,14 @@ export class RateOrder {
     const place = this.#placeOf(entry);
     invariant(this.#sorted[place] === entry, "what leaves the order was in it");
     this.#sorted.splice(place, 1);
+  }
+
+  /** In one pass. One by one, a block's transactions would move the array thousands of times. */
+  removeAll(entries: ReadonlySet<MempoolEntry>): void {
+    if (entries.size === 0) return;
+    const { length } = this.#sorted;
+    this.#sorted = this.#sorted.filter((entry) => !entries.has(entry));
+    invariant(this.#sorted.length === length - entries.size, "what leaves the order was in it");
   }
 
   /** Gives entries new rates. All at once: a block can relieve thousands, and the array is nearly in order. */

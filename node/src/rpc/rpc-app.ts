@@ -77,7 +77,8 @@ export function createRpcApp(options: RpcAppOptions): RequestListener {
     const gone = new AbortController();
     const answers = room.open();
     response.once("close", () => {
-      gone.abort();
+      // Nothing waits for an answer that was sent, and to abort costs an error with its stack.
+      if (!response.writableEnded) gone.abort();
       answers.end();
     });
     const body = await bodies.read(request);

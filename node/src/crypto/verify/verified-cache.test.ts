@@ -21,6 +21,16 @@ function counting(): { verify: VerifyFunction; calls: () => number } {
 }
 
 describe("createVerifiedCache", () => {
+  it("lets verifyOnce use what is remembered, and add nothing", () => {
+    const backend = counting();
+    const cache = createVerifiedCache(backend.verify);
+    for (const verify of [cache.verifyOnce, cache.verify, cache.verifyOnce]) {
+      for (const { message, signature } of signed)
+        expect(verify(signature, message, publicKey)).toBe(true);
+    }
+    expect(backend.calls()).toBe(2 * signed.length);
+  });
+
   it("verifies a valid signature once", () => {
     const backend = counting();
     const cache = createVerifiedCache(backend.verify);

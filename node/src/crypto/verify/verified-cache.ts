@@ -1,5 +1,5 @@
-// Remembers signatures that verified. A transaction that was checked in the mempool then costs a hash, and
-// no curve equation, when it comes back in a proposal and in a block. Only successes are kept, and only the
+// Remembers signatures that verified. A transaction that was checked in a proposal then costs a hash, and
+// no curve equation, when it comes back by gossip or in another proposal. Only successes are kept, and only the
 // holder of the key can make one. The verdict never depends on what is cached, so nodes with different
 // caches agree. Bound: maxEntries. A hit costs 3.5 µs, a verification 50 µs (docs/benchmarks/crypto.md).
 
@@ -12,6 +12,8 @@ import type { VerifyFunction } from "./verify.ts";
 export interface VerifiedCache {
   /** The wrapped verifier's verdict, from memory where it said yes before. */
   readonly verify: VerifyFunction;
+  /** The same, for a caller with a memory of its own: nothing new is remembered. */
+  readonly verifyOnce: VerifyFunction;
   /** Entries held, at most maxEntries. */
   size(): number;
 }
@@ -25,17 +27,17 @@ export function createVerifiedCache(
   maxEntries: number = DEFAULT_VERIFIED_ENTRIES,
 ): VerifiedCache {
   const verified = new LRUCache<string, true>({ max: maxEntries });
-  return {
-    verify(signature, message, publicKey) {
+  const verifier =
+    (remembers: boolean): VerifyFunction =>
+    (signature, message, publicKey) => {
       // Fixed lengths keep the key unambiguous: nothing can slide from one field into the next.
       if (signature.length !== SIGNATURE_BYTES || publicKey.length !== PUBLIC_KEY_BYTES)
         return false;
       const key = toHex(sha256(publicKey, sha256(message), signature));
       if (verified.get(key) === true) return true;
       if (!verify(signature, message, publicKey)) return false;
-      verified.set(key, true);
+      if (remembers) verified.set(key, true);
       return true;
-    },
-    size: () => verified.size,
-  };
+    };
+  return { verify: verifier(true), verifyOnce: verifier(false), size: () => verified.size };
 }
