@@ -4,6 +4,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import { partialLinksTrial } from "../../tools/processes/partial-links.ts";
 import { processTrial, type TrialReport } from "../../tools/processes/process-trial.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
@@ -94,12 +95,14 @@ const CUT_LINKS = {
 
 async function measureProcesses(say: Say, scale: number): Promise<Measurement> {
   const trials = scale === 1 ? TRIALS : TRIALS.slice(0, Math.ceil(TRIALS.length * scale));
+  const entry = compiledDaemon();
   const reports: TrialReport[] = [];
   for (const trial of trials) {
     const report = await processTrial({
       ...trial,
       settledHeight: SETTLED_HEIGHT,
       kills: trial.validators,
+      entry,
       say,
     });
     say(describeTrial(report));

@@ -23,10 +23,14 @@ const FAST: readonly SeedRange[] = [
 
 /** Whole runs by size: together 30,000. Other seeds than the fast ones. */
 const WHOLE: readonly SeedRange[] = [
-  { nodes: 4, firstSeed: 10_000_000, runs: 22_000, mode: "whole" },
+  { nodes: 3, firstSeed: 10_000_000, runs: 1_500, mode: "whole" },
+  { nodes: 4, firstSeed: 10_000_000, runs: 20_358, mode: "whole" },
   { nodes: 5, firstSeed: 10_000_000, runs: 4_000, mode: "whole" },
   { nodes: 7, firstSeed: 10_000_000, runs: 3_500, mode: "whole" },
   { nodes: 10, firstSeed: 10_000_000, runs: 500, mode: "whole" },
+  { nodes: 13, firstSeed: 10_000_000, runs: 100, mode: "whole" },
+  { nodes: 22, firstSeed: 10_000_000, runs: 30, mode: "whole" },
+  { nodes: 31, firstSeed: 10_000_000, runs: 12, mode: "whole" },
 ];
 
 export const SEED_PLAN: readonly SeedRange[] = [...FAST, ...WHOLE];

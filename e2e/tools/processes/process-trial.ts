@@ -23,6 +23,8 @@ export interface TrialOptions {
   readonly settledHeight: number;
   /** How many of them are killed, one after the other. */
   readonly kills: number;
+  /** The daemons' program; the sources if absent. */
+  readonly entry?: string;
   readonly say: (line: string) => void;
 }
 
@@ -55,7 +57,7 @@ export async function processTrial(options: TrialOptions): Promise<TrialReport> 
   const network = await LocalNetwork.create(
     validators,
     { emptyBlockIntervalMs },
-    { logLevel: "debug" },
+    { logLevel: "debug", entry: options.entry },
   );
   try {
     return await new Trial(network, options).run();
