@@ -17,11 +17,11 @@ export class SignQueue {
   #said: string | undefined;
 
   constructor(
-    parts: { hold: Pick<SignHold, "refusal">; log: Log },
+    options: { hold: Pick<SignHold, "refusal">; log: Log },
     sign: (effect: SignVote | SignProposal) => void,
   ) {
-    this.#hold = parts.hold;
-    this.#log = parts.log;
+    this.#hold = options.hold;
+    this.#log = options.log;
     this.#sign = sign;
   }
 

@@ -45,3 +45,30 @@ it("an answer that nobody asked for counts as a lie, of strangers only", () => {
 it("a frame of consensus that is not looked at counts as next to nothing", () => {
   expect(charged(false, Uint8Array.of(0x10))).toEqual([["load", 0.01]]);
 });
+
+it.each([true, false])("nobody waits for a stranger that is held; a validator: %s", (isVoter) => {
+  const clock = new VirtualClock();
+  const handled: string[] = [];
+  const order = new WorkOrder({
+    clock,
+    voters: { has: ({ id }) => isVoter && id === "other" },
+    questions: { answered: () => false },
+    transport: {
+      penalise: () => undefined,
+      accuse: () => undefined,
+      workWaitMs: () => 0,
+      worked: () => undefined,
+    },
+    metrics: new RecordedMetrics(),
+    handle: ({ id }) => void handled.push(id),
+  });
+  const frame = encodeFrame({ type: "txIds", witnessIds: [new Uint8Array(32)] });
+  order.inVain(PEER, 500, 0);
+  order.frame(PEER, frame);
+  clock.advance(10);
+  order.frame({ ...PEER, id: "other" }, frame);
+  clock.advance(1);
+  expect(handled).toEqual(["other"]);
+  clock.advance(500);
+  expect(handled).toEqual(["other", "p"]);
+});

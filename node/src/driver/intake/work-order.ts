@@ -64,6 +64,8 @@ export class WorkOrder {
   readonly #strangers: WorkLane;
   readonly #words: WordSamples;
   #timer: Timer | undefined;
+  /** The timer waits for peers that are held or have used up their share. Other peers need not wait for it. */
+  #isResting = false;
 
   constructor(options: WorkOrderOptions) {
     this.#options = options;
@@ -138,11 +140,17 @@ export class WorkOrder {
   #later(peer: Peer, frame: Uint8Array): void {
     if (!this.#laneOf(peer).add(peer, frame)) {
       this.#refuse(peer, frame, { reason: "load", points: FULL_POINTS });
-    } else if (this.#timer === undefined) {
+    } else if (this.#timer === undefined || this.#isResting) {
+      this.#timer?.cancel();
       // A stranger's work is not done within the handing over of its frame, which the transport measures.
       if (this.#voters.has(peer)) this.#turn();
-      else this.#timer = this.#options.clock.startTimer(0, () => this.#turn());
+      else this.#turnIn(0);
     }
+  }
+
+  #turnIn(delayMs: number): void {
+    this.#isResting = delayMs > 0;
+    this.#timer = this.#options.clock.startTimer(delayMs, () => this.#turn());
   }
 
   /** Strangers' work follows validators' within one turn, so neither is done while the links wait longer. */
@@ -151,7 +159,7 @@ export class WorkOrder {
     const waits = [this.#validators.turn(), this.#strangers.turn()];
     const soonestMs = Math.min(...waits.filter((ms) => ms !== undefined));
     if (soonestMs === Infinity || this.#timer !== undefined) return;
-    this.#timer = this.#options.clock.startTimer(soonestMs, () => this.#turn());
+    this.#turnIn(soonestMs);
   }
 
   #refuse(

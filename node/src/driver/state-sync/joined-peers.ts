@@ -71,14 +71,14 @@ export class JoinedPeers {
   readonly #setAside = new Set<string>();
   #nextId = 1;
 
-  constructor(parts: {
+  constructor(options: {
     readonly clock: Pick<Clock, "monotonicMs">;
     readonly transport: Pick<Transport, "send">;
     readonly isValidator: (peer: Peer) => boolean;
   }) {
-    this.#clock = parts.clock;
-    this.#transport = parts.transport;
-    this.#isValidator = parts.isValidator;
+    this.#clock = options.clock;
+    this.#transport = options.transport;
+    this.#isValidator = options.isValidator;
   }
 
   all(): readonly JoinedPeer[] {

@@ -213,6 +213,17 @@ describe("a node among liars", () => {
     expect(world.clock.monotonicMs()).toBeLessThan(15_000);
   });
 
+  it("that all take 20 s for a chunk waits longer for them", () => {
+    world.join("slow", (asked) => {
+      const answer = honest(asked);
+      if (answer === undefined || asked.type !== "getSnapshotChunk") return answer;
+      world.clock.startTimer(20_000, () => world.say("slow", answer));
+      return undefined;
+    });
+    world.run(600_000);
+    expectRestored(world, 40);
+  });
+
   it("that are slow is not held up by them", () => {
     world = new JoiningWorld(TOP);
     const slowly: Answer = (asked) => {

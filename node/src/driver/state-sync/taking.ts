@@ -11,7 +11,9 @@ import type { JoinedPeer } from "./joined-peers.ts";
 import { type ChunkQuestion, type JoinTools, MAX_WRITES, type Phase } from "./phase.ts";
 import type { Chosen } from "./proving.ts";
 
+/** It doubles with each of a peer's failures in a row, so that a slow link still brings chunks. */
 const CHUNK_MS = 15_000;
+const MAX_CHUNK_MS = 120_000;
 /** Where nobody has offered it any more for so long, another is chosen. */
 const GONE_MS = 10_000;
 /** Where no chunk has come for so long, and others offer another snapshot, that one is taken: see #isStuck. */
@@ -123,7 +125,8 @@ export class TakingChunks implements Phase {
   #ask(from: JoinedPeer, index: number): void {
     const { key } = this.#chosen.offer;
     const question = { kind: "chunk", height: this.maxHeight, key, index } as const;
-    if (!this.#tools.peers.ask(from, question, CHUNK_MS)) this.#plan.failed(index);
+    const timeoutMs = Math.min(MAX_CHUNK_MS, CHUNK_MS * 2 ** from.failures);
+    if (!this.#tools.peers.ask(from, question, timeoutMs)) this.#plan.failed(index);
   }
 }
 

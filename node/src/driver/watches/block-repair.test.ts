@@ -31,6 +31,24 @@ describe("blocks that a disk has lost", () => {
     network.checkSafety();
   });
 
+  it("come from a peer that takes 15 s for each answer", () => {
+    const { network, node } = damaged(5);
+    network.partition([node], network.nodes.slice(1));
+    const slow = network.loosePeer();
+    network.until("the peer is linked", () => slow.links.some(({ id }) => id === node.options.id));
+    const { height, blockHash } = node.node.chain.head;
+    slow.send(node, { type: "status", status: { height, baseHeight: 1, blockHash } });
+    const blocks = [network.at(1).store.block(5) as CertifiedBlock];
+    for (const count of [0, 1]) {
+      network.until("the peer is asked", () => requestsOf(slow).length > count);
+      const { requestId } = requestsOf(slow).at(-1) as BlocksRequest;
+      network.run(15_000);
+      slow.send(node, { type: "blocks", requestId, blocks });
+    }
+    network.run(1_000);
+    expect(isWhole(node)).toBe(true);
+  });
+
   it("are not here for a peer that asks for them, and cost nobody the link", () => {
     const { network, node } = damaged(4);
     network.partition([node], network.nodes.slice(1));

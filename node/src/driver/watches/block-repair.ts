@@ -18,7 +18,9 @@ import type { PeerBook } from "../peers/peer-book.ts";
 
 const SLICE_BLOCKS = 32;
 const SLICE_TXS = 256;
+/** It doubles with each answer that is late, so that a large block can cross a slow link. */
 const ANSWER_MS = 10_000;
+const MAX_ANSWER_MS = 80_000;
 /** After every peer was asked in vain. */
 const PAUSE_MS = 10_000;
 /** Request ids of this watch; those of catch-up lie below, those of the fork watch above. */
@@ -54,6 +56,7 @@ export class BlockRepair {
   /** Peers that did not have the block that is wanted. */
   readonly #asked = new Set<string>();
   #askedFor: Height = 0;
+  #answerMs = ANSWER_MS;
   #pausedUntilMs = 0;
   #nextId = FIRST_ID;
   /** Whether the log has said that blocks are lost. */
@@ -68,7 +71,10 @@ export class BlockRepair {
   check(): void {
     const { clock, metrics, store } = this.#options;
     const sentAtMs = this.#open?.sentAtMs;
-    if (sentAtMs !== undefined && clock.monotonicMs() - sentAtMs >= ANSWER_MS) this.#failed();
+    if (sentAtMs !== undefined && clock.monotonicMs() - sentAtMs >= this.#answerMs) {
+      this.#answerMs = Math.min(MAX_ANSWER_MS, 2 * this.#answerMs);
+      this.#failed();
+    }
     if (this.#walkAt > 0 && store.holes().size === 0 && !this.#writing) this.#walk();
     metrics.gauge("store_lost_blocks", store.holes().size);
     this.#tell();

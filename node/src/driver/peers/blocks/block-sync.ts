@@ -56,12 +56,12 @@ export class BlockSync {
   #answerMs = 0;
 
   constructor(
-    parts: { clock: Clock; outbound: Pick<Outbound, "to">; peers: PeerBook },
+    ports: { clock: Clock; outbound: Pick<Outbound, "to">; peers: PeerBook },
     options: SyncOptions,
   ) {
-    this.#clock = parts.clock;
-    this.#outbound = parts.outbound;
-    this.#peers = parts.peers;
+    this.#clock = ports.clock;
+    this.#outbound = ports.outbound;
+    this.#peers = ports.peers;
     this.#options = options;
     this.#scores = new SyncScores(options);
   }

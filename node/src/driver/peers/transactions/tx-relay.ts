@@ -173,7 +173,7 @@ export class TxRelay {
     if (transactions.length > 0) this.#options.outbound.to(peer.id, { type: "txs", transactions });
   }
 
-  /** Takes bodies, one a piece; only those that were asked for count. What a piece costs at least, in ms. */
+  /** Takes bodies, one a piece; of a stranger only those that were asked for count. What a piece costs at least, in ms. */
   received(peer: Peer, transactions: readonly Transaction[]): () => number | undefined {
     let next = 0;
     return () => {
@@ -219,7 +219,7 @@ export class TxRelay {
     for (const { peerId, ids, sentAtMs } of this.#wants.overdue(nowMs, answerMs)) {
       const peer = peers.get(peerId)?.peer;
       const missing = this.#missing(ids);
-      // A validator is not held: its answer and its own questions would wait, and be late in turn.
+      // A late validator is not held: its answer and its own questions would wait, and be late in turn.
       if (peer === undefined || missing.size === 0 || this.#isValidator(peerId)) continue;
       this.#hold(peer, missing.size);
       this.#late.add(peerId, missing, { sentAtMs, nowMs });
@@ -293,8 +293,10 @@ export class TxRelay {
       return false;
     } else if (taken.code === "TX_INPUT_MISSING") {
       // It spends what is not here yet, or what is not there any more, or what never was.
-      this.#hold(peer, 1);
-      if (this.#options.isFinal(identified.txid)) return true;
+      const isFinal = this.#options.isFinal(identified.txid);
+      // A validator's late answer may hold what became final long ago.
+      if (!isFinal || !this.#isValidator(peer.id)) this.#hold(peer, 1);
+      if (isFinal) return true;
       if (this.#early.countOf(peer.id) >= FREE_EARLY) this.#charge(peer, 1);
       this.#early.keep({ ...identified, witnessId, peerId: peer.id }, nowMs);
     }
