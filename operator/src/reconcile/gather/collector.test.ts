@@ -3,6 +3,7 @@ import type { RpcClient } from "@timecoin/node/rpc-client";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/kube-virtual-clock.ts";
 import { type Clock, systemClock } from "../../kube/clock.ts";
+import { FRESH_MS } from "../../plan/facts.ts";
 import { NodeCollector, type NodeProbe } from "./collector.ts";
 import type { NodeAnswer } from "./node-probe.ts";
 
@@ -176,6 +177,22 @@ describe("NodeCollector", () => {
       (i) => collector.answerOf("n", `val-${i}`, `uid-${i}`)?.signedAtMs !== undefined,
     );
     expect(signs).toEqual([true, true, false, false]);
+  });
+
+  it("has young answers for the arbiter, although one member hangs", async () => {
+    let nowMs = 0;
+    const status: NodeProbe["status"] = async ({ address }, budgetMs) => {
+      if (!address.endsWith(".3")) return ANSWER;
+      nowMs += budgetMs;
+      return undefined;
+    };
+    const { collector } = bench({ status }, { ...systemClock, monotonicMs: () => nowMs });
+    collector.track("n", targets(4));
+    collector.attend("n", "Arbiter");
+    await collector.askRound("n");
+    const ageMs = nowMs - (collector.answerOf("n", "val-0", "uid-0")?.askedAtMs ?? Number.NaN);
+    expect(ageMs).toBeGreaterThan(0);
+    expect(ageMs).toBeLessThan(FRESH_MS);
   });
 
   it("forgets a network", async () => {

@@ -90,11 +90,14 @@ function periodMsOf({ attention, targets }: Tracked): number {
   return Math.min(PERIOD_MS.Relaxed, Math.max(PERIOD_MS[attention], bySizeMs));
 }
 
-/** A starved node is slow, not gone. The arbiter takes no answer older than two seconds. */
+/**
+ * A starved node is slow, not gone. The arbiter takes no answer older than two seconds, and a round ends with its slowest
+ * member. So the round must end sooner, or one member that hangs makes all other answers too old.
+ */
 const BUDGET_MS: Readonly<Record<Attention, number>> = {
   Relaxed: 5_000,
   Attentive: 5_000,
-  Arbiter: 2_000,
+  Arbiter: 1_500,
 };
 
 /** Two rounds of a network at rest. */
