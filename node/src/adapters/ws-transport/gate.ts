@@ -35,15 +35,15 @@ export class Gate {
   /** @param bannedByOperator links that a new ban covers are to be closed. */
   constructor(
     options: WsTransportOptions,
-    parts: {
+    own: {
       readonly configured: readonly string[];
       readonly reports: PeerReports;
       readonly bannedByOperator: () => void;
     },
   ) {
-    this.#reports = parts.reports;
+    this.#reports = own.reports;
     this.groupsOf = ipGrouping(options.clusterRanges);
-    this.protectedPeers = new ProtectedPeers(parts.configured);
+    this.protectedPeers = new ProtectedPeers(own.configured);
     const { dataDir, clock, log, metrics, refuse } = options;
     this.#isolation = new Isolation({
       clock,
@@ -51,8 +51,8 @@ export class Gate {
       metrics,
       path: dataDir === undefined ? undefined : join(dataDir, BANS_FILE),
       refused: new Set(refuse),
-      banned: (ban, cause) => parts.reports.banned(ban, cause),
-      bannedByOperator: parts.bannedByOperator,
+      banned: (ban, cause) => own.reports.banned(ban, cause),
+      bannedByOperator: own.bannedByOperator,
     });
   }
 

@@ -19,10 +19,10 @@ export class PeerReports {
   readonly #metrics: Metrics;
   readonly #refusals: RefusalLog;
 
-  constructor(parts: { log: Log; metrics: Metrics; clock: Clock }) {
-    this.#log = parts.log;
-    this.#metrics = parts.metrics;
-    this.#refusals = new RefusalLog(parts.log, parts.clock);
+  constructor(options: { log: Log; metrics: Metrics; clock: Clock }) {
+    this.#log = options.log;
+    this.#metrics = options.metrics;
+    this.#refusals = new RefusalLog(options.log, options.clock);
   }
 
   refused({ ip, peerId, reason, detail }: InboundRefusal): void {

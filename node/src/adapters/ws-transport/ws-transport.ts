@@ -266,7 +266,7 @@ export class WsTransport implements Transport {
       clock,
       timeoutMs: this.#limits.handshakeTimeoutMs,
       knownTimeoutMs: this.#gate.knownHandshakeMs(this.#limits),
-      ...name.parts,
+      ...name.options,
       groupsOf,
       hello: this.#hello(version),
       isExpected: this.#gate.isExpected.bind(this.#gate),

@@ -9,7 +9,7 @@ import { peerLookups } from "./host-lookup.ts";
 type NameLimits = Pick<PeerLimits, "nameTimeoutMs" | "maxDialing">;
 
 interface DialName {
-  readonly parts: { readonly lookup: LookupFunction; readonly nameTimeoutMs?: number };
+  readonly options: { readonly lookup: LookupFunction; readonly nameTimeoutMs?: number };
   /** The dial is over. */
   end(): void;
 }
@@ -32,7 +32,7 @@ export class DialNames {
     if (isPatient) this.#patient++;
     const lookup = this.#lookups(isConfigured, () => isOver);
     return {
-      parts: isConfigured || isPatient ? { lookup, nameTimeoutMs } : { lookup },
+      options: isConfigured || isPatient ? { lookup, nameTimeoutMs } : { lookup },
       end: () => {
         isOver = true;
         if (isPatient) this.#patient--;

@@ -39,11 +39,11 @@ export interface HelloExchange {
 export type HelloOutcome = Result<Hello, LinkEnd>;
 
 /** Runs the exchange; `done` is called once. The caller sets the deadline and destroys the socket then. */
-export function exchangeHello(parts: HelloExchange, done: (outcome: HelloOutcome) => void): void {
-  const { ws, socket, key, own } = parts;
+export function exchangeHello(options: HelloExchange, done: (outcome: HelloOutcome) => void): void {
+  const { ws, socket, key, own } = options;
   const exported = socket.exportKeyingMaterial(EXPORTER_BYTES, EXPORTER_LABEL, Buffer.alloc(0));
   const say = (protocolVersion: number): void =>
-    ws.send(encodeHello({ ...own, protocolVersion }, exported, parts.sign), { binary: true });
+    ws.send(encodeHello({ ...own, protocolVersion }, exported, options.sign), { binary: true });
   let settled = false;
   let received = 0;
   const settle = (outcome: HelloOutcome, closeWith?: CloseReason): void => {
@@ -71,7 +71,7 @@ export function exchangeHello(parts: HelloExchange, done: (outcome: HelloOutcome
       return;
     }
     if (!own.dialler) {
-      const unwanted = parts.admit(verified.value);
+      const unwanted = options.admit(verified.value);
       if (unwanted !== undefined) {
         refuse(unwanted, "this node does not take the link");
         return;
