@@ -24,6 +24,12 @@ const INTEGRATION = [
   "operator/src/{chaos,client,plugin,reconcile}/**/*.test.ts",
 ];
 
+/** One kills the operator that all files share. The verdicts of the others depend on how long blocks take. */
+const PROCESS_ALONE = ["e2e/process/chaos.test.ts"];
+const CLUSTER_ALONE = ["e2e/cluster/{chaos,network-life}.test.ts"];
+/** These tests mostly wait for blocks and for Kubernetes, so some run side by side. */
+const beside = (maxWorkers: number, exclude: string[]) => ({ maxWorkers, exclude });
+
 export default defineConfig({
   test: {
     // All cores: by default one is left idle, which is half of a small machine.
@@ -44,9 +50,11 @@ export default defineConfig({
         { ...SHARED, exclude: INTEGRATION },
       ),
       project("integration", INTEGRATION, 180_000, SHARED),
-      project("process", ["e2e/process/**/*.test.ts"], 300_000),
+      project("process-alone", PROCESS_ALONE, 300_000),
+      project("process", ["e2e/process/**/*.test.ts"], 300_000, beside(3, PROCESS_ALONE)),
       project("image", ["e2e/image/**/*.test.ts"], 600_000),
-      project("cluster", ["e2e/cluster/**/*.test.ts"], 900_000),
+      project("cluster-alone", CLUSTER_ALONE, 900_000),
+      project("cluster", ["e2e/cluster/**/*.test.ts"], 900_000, beside(3, CLUSTER_ALONE)),
     ],
   },
 });

@@ -168,11 +168,14 @@ const LEVELS: Readonly<Record<string, readonly Level[]>> = {
   all: [
     ...CHECK,
     vitest("integration"),
+    vitest("process-alone"),
     vitest("process"),
     // What an interrupted run left behind may be of another recipe.
     cluster("down"),
     cluster("up", "--yes"),
     vitest("image", clusterEnv),
+    // It also installs the operator, which the files of the next level share.
+    vitest("cluster-alone", clusterEnv),
     vitest("cluster", clusterEnv),
     cluster("down", "--stop-engine"),
   ],

@@ -4,7 +4,7 @@
 import { afterAll, beforeAll } from "vitest";
 import { ensureCluster } from "../tools/cluster/cluster.ts";
 import { KubeAccess } from "../tools/network/kube-access.ts";
-import { type InstalledProduct, installOperator } from "../tools/network/operator-release.ts";
+import { ensureOperator, type InstalledProduct } from "../tools/network/operator-release.ts";
 import { Progress } from "../tools/progress.ts";
 
 export { smallNetwork } from "../tools/network/small-network.ts";
@@ -21,7 +21,7 @@ export function useCluster(namespace: string): () => ClusterFixture {
     const progress = new Progress();
     const name = process.env["TIMECOIN_CLUSTER_NAME"];
     const cluster = await ensureCluster({ name, yes: true, progress });
-    const product = await installOperator(cluster, progress);
+    const product = await ensureOperator(cluster, progress);
     const kube = new KubeAccess(cluster, namespace);
     await kube.ensureNamespace();
     fixture = { kube, product };
