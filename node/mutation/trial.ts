@@ -16,7 +16,8 @@ const RUNS = [
 async function killer(): Promise<string | undefined> {
   const { runScenario } = await import("../sim/scenario/scenario.ts");
   const folder = join(import.meta.dirname, "../scenarios");
-  for (const name of readdirSync(folder).filter((file) => file.endsWith(".txt"))) {
+  const files = readdirSync(folder, { recursive: true, encoding: "utf8" });
+  for (const name of files.filter((file) => file.endsWith(".txt"))) {
     const golden = readFileSync(join(folder, name), "utf8");
     if (runScenario(golden) !== golden) return `scenario ${name}`;
   }

@@ -7,7 +7,9 @@ import { describe, expect, it } from "vitest";
 import { runScenario } from "./scenario.ts";
 
 const folder = join(import.meta.dirname, "../../scenarios");
-const files = readdirSync(folder).filter((name) => name.endsWith(".txt"));
+const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) =>
+  name.endsWith(".txt"),
+);
 
 describe("scenarios", () => {
   it("are there", () => {

@@ -1,4 +1,4 @@
-// The edges of asking for a polka's block; how it goes on is in node/scenarios/polka-fetched.txt.
+// The edges of asking for a polka's block; how it goes on is in node/scenarios/locks/polka-fetched.txt.
 
 import { describe, expect, it } from "vitest";
 import { newValidators } from "../../sim/world/keyring.ts";

@@ -2,7 +2,7 @@
 // it names is there, and every scenario has its place in it.
 
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { bugNamed } from "../../sim/planted/planted-bugs.ts";
 
@@ -45,7 +45,9 @@ describe("the map of rules", () => {
   );
 
   it("knows every scenario", () => {
-    const files = readdirSync(join(NODE, "scenarios")).map((name) => name.replace(".txt", ""));
+    const files = readdirSync(join(NODE, "scenarios"), { recursive: true, encoding: "utf8" })
+      .filter((path) => path.endsWith(".txt"))
+      .map((path) => basename(path, ".txt"));
     const named = new Set(
       rows.flatMap((cells) => cells.join(" ").match(/[a-z0-9]+(-[a-z0-9]+)*/g) ?? []),
     );
