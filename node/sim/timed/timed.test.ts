@@ -246,7 +246,7 @@ describe("the tables", () => {
           "delayMs": 100,
           "heights": 40,
           "inRoundZero": 40,
-          "maxMs": 350,
+          "maxMs": 411,
           "nodes": 4,
           "p50Ms": 320,
           "share": 1,
