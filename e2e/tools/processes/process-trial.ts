@@ -2,6 +2,9 @@
 // then f of them, while payments flow; at the end every block is the same everywhere. Used by the benchmark
 // consensus.processes and, small, by a process test.
 
+import { decodeBlock } from "@timecoin/node/codec/chain";
+import { fromHex, toHex } from "@timecoin/node/codec/hex";
+import { decodeLightBlock } from "@timecoin/node/codec/light-block";
 import { waitFor } from "../wait-for.ts";
 import { LocalNetwork, type LocalNode } from "./local-network.ts";
 import { Payments } from "./payments.ts";
@@ -64,6 +67,22 @@ export async function processTrial(options: TrialOptions): Promise<TrialReport> 
   } finally {
     await network.remove();
   }
+}
+
+/**
+ * The first height from `from` on whose certificate has the node's signature; `last` is known to have it. A signature
+ * that is not among the first q shows only in the next block. The status may name that next height by then.
+ */
+async function firstSigned(node: LocalNode, from: number, last: number): Promise<number> {
+  const ownKey = (await node.status())?.self.publicKey;
+  const { hex } = await node.rpc<{ hex: string }>("getlightblock", [from]);
+  const { validators } = decodeLightBlock(fromHex(hex));
+  const index = validators.findIndex(({ publicKey }) => toHex(publicKey) === ownKey);
+  for (let height = from; height < last; height++) {
+    const next = decodeBlock(fromHex(await node.rpc<string>("getblock", [height + 1, 0])));
+    if (next.lastCommit?.signers[index] === true) return height;
+  }
+  return last;
 }
 
 class Trial {
@@ -135,7 +154,7 @@ class Trial {
     const startedMs = Date.now();
     node.start();
     const name = node.plan.name;
-    const signed = await waitFor(
+    const lastSigned = await waitFor(
       `${name} signs above ${head}`,
       WAIT_MS,
       async () => {
@@ -144,7 +163,7 @@ class Trial {
       },
       POLL_MS,
     );
-    // A signature that is not among the first q shows only in the block after, an interval later.
+    const signed = await firstSigned(node, head + 1, lastSigned);
     const signedMs = committedAtMs(node.log(), signed);
     if (signedMs === undefined) throw new Error(`${name} does not log that it committed ${signed}`);
     const backMs = signedMs - startedMs;
