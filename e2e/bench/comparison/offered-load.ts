@@ -12,8 +12,13 @@ const TURN_MS = 5;
 const CONNECTIONS = 4;
 /** What is due beyond them is sent late, and counts from when it was due. */
 const REQUESTS_IN_FLIGHT = 64;
-/** As fast as the network takes them: with so many waiting, the blocks are full. Ours holds 20,000. */
-const MOST_WAITING = 15_000;
+/**
+ * As fast as the network takes them: so many may wait in all pools together. That is 15,000 in each of four, which
+ * fills the blocks. Sixteen nodes on two cores would need the whole run to check as many for each.
+ */
+const MOST_WAITING = 60_000;
+/** Ours holds 20,000. */
+const MOST_IN_POOL = 15_000;
 
 export interface Offer {
   /** Infinity is as fast as the network takes them. */
@@ -80,7 +85,8 @@ export class OfferedLoad {
   /** Asked once for all requests that may be open. */
   async #hasRoom(): Promise<boolean> {
     if (this.#requests % REQUESTS_IN_FLIGHT > 0) return true;
-    return (await this.#chain.waiting()) < MOST_WAITING;
+    const most = Math.min(MOST_IN_POOL, MOST_WAITING / this.#chain.rpcUrls.length);
+    return (await this.#chain.waiting()) < most;
   }
 
   #post(first: number, inBatch: number, dueMs: number): void {
