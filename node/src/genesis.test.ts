@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { formatTime } from "./codec/amount.ts";
 import { toHex } from "./codec/hex.ts";
 import { addressOf } from "./crypto/address.ts";
 import { publicKeyOf } from "./crypto/pure-keys.ts";
+import { genesisState } from "./genesis/ledger-start.ts";
 import {
   checkGenesisPlan,
   formatGenesis,
@@ -11,6 +13,8 @@ import {
   parseGenesis,
   validatorSetOf,
 } from "./genesis.ts";
+import { bondsOf } from "./ledger/block-members.ts";
+import { TIERS } from "./types/tiers.ts";
 
 const CHAIN_ID = "golden-1";
 const seed = (byte: number): Uint8Array => new Uint8Array(32).fill(byte);
@@ -118,6 +122,22 @@ describe("parseGenesis", () => {
     expect(genesisHashOf(genesis)).not.toEqual(genesisHashOf(parsed()));
   });
 
+  it("locks the bond of a validator's tier, and has another hash for each but for Bronze", () => {
+    const withTier = (tier: object) =>
+      parsed({ ...FILE, validators: [{ ...member(0), owner: address(9), ...tier }, member(1)] });
+    const all = TIERS.map((tier) => withTier({ tier }));
+    const hashes = all.map((genesis) => toHex(genesisHashOf(genesis)));
+    expect(new Set(hashes).size).toBe(3);
+    expect(hashes[0]).toBe(toHex(genesisHashOf(withTier({}))));
+    const locked = all.map((genesis) => {
+      expect(parseGenesis(formatGenesis(genesis))).toEqual({ ok: true, value: genesis });
+      const { members } = genesisState(genesis, genesisHashOf(genesis)).head.validatorState;
+      expect(members.map(({ validator }) => validator.power)).toEqual([1, 1]);
+      return formatTime(bondsOf(members));
+    });
+    expect(locked).toEqual(["1000", "10000", "100000"]);
+  });
+
   it("takes allocations as exact satoshi", () => {
     expect(parsed().allocations.map(({ amount }) => amount)).toEqual([100_000_000_000_000n, 1n]);
   });
@@ -178,6 +198,20 @@ describe("parseGenesis", () => {
         validators: [{ ...member(0), owner: addressOf(publicKeyOf(seed(9)), "mainnet") }],
       },
       "validators[0].owner: ",
+    ],
+    [
+      "a tier without an owner",
+      { ...FILE, validators: [{ ...member(0), tier: "Silver" }] },
+      "validators[0].tier: Silver locks a bond, so the validator needs an owner",
+    ],
+    [
+      "a Gold bond above 64 bits",
+      {
+        ...FILE,
+        parameters: { validatorBond: "1000000000000000000" },
+        validators: [{ ...member(0), owner: address(9), tier: "Gold" }],
+      },
+      "allocations: with the validators' bonds more than",
     ],
     [
       "a name twice",

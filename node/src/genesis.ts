@@ -20,6 +20,7 @@ import {
 import { possessionContext } from "./genesis/possession.ts";
 import type { Genesis, GenesisAllocation, GenesisProfile } from "./genesis/types.ts";
 import { fail, ok, type Result } from "./types/errors.ts";
+import { bondOfTier } from "./types/tiers.ts";
 
 export { type GenesisFile, GenesisFileSchema } from "./genesis/genesis-file.ts";
 export { genesisValidatorOf, type MemberSeeds, possessionContext } from "./genesis/possession.ts";
@@ -130,6 +131,7 @@ function genesisOf(file: ParsedGenesisFile, faults: string[]): Genesis {
     validators: file.validators.map((validator, i) => ({
       name: validator.name,
       ...ownerOf(file, i, faults),
+      ...tierOf(file, i, faults),
       publicKey: fromHex(validator.publicKey, 32),
       nodeKey: fromHex(validator.nodeKey, 32),
       possession: fromHex(validator.possession, 64),
@@ -151,6 +153,15 @@ function ownerOf({ validators, profile }: ParsedGenesisFile, i: number, faults: 
   if (owner.ok) return { owner: owner.value };
   faults.push(`validators[${i}].owner: ${owner.reason}`);
   return {};
+}
+
+/** The tier of validator `i`, where it is above Bronze. */
+function tierOf({ validators }: ParsedGenesisFile, i: number, faults: string[]) {
+  const { tier = "Bronze", owner } = validators[i] ?? {};
+  if (tier === "Bronze") return {};
+  if (owner === undefined)
+    faults.push(`validators[${i}].tier: ${tier} locks a bond, so the validator needs an owner`);
+  return { tier };
 }
 
 type ParsedPlan = Omit<ParsedGenesisFile, "validators">;
@@ -202,9 +213,11 @@ function allocationsOf(file: ParsedPlan, faults: string[]): GenesisAllocation[] 
 
 /** Allocations alone are checked before; bonds come on top. */
 function checkSum({ allocations, validators, parameters }: Genesis, faults: string[]): void {
-  const bonds = validators.filter(({ owner }) => owner !== undefined).length;
+  const bonds = validators
+    .filter(({ owner }) => owner !== undefined)
+    .reduce((all, { tier = "Bronze" }) => all + bondOfTier(tier, parameters.validatorBond), 0n);
   const sum = allocations.reduce((all, { amount }) => all + amount, 0n);
-  if (bonds > 0 && sum + BigInt(bonds) * parameters.validatorBond > MAX_SATOSHI)
+  if (bonds > 0n && sum + bonds > MAX_SATOSHI)
     faults.push(
       `allocations: with the validators' bonds more than ${formatTime(MAX_SATOSHI)} TIME`,
     );
@@ -268,6 +281,7 @@ export function formatGenesis(genesis: Genesis): string {
       possession: toHex(keys.possession),
       nodePossession: toHex(keys.nodePossession),
       owner: keys.owner && encodeAddress(keys.owner, addressNetworkOf(genesis.profile)),
+      tier: keys.tier,
     })),
     allocations: genesis.allocations.map(({ address, amount }) => ({
       address: encodeAddress(address, addressNetworkOf(genesis.profile)),

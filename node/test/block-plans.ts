@@ -4,6 +4,7 @@
 import * as fc from "fast-check";
 import type { EvidenceKind } from "../src/types/evidence.ts";
 import type { MemberRequest } from "../src/types/member-request.ts";
+import { TIERS, type Tier } from "../src/types/tiers.ts";
 import { VALIDATORS } from "./ledger-fixtures.ts";
 
 export const WALLETS = 6;
@@ -62,7 +63,15 @@ const orNone = <T extends string>(faults: readonly T[], weight: number) =>
     { weight: 1, arbitrary: fc.constantFrom(...faults) },
   );
 
-const REQUEST_FAULTS = ["otherSigner", "otherInput", "short", "nodeKey", "notAdmitted"] as const;
+const REQUEST_FAULTS = [
+  "otherSigner",
+  "otherInput",
+  "short",
+  "nodeKey",
+  "notAdmitted",
+  "otherTier",
+  "oneBond",
+] as const;
 
 /**
  * What a transaction asks for of its validator: one of the genesis (0 to 3), or one that may join (from 4 on).
@@ -72,6 +81,8 @@ export interface RequestPlan {
   readonly fault: (typeof REQUEST_FAULTS)[number] | "none";
   readonly kind: MemberRequest["kind"];
   readonly who: number;
+  /** Of "register"; Bronze by default. */
+  readonly tier?: Tier;
   /** The block that "ready" names lies so many before the head. */
   readonly back: number;
 }
@@ -134,6 +145,7 @@ const requestPlan: fc.Arbitrary<RequestPlan> = fc.record({
     { weight: 1, arbitrary: fc.nat(3) },
     { weight: 3, arbitrary: fc.nat({ max: 2 }).map((i) => i + 4) },
   ),
+  tier: fc.constantFrom(...TIERS),
   back: fc.nat(2),
 });
 

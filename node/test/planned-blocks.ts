@@ -23,6 +23,7 @@ import {
 import type { Evidence } from "../src/types/evidence.ts";
 import type { ChainHead, Utxo } from "../src/types/ledger.ts";
 import type { MemberRequest } from "../src/types/member-request.ts";
+import { bondOfTier } from "../src/types/tiers.ts";
 import {
   type BlockPlan,
   type EvidencePlan,
@@ -75,7 +76,7 @@ export const ADMISSION_KEY = walletOf(190).key;
 const nodeKeyOf = (who: number): SigningKey => walletOf(150 + who).key;
 
 function plannedPayload(
-  { fault, kind, who, back }: RequestPlan,
+  { fault, kind, who, back, tier = "Bronze" }: RequestPlan,
   firstInput: OutPoint,
   hashes: readonly string[],
 ): Uint8Array {
@@ -103,8 +104,9 @@ function plannedPayload(
       return { kind, ...keys, signature: signer.sign(signBytes), newSignature };
     }
     const nodeKey = nodeKeyOf(fault === "nodeKey" ? 4 : who).publicKey;
-    const keys = { publicKey, nodeKey, owner: walletOf(who % WALLETS).address };
-    const signBytes = registerSignBytes(GENESIS_HASH, input, keys);
+    const keys = { publicKey, nodeKey, owner: walletOf(who % WALLETS).address, tier };
+    const signed = fault === "otherTier" ? { ...keys, tier: "Silver" as const } : keys;
+    const signBytes = registerSignBytes(GENESIS_HASH, input, signed);
     const nodeSignature = nodeKeyOf(who).sign(signBytes);
     const admittedBy = fault === "notAdmitted" ? key : ADMISSION_KEY;
     const admission = admittedBy.sign(admissionSignBytes(GENESIS_HASH, keys));
@@ -122,7 +124,8 @@ export function plannedTx(
   if (fault === "missing")
     inputs.push({ ...(picked[0] as Utxo), outPoint: { txid: ZERO_HASH, index: 3 } });
   if (fault === "spentBefore" && spentBefore !== undefined) inputs.push(spentBefore);
-  const locked = request?.kind === "register" ? bond : 0n;
+  const paidTier = request?.fault === "oneBond" ? undefined : request?.tier;
+  const locked = request?.kind === "register" ? bondOfTier(paidTier ?? "Bronze", bond) : 0n;
   const sum = picked.reduce((total, { value }) => total + value, -locked);
   const leastFee = sum / 1001n > 1000n ? sum / 1001n + 1n : 1000n;
   const fee = leastFee + BigInt(plan.fee);

@@ -142,6 +142,7 @@ export const REGISTER: RegisterRequest = {
   publicKey: bytes(32, 0x80),
   nodeKey: bytes(32, 0x81),
   owner: bytes(20, 0x82),
+  tier: "Bronze",
   signature: bytes(64, 0x83),
   nodeSignature: bytes(64, 0x84),
   admission: bytes(64, 0x88),

@@ -50,6 +50,8 @@ export class TwoLedgers {
   convicted = 0;
   /** Bonds that were paid back. */
   released = 0;
+  /** The bonds that newcomers have locked, by number: 1, 10, 100. */
+  readonly tiers = new Set<number>();
   /** Coins that validators have earned, fees and new ones. */
   earned = 0n;
 
@@ -58,20 +60,27 @@ export class TwoLedgers {
       maxBlockBytes: 65_536,
       maxBlockTxs: 4,
       maxEvidenceAgeBlocks: MAX_EVIDENCE_AGE,
+      // A wallet can pay for Gold, and a twentieth of it has a rest.
+      validatorBond: 50_007n,
       slotReward: 1_000_003n,
       rewardSlotMs: 4_000,
       ...parameters,
     });
-    // Two of them have a bond.
+    // Two of them have a bond, and the second is Silver.
     const validators = genesis.validators.map((one, i) => ({
       ...one,
       owner: i < 2 ? walletOf(i).address : undefined,
+      tier: i === 1 ? ("Silver" as const) : undefined,
     }));
     this.#world = ledgerWorld({ ...genesis, validators });
     const { head, utxos, params } = this.#world;
     this.#head = head;
     this.#coins = new Map(utxos.map((utxo) => [outPointKey(utxo.outPoint), utxo]));
-    const founders = VALIDATORS.map((one, i) => ({ ...one, owner: validators[i]?.owner }));
+    const founders = VALIDATORS.map((one, i) => ({
+      ...one,
+      owner: validators[i]?.owner,
+      bonds: i === 1 ? 10 : 1,
+    }));
     this.#naive = new NaiveLedger(params, founders, {
       timestampMs: head.timestampMs,
       coins: utxos.map(({ address, value }) => [address, value] as const),
@@ -103,6 +112,7 @@ export class TwoLedgers {
     const isNew = ({ height }: { height: number }): boolean => height === head.height;
     this.convicted += ejectedOf(head.validatorState).filter(isNew).length;
     const { members } = this.#naive.validators;
+    for (const one of members.people()) if (one.registered > 0) this.tiers.add(one.bonds);
     this.released += members.paidOffAt(head.height).filter(({ bond }) => bond > 0n).length;
     this.earned += real.value.fees + feePot - head.feePot + (this.#naive.minted - minted);
     expect(equalBytes(head.stateRoot, this.#naive.stateRoot())).toBe(true);

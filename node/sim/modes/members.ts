@@ -8,6 +8,7 @@ import { exitPayload, readyPayload, registerPayload } from "../../src/crypto/mem
 import { keyHashOf } from "../../src/crypto/pure-keys.ts";
 import type { CertifiedBlock, Transaction } from "../../src/types/chain.ts";
 import type { ChainHead } from "../../src/types/ledger.ts";
+import { bondOfTier, TIERS } from "../../src/types/tiers.ts";
 import { type Member, NEVER } from "../../src/types/validator-state.ts";
 import type { RunReport } from "../command/run-report.ts";
 import { chainOf, joinersOf, keyOf, REQUESTS, requesting, WALLETS } from "../world/chain.ts";
@@ -20,6 +21,8 @@ import { CheckedRun, type End, OK, type SeedOptions } from "./checked-run.ts";
 export const FOUNDERS = 4;
 const JOINERS = 2;
 const EVERYBODY = FOUNDERS + JOINERS;
+/** A wallet can pay for Gold. */
+const BOND = 50_000n;
 const DEADLINE_MS = 120_000;
 /** Near the end of the first epoch, or at the beginning. */
 const START_HEIGHTS = [0, 50] as const;
@@ -54,7 +57,7 @@ class MembersRun extends CheckedRun {
 
   constructor(options: SeedOptions) {
     const rng = newRng(options.seed, "members");
-    const chain = chainOf(FOUNDERS, { joiners: JOINERS });
+    const chain = chainOf(FOUNDERS, { joiners: JOINERS, parameters: { validatorBond: BOND } });
     const history = historyOf(chain, rng.pick(START_HEIGHTS), EPOCH_MS);
     super({ ...options, chain, culprits: new Set(), second: true, history });
     this.#rng = rng;
@@ -144,14 +147,14 @@ class MembersRun extends CheckedRun {
       const index = FOUNDERS + i;
       const wallet = WALLETS + REQUESTS * i;
       const owner = keyHashOf(vote.publicKey);
-      const { validatorBond } = this.chain.genesis.parameters;
+      const tier = this.#rng.pick(TIERS);
       const register = (firstInput: Transaction["body"]["inputs"][number]) =>
-        registerPayload(vote, node, { genesisHash, firstInput, owner });
+        registerPayload(vote, node, { genesisHash, firstInput, owner, tier });
       return [
         {
           index,
           isDone: (member) => member !== undefined,
-          tx: () => requesting(this.chain, wallet, register, validatorBond),
+          tx: () => requesting(this.chain, wallet, register, bondOfTier(tier, BOND)),
         },
         {
           index,

@@ -670,6 +670,24 @@ describe("validator", () => {
     expect((await sent(other)).request).toMatchObject({ owner: keyHashOf(OTHER.publicKey) });
   });
 
+  it("locks the bond of the tier that is asked for", async () => {
+    const outPoint = { txid: node.genesisHash, index: 2 };
+    const address = keyHashOf(RICH.publicKey);
+    node.utxos.push({ outPoint, value: 11n * BOND, address, height: 0 });
+    const { made, request } = await sent(`register --node-key ${path("n.json")} --tier Silver`);
+    expect(made).toMatchObject({ bond: "10000" });
+    expect(request).toMatchObject({ tier: "Silver" });
+    expect((await run("validator register --tier silver")).err).toContain("Bronze, Silver, Gold");
+  });
+
+  it("of a genesis has a tier only with an owner", async () => {
+    const keys = `--validator-key ${path("v.json")} --node-key ${path("n.json")}`;
+    const member = `genesis member --name v --chain-id c ${keys} --tier Gold`;
+    expect((await run(member)).err).toContain("--tier needs --owner");
+    const { out } = await run(`${member} --owner ${OTHER_ADDRESS}`);
+    expect(JSON.parse(out)).toMatchObject({ owner: OTHER_ADDRESS, tier: "Gold" });
+  });
+
   it("brings the word of the admission key's holder where the network asks for it", async () => {
     await json(`keys generate ${path("a.json")}`);
     const [admissionKey, vote, link] = ["a", "v", "n"].map(

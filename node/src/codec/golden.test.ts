@@ -47,7 +47,7 @@ import { DOMAINS } from "./domains.ts";
 import { EVIDENCE_BYTES, encodeEvidence } from "./evidence.ts";
 import { decodeFrame, encodeFrame, type Message } from "./frames.ts";
 import { fromHex, toHex } from "./hex.ts";
-import { encodeMemberRequest } from "./member-request.ts";
+import { decodeMemberRequest, encodeMemberRequest } from "./member-request.ts";
 import {
   admissionSignBytes,
   exitSignBytes,
@@ -117,6 +117,19 @@ describe("golden encodings", () => {
       }),
     });
     expect(actual).toEqual(expected);
+  });
+
+  it.each([
+    ["Silver", "05", "0a"],
+    ["Gold", "06", "64"],
+  ] as const)("of a %s registration differ from Bronze in one byte", (tier, kind, bonds) => {
+    const request = { ...REGISTER, tier };
+    const payload = encodeMemberRequest(request);
+    expect(toHex(payload)).toBe(kind + toHex(encodeMemberRequest(REGISTER)).slice(2));
+    expect(decodeMemberRequest(payload)).toEqual(request);
+    expect(toHex(registerSignBytes(GENESIS_HASH, FIRST_INPUT, request))).toBe(
+      toHex(registerSignBytes(GENESIS_HASH, FIRST_INPUT, REGISTER)) + bonds,
+    );
   });
 
   it("of evidence has one size, and is over the bytes that its votes signed", () => {

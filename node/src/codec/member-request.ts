@@ -5,9 +5,13 @@ import { ContainerType } from "@chainsafe/ssz";
 import { CodedError } from "../types/errors.ts";
 import { MAX_TX_PAYLOAD_BYTES } from "../types/limits.ts";
 import type { MemberRequest } from "../types/member-request.ts";
+import { TIERS, type Tier } from "../types/tiers.ts";
 import { concatBytes } from "./bytes.ts";
 import { decodeSsz } from "./decode.ts";
 import { bytes20, bytes32, bytes64 } from "./schemas.ts";
+
+/** The byte for the kind tells the tier, too. */
+const REGISTER_KINDS: Readonly<Record<Tier, number>> = { Bronze: 1, Silver: 5, Gold: 6 };
 
 const RegisterSchema = new ContainerType({
   publicKey: bytes32,
@@ -34,7 +38,10 @@ const RotateSchema = new ContainerType({
 export function encodeMemberRequest(request: MemberRequest): Uint8Array {
   switch (request.kind) {
     case "register":
-      return concatBytes(Uint8Array.of(1), RegisterSchema.serialize(request));
+      return concatBytes(
+        Uint8Array.of(REGISTER_KINDS[request.tier]),
+        RegisterSchema.serialize(request),
+      );
     case "ready":
       return concatBytes(Uint8Array.of(2), ReadySchema.serialize(request));
     case "exit":
@@ -47,12 +54,12 @@ export function encodeMemberRequest(request: MemberRequest): Uint8Array {
 /** @throws CodedError CODEC_MALFORMED where a payload is no request. */
 export function decodeMemberRequest(payload: Uint8Array): MemberRequest {
   const body = payload.subarray(1);
+  const tier = TIERS.find((one) => REGISTER_KINDS[one] === payload[0]);
+  if (tier !== undefined) {
+    const fields = decodeSsz(RegisterSchema, body, "register", MAX_TX_PAYLOAD_BYTES);
+    return { kind: "register", tier, ...fields };
+  }
   switch (payload[0]) {
-    case 1:
-      return {
-        kind: "register",
-        ...decodeSsz(RegisterSchema, body, "register", MAX_TX_PAYLOAD_BYTES),
-      };
     case 2:
       return { kind: "ready", ...decodeSsz(ReadySchema, body, "ready", MAX_TX_PAYLOAD_BYTES) };
     case 3:

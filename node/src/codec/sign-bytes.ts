@@ -6,6 +6,7 @@ import { type OutPoint, PRECOMMIT, PREVOTE } from "../types/chain.ts";
 import type { HeightReport, Proposal, Vote } from "../types/consensus.ts";
 import type { Evidence, SignedStatement } from "../types/evidence.ts";
 import type { RegisterRequest, RotateRequest } from "../types/member-request.ts";
+import { BONDS_OF_TIER } from "../types/tiers.ts";
 import { concatBytes } from "./bytes.ts";
 import { DOMAINS } from "./domains.ts";
 import {
@@ -63,12 +64,18 @@ export function txSignBytes(genesisHash: Uint8Array, txid: Uint8Array): Uint8Arr
 
 /**
  * Bytes that both keys of a new validator sign: domain ‖ genesis hash ‖ the transaction's first input ‖ vote
- * key ‖ node key ‖ owner. The input is spent only once, so the proofs serve once.
+ * key ‖ node key ‖ owner. Above Bronze one byte follows: the number of bonds. The input is spent only once, so the
+ * proofs serve once.
  */
 export const registerSignBytes = (
   genesisHash: Uint8Array,
   firstInput: OutPoint,
-  { publicKey, nodeKey, owner }: Pick<RegisterRequest, "publicKey" | "nodeKey" | "owner">,
+  {
+    publicKey,
+    nodeKey,
+    owner,
+    tier,
+  }: Pick<RegisterRequest, "publicKey" | "nodeKey" | "owner" | "tier">,
 ): Uint8Array =>
   concatBytes(
     DOMAINS.register,
@@ -77,6 +84,7 @@ export const registerSignBytes = (
     publicKey,
     nodeKey,
     owner,
+    Uint8Array.from(tier === "Bronze" ? [] : [BONDS_OF_TIER[tier]]),
   );
 
 /** Bytes that the holder of the admission key signs for a new validator: domain ‖ genesis hash ‖ vote key ‖ node key. */

@@ -10,6 +10,7 @@ import {
 } from "../codec/sign-bytes.ts";
 import type { OutPoint } from "../types/chain.ts";
 import type { RegisterRequest } from "../types/member-request.ts";
+import type { Tier } from "../types/tiers.ts";
 import type { SigningKey } from "./keys.ts";
 
 type Signer = Pick<SigningKey, "publicKey" | "sign">;
@@ -20,6 +21,8 @@ export interface Registration {
   readonly firstInput: OutPoint;
   /** 20 bytes: the address that gets the bond back. */
   readonly owner: Uint8Array;
+  /** Bronze by default. The transaction must leave the bond of this tier unspent: bondOfTier(). */
+  readonly tier?: Tier | undefined;
   /** 64 bytes of admissionOf(); needed where the genesis names an admission key. */
   readonly admission?: Uint8Array | undefined;
 }
@@ -35,9 +38,9 @@ export const admissionOf = (
 export function registerPayload(
   validator: Signer,
   node: Signer,
-  { genesisHash, firstInput, owner, admission = new Uint8Array(64) }: Registration,
+  { genesisHash, firstInput, owner, tier = "Bronze", admission = new Uint8Array(64) }: Registration,
 ): Uint8Array {
-  const keys = { publicKey: validator.publicKey, nodeKey: node.publicKey, owner };
+  const keys = { publicKey: validator.publicKey, nodeKey: node.publicKey, owner, tier };
   const signBytes = registerSignBytes(genesisHash, firstInput, keys);
   return encodeMemberRequest({
     kind: "register",

@@ -14,10 +14,13 @@ import {
   uint64Big,
 } from "../codec/schemas.ts";
 import { MAX_ALLOCATIONS, MAX_CHAIN_ID_BYTES, MAX_VALIDATORS } from "../types/limits.ts";
+import { BONDS_OF_TIER } from "../types/tiers.ts";
 import { MAX_NAME_BYTES } from "./genesis-file.ts";
 import type { Genesis, GenesisProfile } from "./types.ts";
 
 const GENESIS_VERSION = 4;
+/** Of a genesis with a validator above Bronze. So one without keeps the hash that it had before there were tiers. */
+const TIERED_VERSION = 5;
 
 const PROFILE_NUMBER: Readonly<Record<GenesisProfile, number>> = {
   Mainnet: 1,
@@ -68,11 +71,16 @@ const GenesisSchema = new ContainerType({
   ),
 });
 
+/** `bonds`: one byte for each validator, in their order. */
+const TieredSchema = new ContainerType({
+  ...GenesisSchema.fields,
+  bonds: new ByteListType(MAX_VALIDATORS),
+});
+
 /** The SSZ of all fields, which the genesis hash covers. */
 export function encodeGenesis(genesis: Genesis): Uint8Array {
   const text = new TextEncoder();
-  return GenesisSchema.serialize({
-    version: GENESIS_VERSION,
+  const fields = {
     chainId: text.encode(genesis.chainId),
     profile: PROFILE_NUMBER[genesis.profile],
     nonce: genesis.nonce,
@@ -90,5 +98,9 @@ export function encodeGenesis(genesis: Genesis): Uint8Array {
       owner: validator.owner ?? new Uint8Array(20),
     })),
     allocations: [...genesis.allocations],
-  });
+  };
+  const bonds = Uint8Array.from(genesis.validators, ({ tier = "Bronze" }) => BONDS_OF_TIER[tier]);
+  return bonds.some((count) => count > 1)
+    ? TieredSchema.serialize({ version: TIERED_VERSION, ...fields, bonds })
+    : GenesisSchema.serialize({ version: GENESIS_VERSION, ...fields });
 }

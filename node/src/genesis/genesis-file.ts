@@ -12,6 +12,7 @@ import {
   MAX_TX_BYTES,
   MAX_VALIDATORS,
 } from "../types/limits.ts";
+import { TIERS } from "../types/tiers.ts";
 
 export const MAX_NAME_BYTES = 63;
 
@@ -83,6 +84,7 @@ export const GenesisFileSchema = z.strictObject({
         possession: hex(64),
         nodePossession: hex(64),
         owner: z.string().optional(),
+        tier: z.enum(TIERS).optional(),
       }),
     )
     .min(1)

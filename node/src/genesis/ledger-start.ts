@@ -7,6 +7,7 @@ import type { LedgerParams } from "../ledger/params.ts";
 import { stateRootOf, utxoElement } from "../ledger/state-root.ts";
 import { genesisValidatorState } from "../ledger/validator-state.ts";
 import type { ChainHead, Utxo } from "../types/ledger.ts";
+import { bondOfTier } from "../types/tiers.ts";
 import type { Member } from "../types/validator-state.ts";
 import type { Genesis } from "./types.ts";
 import { validatorSetOf } from "./validator-set.ts";
@@ -23,10 +24,11 @@ export interface GenesisState {
 
 /** The members with the bonds that the genesis has locked for them. */
 function withBonds(members: readonly Member[], { validators, parameters }: Genesis): Member[] {
-  const owners = new Map(validators.map(({ publicKey, owner }) => [toHex(publicKey), owner]));
+  const byKey = new Map(validators.map((one) => [toHex(one.publicKey), one]));
   return members.map((member) => {
-    const owner = owners.get(toHex(member.validator.publicKey));
-    return owner === undefined ? member : { ...member, owner, bond: parameters.validatorBond };
+    const { owner, tier = "Bronze" } = byKey.get(toHex(member.validator.publicKey)) ?? {};
+    const bond = bondOfTier(tier, parameters.validatorBond);
+    return owner === undefined ? member : { ...member, owner, bond };
   });
 }
 

@@ -1,6 +1,7 @@
 // A genesis that passed every check, with bytes and numbers in place of text. genesis.ts makes it.
 
 import type { Satoshi, UnixMs } from "../types/chain.ts";
+import type { Tier } from "../types/tiers.ts";
 
 export type GenesisProfile = "Mainnet" | "Testnet" | "Devnet";
 
@@ -20,7 +21,7 @@ export interface GenesisParameters {
   readonly dust: Satoshi;
   /** Blocks for which evidence convicts. */
   readonly maxEvidenceAgeBlocks: number;
-  /** What a new validator locks. */
+  /** What a new Bronze validator locks. */
   readonly validatorBond: Satoshi;
   /** No exit leaves fewer validators. */
   readonly minValidators: number;
@@ -48,6 +49,8 @@ export interface GenesisValidator {
   readonly nodePossession: Uint8Array;
   /** 20 bytes: gets its bond back, and earns for it. Undefined: it has no bond. */
   readonly owner?: Uint8Array | undefined;
+  /** Undefined: Bronze. A higher tier has an owner. */
+  readonly tier?: Tier | undefined;
 }
 
 export interface GenesisAllocation {

@@ -5,6 +5,7 @@ import type { ChainHead, Utxo } from "../types/ledger.ts";
 import { MAX_MEMBERS } from "../types/limits.ts";
 import type { MemberRequest } from "../types/member-request.ts";
 import { membersAt, presentSetsOf } from "../types/member-sets.ts";
+import { type Tier, tierOfBond } from "../types/tiers.ts";
 import { type Member, NEVER, type ValidatorState } from "../types/validator-state.ts";
 import { BlockMembers, bondsOf } from "./block-members.ts";
 import { leadsFrom } from "./epochs.ts";
@@ -18,8 +19,9 @@ const AGE = params.maxEvidenceAgeBlocks;
 const keyOf = (i: number): Uint8Array => walletOf(i).key.publicKey;
 const first = VALIDATORS[0] as Validator;
 
-const register = (i: number, nodeKey = keyOf(i + 50)): MemberRequest => ({
+const register = (i: number, nodeKey = keyOf(i + 50), tier: Tier = "Bronze"): MemberRequest => ({
   kind: "register",
+  tier,
   publicKey: keyOf(i),
   nodeKey,
   owner: walletOf(i).address,
@@ -265,6 +267,22 @@ describe("a bond", () => {
     expect(reasonOf(blockOn(headAt(9), later), register(9, keyOf(50)))).toBe(used);
     expect(reasonOf(blockOn(headAt(9), later), register(9, keyOf(10)))).toBe("taken");
   });
+});
+
+it.each([
+  ["Bronze", 1_000_000n],
+  ["Silver", 10_000_000n],
+  ["Gold", 100_000_000n],
+] as const)("%s has one vote, and loses and gets back a share of its own bond", (tier, bond) => {
+  const block = blockOn(headAt(9));
+  block.take(register(0, keyOf(50), tier));
+  const member = memberOf(block, keyOf(0)) as Member;
+  expect(member).toMatchObject({ bond, validator: { power: 1 } });
+  const head = headAt(20 + AGE - 1, [{ bond: member.bond, until: 20 }]);
+  const { burned, released } = blockOn(head, { culprits: [member.validator] }).after();
+  expect(burned).toBe(bond / 20n);
+  expect(released).toEqual([{ value: bond - burned, address: walletOf(0).address }]);
+  expect(tierOfBond(bond - burned, params.validatorBond)).toBe(tier);
 });
 
 describe("a newcomer", () => {

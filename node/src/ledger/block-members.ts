@@ -20,6 +20,7 @@ import type {
   RotateRequest,
 } from "../types/member-request.ts";
 import { isMemberAt, keysOf, membersAt } from "../types/member-sets.ts";
+import { bondOfTier } from "../types/tiers.ts";
 import { type Member, NEVER, type ValidatorState } from "../types/validator-state.ts";
 import { beginsEpoch, leadsFrom } from "./epochs.ts";
 import type { LedgerParams } from "./params.ts";
@@ -138,7 +139,7 @@ export class BlockMembers {
     }
   }
 
-  #register({ publicKey, nodeKey, owner }: RegisterRequest): Verdict {
+  #register({ publicKey, nodeKey, owner, tier }: RegisterRequest): Verdict {
     if (this.#members.length >= MAX_MEMBERS)
       return refused(`there are ${MAX_MEMBERS} members, the most that there may be`);
     if (equalBytes(publicKey, nodeKey)) return refused("both keys are the same");
@@ -149,7 +150,7 @@ export class BlockMembers {
       until: NEVER,
       leadsFrom: leadsFrom(this.#height),
       convictedAt: 0,
-      bond: this.#options.params.validatorBond,
+      bond: bondOfTier(tier, this.#options.params.validatorBond),
       owner,
     };
     this.#members = [...this.#members, member].sort(byKey);

@@ -17,7 +17,7 @@ export interface LedgerParams {
   readonly dust: Satoshi;
   /** Evidence of a height longer ago convicts nobody. */
   readonly maxEvidenceAgeBlocks: number;
-  /** What a new validator locks. */
+  /** What a new Bronze validator locks. */
   readonly validatorBond: Satoshi;
   /** No exit leaves fewer. */
   readonly minValidators: number;

@@ -61,6 +61,21 @@ it("pays new coins and fees by signatures, and the rest to the proposer, in the 
   expect(signerCounts.map(({ blocks }) => blocks)).toEqual([1, 1, 1]);
 });
 
+it("pays Silver ten times and Gold a hundred times as much for a signature as Bronze", () => {
+  const head = headWith([3, 3, 2, 1], { feePot: 1_600n });
+  // The first has no bond, and earns as Bronze does.
+  const members = head.validatorState.members.map((member, i) => ({
+    ...member,
+    bond: ([0n, 1n, 10n, 100n][i] ?? 0n) * params.validatorBond,
+  }));
+  const tiered = { ...head, validatorState: { ...head.validatorState, members } };
+  const { payouts } = blockOn(tiered, 100, { slotReward: 11_000n });
+  const paid = new Map(payouts.map(({ address, value }) => [address.join(), value]));
+  // 12,600 in 3 + 3 + 20 + 100 parts.
+  const earned = [0, 1, 2, 3].map((i) => paid.get(addressAt(i).join()));
+  expect(earned).toEqual([300n, 300n, 2_000n, 10_000n]);
+});
+
 it("pays for one slot, however long no block came, and for none in which nobody signed", () => {
   expect(blockOn(headWith([1]), 100_000).minted).toBe(1_000n);
   expect(blockOn(headWith([]), 100_000)).toMatchObject({ minted: 0n, fromPot: 0n });

@@ -1,7 +1,8 @@
 // What validators earn (docs/protocol.md#rewards, docs/adr/0037). Time is cut into slots from the genesis on. The
 // first block of a slot pays for the last one that had blocks: new coins, and the fees of that slot. Each validator
-// has a part for every certificate in those blocks that holds its signature. All of it follows from committed state
-// and the block's header, so a block asks for nothing and names no amount: its state root covers what is paid.
+// has 1, 10 or 100 parts, by its tier, for every certificate in those blocks that holds its signature. All of it follows
+// from committed state and the block's header, so a block asks for nothing and names no amount: its state root covers
+// what is paid.
 
 import { MAX_SATOSHI } from "../codec/amount.ts";
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
@@ -19,6 +20,7 @@ import type {
 import { invariant } from "../types/errors.ts";
 import type { ChainHead, Utxo } from "../types/ledger.ts";
 import { keysOf } from "../types/member-sets.ts";
+import { BONDS_OF_TIER, tierOfBond } from "../types/tiers.ts";
 import type { Member, SignerCount, ValidatorState } from "../types/validator-state.ts";
 import type { LedgerParams } from "./params.ts";
 
@@ -37,7 +39,10 @@ export interface Rewards extends Pick<ValidatorState, "signerCounts"> {
   readonly fromPot: Satoshi;
 }
 
-type RewardParams = Pick<LedgerParams, "slotReward" | "rewardSlotMs" | "genesisTimeMs">;
+type RewardParams = Pick<
+  LedgerParams,
+  "slotReward" | "rewardSlotMs" | "genesisTimeMs" | "validatorBond"
+>;
 
 const slotOf = (timeMs: UnixMs, { genesisTimeMs, rewardSlotMs }: RewardParams): number =>
   Math.floor((timeMs - genesisTimeMs) / rewardSlotMs);
@@ -67,17 +72,18 @@ const NOTHING = { payouts: [], minted: 0n, fromPot: 0n } as const;
 function paidFor(
   { head, proposer }: RewardedBlock,
   members: readonly Member[],
-  { slotReward }: RewardParams,
+  { slotReward, validatorBond }: RewardParams,
 ): Omit<Rewards, "signerCounts"> {
   const counts = new Map(
     head.validatorState.signerCounts.map(({ publicKey, blocks }) => [toHex(publicKey), blocks]),
   );
   const earning = members.flatMap((member) => {
-    const { validator, convictedAt, owner } = member;
+    const { validator, convictedAt, owner, bond } = member;
+    const parts = BONDS_OF_TIER[tierOfBond(bond, validatorBond)];
     const blocks = keysOf(member).reduce((sum, key) => sum + (counts.get(toHex(key)) ?? 0), 0);
     return convictedAt > 0 || blocks === 0
       ? []
-      : [{ owner, weight: BigInt(blocks * validator.power) }];
+      : [{ owner, weight: BigInt(blocks * parts * validator.power) }];
   });
   const weights = earning.reduce((sum, { weight }) => sum + weight, 0n);
   const minted = mintable(slotReward, head);

@@ -66,6 +66,18 @@ describe("two ledgers", () => {
     expect(ledgers.earned).toBe(7n * 1_000_003n);
   });
 
+  it.each([
+    ["takes the bond of its tier", "none", 1],
+    ["is refused with one bond", "oneBond", 0],
+    ["is refused where its keys have signed for another tier", "otherTier", 0],
+  ] as const)("agree that a Gold validator %s", (_case, fault, accepted) => {
+    const ledgers = new TwoLedgers();
+    const request = { fault, kind: "register", who: 4, back: 0, tier: "Gold" } as const;
+    const tx = { fault: "none", picks: [0], outputs: 1, to: 0, fee: 0, request } as const;
+    ledgers.play({ fault: "none", txs: [tx], round: 0, stepMs: 1, evidence: [], commitRound: 0 });
+    expect(ledgers.accepted).toBe(accepted);
+  });
+
   it("agree on who leaves because it has signed nothing for too long", () => {
     const ledgers = new TwoLedgers({ maxSilentBlocks: 50, minValidators: 3, rewardSlotMs: 25 });
     const empty = { fault: "none", txs: [], round: 0, stepMs: 1, evidence: [] } as const;
@@ -89,6 +101,7 @@ describe("two ledgers", () => {
       earned: 0n,
       most: 0,
       least: 4,
+      tiers: new Set<number>(),
     };
     fc.assert(
       fc.property(fc.array(memberPlan, { minLength: 30, maxLength: 50 }), (plans) => {
@@ -107,6 +120,7 @@ describe("two ledgers", () => {
         seen.convicted += ledgers.convicted;
         seen.released += ledgers.released;
         seen.earned += ledgers.earned;
+        for (const bonds of ledgers.tiers) seen.tiers.add(bonds);
         seen.played += plans.length;
       }),
       { numRuns: 25 },
@@ -116,6 +130,7 @@ describe("two ledgers", () => {
     expect(seen.convicted).toBeGreaterThan(0);
     expect(seen.released).toBeGreaterThan(0);
     expect(seen.earned > 0n).toBe(true);
+    expect(seen.tiers).toEqual(new Set([1, 10, 100]));
     expect(seen.most).toBeGreaterThan(4);
     expect(seen.least).toBeLessThan(4);
   });

@@ -17,6 +17,7 @@ import { fail, ok, type Result } from "../types/errors.ts";
 import type { Utxo } from "../types/ledger.ts";
 import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "../types/limits.ts";
 import type { MemberRequest } from "../types/member-request.ts";
+import { bondOfTier } from "../types/tiers.ts";
 import { isProved, requestIn } from "./member-proofs.ts";
 import { type LedgerParams, minimumFee, TX_VERSION } from "./params.ts";
 import { outPointKey, type UtxoView } from "./utxo-view.ts";
@@ -95,7 +96,7 @@ export function checkSpend(
   const spent = found.value;
   const inputsSum = spent.reduce((sum, { value }) => sum + value, 0n);
   if (inputsSum > MAX_SATOSHI) return fail("TX_AMOUNT_OVERFLOW", "the inputs exceed 64 bits");
-  const bond = request?.kind === "register" ? params.validatorBond : 0n;
+  const bond = request?.kind === "register" ? bondOfTier(request.tier, params.validatorBond) : 0n;
   const fee = inputsSum - outputsSum - bond;
   if (fee < 0n) {
     const [has, needs] = [formatTime(inputsSum), formatTime(outputsSum)];

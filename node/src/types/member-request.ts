@@ -1,7 +1,9 @@
 // What a transaction may ask for besides moving coins: to become a validator, to begin, to leave, to change the key
 // (docs/adr/0032, docs/protocol.md#membership).
 
-/** Locks the bond; both keys are proved. It does not vote before it is ready. */
+import type { Tier } from "./tiers.ts";
+
+/** Locks the bond of its tier; both keys are proved. It does not vote before it is ready. */
 export interface RegisterRequest {
   readonly kind: "register";
   /** 32 bytes: the key that will sign votes. */
@@ -10,6 +12,7 @@ export interface RegisterRequest {
   readonly nodeKey: Uint8Array;
   /** 20 bytes: the address that gets the bond back. */
   readonly owner: Uint8Array;
+  readonly tier: Tier;
   /** 64 bytes each over registerSignBytes. */
   readonly signature: Uint8Array;
   readonly nodeSignature: Uint8Array;

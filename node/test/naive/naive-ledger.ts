@@ -210,7 +210,7 @@ export class NaiveLedger {
   }
 
   #bondOf({ body }: Transaction): bigint {
-    return wishIn(body.payload)?.kind === "register" ? this.#params.validatorBond : 0n;
+    return BigInt(wishIn(body.payload)?.bonds ?? 0) * this.#params.validatorBond;
   }
 
   /** Spends and makes coins with no rule at all. */

@@ -19,6 +19,8 @@ export interface Person {
   readonly registered: number;
   /** The block in which its key came. */
   keyed: number;
+  /** Its tier, as it was asked for: 1, 10 or 100. */
+  readonly bonds: number;
   bond: bigint;
   joins: number;
   leaves: number;
@@ -53,6 +55,7 @@ export type MemberRules = Pick<
 /** A validator of the genesis, and who has locked its bond, if anybody has. */
 export interface Founder extends Validator {
   readonly owner?: Uint8Array | undefined;
+  readonly bonds?: number | undefined;
 }
 
 export class NaiveMembers {
@@ -80,14 +83,15 @@ export class NaiveMembers {
   /** Everybody who was ever registered, sorted by key. */
   people(): Person[] {
     const people = this.#genesis.map(
-      ({ publicKey, nodeKey, power, owner }): Person => ({
+      ({ publicKey, nodeKey, power, owner, bonds = 1 }): Person => ({
         key: hexOf(publicKey),
         node: hexOf(nodeKey),
         power,
         owner: owner === undefined ? hexOf(sha(publicKey)).slice(0, 40) : hexOf(owner),
         registered: 0,
         keyed: 0,
-        bond: owner === undefined ? 0n : this.#rules.validatorBond,
+        bonds,
+        bond: owner === undefined ? 0n : this.#worthOf(bonds),
         joins: 0,
         leaves: NONE,
         guilty: 0,
@@ -102,12 +106,12 @@ export class NaiveMembers {
       }
       const quiet = people.find(({ key }) => key === silent);
       if (quiet !== undefined) Object.assign(quiet, { leaves: height + 2, isSilent: true });
-      for (const { kind, key, rest } of wishes) {
+      for (const { kind, key, rest, bonds } of wishes) {
         const person = people.find((one) => one.key === key);
         if (kind === "register") {
           const [node = "", owner = ""] = rest;
           const start = { registered: height, keyed: height, joins: NONE, leaves: NONE, guilty: 0 };
-          people.push({ key, node, owner, power: 1, bond: this.#rules.validatorBond, ...start });
+          people.push({ key, node, owner, power: 1, bonds, bond: this.#worthOf(bonds), ...start });
         } else if (person !== undefined && kind === "rotate") {
           const old = { key, until: height + 2 };
           Object.assign(person, { key: rest[0], keyed: height, old });
@@ -181,7 +185,11 @@ export class NaiveMembers {
   /** Of all bonds, whatever became of the rest. */
   burned(): bigint {
     const guilty = this.people().filter((one) => one.guilty > 0 && one.bond > 0n);
-    return BigInt(guilty.length) * (this.#rules.validatorBond / 20n);
+    return guilty.reduce((sum, { bonds }) => sum + this.#worthOf(bonds) / 20n, 0n);
+  }
+
+  #worthOf(bonds: number): bigint {
+    return BigInt(bonds) * this.#rules.validatorBond;
   }
 
   setAt(height: number): ValidatorSet {

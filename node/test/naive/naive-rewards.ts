@@ -91,7 +91,9 @@ export class NaiveRewards {
     const total = feePot + minted;
     if (this.#slotOf(timeMs) === this.#slotOf(last) || earning.length === 0 || total === 0n)
       return { pays: [], minted: 0n };
-    const weightOf = (one: Person) => BigInt(this.#partsOf(one) * one.power);
+    // Where bonds cost nothing, more of them earn no more.
+    const tierOf = (one: Person) => (this.#rules.validatorBond === 0n ? 1 : one.bonds);
+    const weightOf = (one: Person) => BigInt(this.#partsOf(one) * one.power * tierOf(one));
     const weights = earning.reduce((sum, one) => sum + weightOf(one), 0n);
     const shares = earning.map((one): Pay => [one.owner, (total * weightOf(one)) / weights]);
     const paid = shares.reduce((sum, [, value]) => sum + value, 0n);

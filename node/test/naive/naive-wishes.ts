@@ -14,20 +14,24 @@ export interface Wish {
   /** Node key and owner, or the named block, or the new key. */
   readonly rest: readonly string[];
   readonly signatures: readonly string[];
+  /** Bonds that it locks: none but where somebody registers. */
+  readonly bonds: number;
 }
 
 const LAYOUT = {
-  1: ["register", [32, 20], 3],
-  2: ["ready", [32], 1],
-  3: ["exit", [], 1],
-  4: ["rotate", [32], 2],
+  1: ["register", [32, 20], 3, 1],
+  2: ["ready", [32], 1, 0],
+  3: ["exit", [], 1, 0],
+  4: ["rotate", [32], 2, 0],
+  5: ["register", [32, 20], 3, 10],
+  6: ["register", [32, 20], 3, 100],
 } as const;
 
 /** Undefined: the payload is no request. */
 export function wishIn(payload: Uint8Array): Wish | undefined {
   const layout = LAYOUT[payload[0] as keyof typeof LAYOUT];
   if (layout === undefined) return undefined;
-  const [kind, sizes, signatures] = layout;
+  const [kind, sizes, signatures, bonds] = layout;
   const cuts = [32, ...sizes, ...Array<number>(signatures).fill(64)];
   if (payload.length !== 1 + cuts.reduce((sum, size) => sum + size, 0)) return undefined;
   let at = 1;
@@ -36,6 +40,7 @@ export function wishIn(payload: Uint8Array): Wish | undefined {
   return {
     kind,
     key,
+    bonds,
     rest: others.slice(0, sizes.length),
     signatures: others.slice(sizes.length),
   };
@@ -58,7 +63,7 @@ function isSound(key: string): boolean {
 
 /** Whether the keys of a wish have signed it, in a transaction with this first input. */
 export function isSigned(
-  { kind, key, rest, signatures }: Wish,
+  { kind, key, rest, signatures, bonds }: Wish,
   { inputs }: Transaction["body"],
   rules: Pick<LedgerParams, "genesisHash" | "admissionKey"> & {
     readonly verify: typeof verifyByOpenSsl;
@@ -68,7 +73,7 @@ export function isSigned(
   const [first] = inputs;
   const place = first === undefined ? [] : [first.txid, little(first.index, 4)];
   const parts = {
-    register: [...place, bytes(key), ...rest.map(bytes)],
+    register: [...place, bytes(key), ...rest.map(bytes), ...(bonds > 1 ? [little(bonds, 1)] : [])],
     ready: [...place, ...rest.map(bytes)],
     exit: place,
     rotate: [...place, bytes(key), ...rest.map(bytes)],

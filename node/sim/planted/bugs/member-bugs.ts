@@ -44,4 +44,16 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
     "the frames of a joiner are dropped",
     edit("driver/intake/voter-links.ts", "[...last, ...validators, ...next].map(", "last.map("),
   ),
+  bug(
+    "every tier earns the same",
+    edit("ledger/rewards.ts", "BONDS_OF_TIER[tierOfBond(bond, validatorBond)]", "1"),
+  ),
+  bug(
+    "a tier multiplies the vote",
+    edit(
+      "ledger/block-members.ts",
+      "validator: { publicKey, nodeKey, power: 1 }",
+      "validator: { publicKey, nodeKey, power: Number(bondOfTier(tier, 1n)) }",
+    ),
+  ),
 ].map(ofMembers);

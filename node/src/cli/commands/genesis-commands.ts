@@ -1,6 +1,6 @@
 // `time-cli genesis …`: a member's entry, the genesis.json of a network, its hash and its contents.
 
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { readKeyFile, writeNewFile } from "../../adapters/local-files.ts";
 import { formatTime } from "../../codec/amount.ts";
 import { toHex } from "../../codec/hex.ts";
@@ -14,6 +14,7 @@ import {
   parseGenesis,
 } from "../../genesis.ts";
 import { CodedError, faultsOf, orThrow } from "../../types/errors.ts";
+import { TIERS, type Tier } from "../../types/tiers.ts";
 import type { CliIo } from "../cli-io.ts";
 import {
   createGenesis,
@@ -32,6 +33,7 @@ interface MemberOptions {
   readonly validatorKey: string;
   readonly nodeKey: string;
   readonly owner?: string;
+  readonly tier?: Tier;
   readonly out?: string;
 }
 
@@ -44,15 +46,21 @@ function addMember(genesis: Command, io: CliIo): void {
     .requiredOption("--validator-key <file>", "key file that will sign votes")
     .requiredOption("--node-key <file>", "key file of the peer links")
     .option("--owner <address>", "lock a bond for it from the start, which belongs to this address")
+    .addOption(
+      new Option("--tier <tier>", "with --owner: 1, 10 or 100 bonds, and rewards to match").choices(
+        TIERS,
+      ),
+    )
     .option("--out <file>", "where to write; standard output if absent")
     .action((options: MemberOptions, command: Command) => {
+      const { owner, tier } = options;
+      if (tier !== undefined && owner === undefined)
+        throw new CodedError("CLI_USAGE", "--tier needs --owner: the address that owns the bond");
       const entry = genesisValidatorOf(options.chainId, options.name, {
         validatorSeed: readKeyFile(options.validatorKey).seed,
         nodeSeed: readKeyFile(options.nodeKey).seed,
       });
-      const { owner } = options;
-      const whole = owner === undefined ? entry : { ...entry, owner };
-      const text = `${JSON.stringify(whole, null, 2)}\n`;
+      const text = `${JSON.stringify({ ...entry, owner, tier }, null, 2)}\n`;
       if (options.out === undefined) return io.out(text);
       writeNewFile(options.out, text, PUBLIC_FILE_MODE);
       return show(io, command, { file: options.out, name: entry.name });
@@ -123,10 +131,11 @@ const summaryOf = (genesis: Genesis) => ({
       genesis.parameters.admissionKey === undefined ? null : toHex(genesis.parameters.admissionKey),
   },
   supply: formatTime(genesis.allocations.reduce((sum, { amount }) => sum + amount, 0n)),
-  validators: genesis.validators.map(({ name, publicKey, nodeKey, owner }) => ({
+  validators: genesis.validators.map(({ name, publicKey, nodeKey, owner, tier = "Bronze" }) => ({
     name,
     publicKey: toHex(publicKey),
     nodeId: nodeIdOf(nodeKey),
+    tier,
     bondOf: owner === undefined ? null : encodeAddress(owner, addressNetworkOf(genesis.profile)),
   })),
   allocations: genesis.allocations.map(({ address, amount }) => ({

@@ -2,7 +2,7 @@
 // three requests is a transaction that another key pays for; the validator's keys only sign, and stay in this
 // process.
 
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import * as z from "zod";
 import { readKeyFile } from "../../adapters/local-files.ts";
 import { equalBytes } from "../../codec/bytes.ts";
@@ -18,6 +18,7 @@ import {
 import { type KeyPair, signWithSeed } from "../../crypto/pure-keys.ts";
 import { addressNetworkOf, genesisHashOf } from "../../genesis.ts";
 import { CodedError, orThrow } from "../../types/errors.ts";
+import { bondOfTier, TIERS, type Tier } from "../../types/tiers.ts";
 import type { CliIo } from "../cli-io.ts";
 import { readGenesisFile } from "../genesis-source.ts";
 import { printable } from "../print.ts";
@@ -36,6 +37,7 @@ const Member = z.object({
   until: z.int().optional(),
   convictedAt: z.int().optional(),
   lastSigned: z.int().optional(),
+  tier: z.string().optional(),
   bond: z.object({ amount: z.string() }),
   bondFreeAt: z.int().optional(),
 });
@@ -56,6 +58,7 @@ interface RequestOptions extends SendOptions {
 interface RegisterOptions extends RequestOptions {
   readonly nodeKey: string;
   readonly owner?: string;
+  readonly tier: Tier;
   readonly admission?: string;
 }
 interface RotateOptions extends RequestOptions {
@@ -118,9 +121,10 @@ async function register(io: CliIo, options: RegisterOptions, command: Command): 
       "CLI_USAGE",
       `${options.key} pays, so it must be neither --validator-key nor --node-key: whoever breaks into the node would have its coins. Make another key with time-cli keys generate`,
     );
+  const { tier } = options;
   const asking: Asking = {
-    locked: BigInt(validatorBond.satoshi),
-    payloadFor: (place) => registerPayload(validator, node, { ...place, owner, admission }),
+    locked: bondOfTier(tier, BigInt(validatorBond.satoshi)),
+    payloadFor: (place) => registerPayload(validator, node, { ...place, owner, tier, admission }),
   };
   await request(io, asking, options, command);
 }
@@ -200,6 +204,7 @@ function describe({ publicKey, state, from, until, ...rest }: z.infer<typeof Mem
     ...(until === undefined ? [] : [`until ${until}`]),
     ...(rest.lastSigned === undefined ? [] : [`signed ${rest.lastSigned} last`]),
     ...(rest.convictedAt === undefined ? [] : [`convicted in block ${rest.convictedAt}`]),
+    ...(rest.tier === undefined ? [] : [rest.tier]),
     ...(rest.bond.amount === "0" ? [] : [`bond ${rest.bond.amount} TIME`]),
     ...(rest.bondFreeAt === undefined ? [] : [`free in block ${rest.bondFreeAt}`]),
   ];
@@ -216,12 +221,18 @@ async function status(io: CliIo, keyFile: string | undefined, command: Command):
   const lines = [
     `block ${height}; joins and exits in this epoch: ${setChanges} of ${maxSetChanges}; the next epoch begins at height ${nextEpoch}`,
     `a new validator locks ${validatorBond.amount} TIME${admitted}; no exit leaves fewer than ${minValidators} validators`,
+    "with --tier Silver or Gold it locks 10 or 100 times as much, earns in that ratio, and has the same vote",
     ...(members.length === 0 ? ["this key is not registered"] : members.map(describe)),
   ];
   show(io, command, found, `${lines.map(printable).join("\n")}\n`);
 }
 
 const VALIDATOR_KEY = ["--validator-key <file>", "the validator's key file"] as const;
+
+const tierOption = (): Option =>
+  new Option("--tier <tier>", "1, 10 or 100 bonds, and rewards to match; the vote is the same")
+    .choices(TIERS)
+    .default("Bronze");
 
 /** Adds `validator register`, `admit`, `ready`, `rotate`, `exit` and `status`. */
 export function addValidatorCommands(program: Command, io: CliIo): void {
@@ -235,6 +246,7 @@ export function addValidatorCommands(program: Command, io: CliIo): void {
       .requiredOption(...VALIDATOR_KEY)
       .requiredOption("--node-key <file>", "the key file of its node")
       .option("--owner <address>", "who gets the bond back; without it who pays")
+      .addOption(tierOption())
       .option("--admission <hex>", "what `validator admit` printed, where the network asks for it"),
   ).action((options: RegisterOptions, command: Command) => register(io, options, command));
   validator

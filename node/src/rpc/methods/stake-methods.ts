@@ -7,6 +7,7 @@ import { addressNetworkOf } from "../../genesis.ts";
 import { bondsOf } from "../../ledger/block-members.ts";
 import { orThrow } from "../../types/errors.ts";
 import type { Evidence, SignedStatement } from "../../types/evidence.ts";
+import { TIERS, tierOfBond } from "../../types/tiers.ts";
 import { NEVER } from "../../types/validator-state.ts";
 import { amountFields, defineMethod, hash, height } from "../method.ts";
 import type { NodeFacts } from "../node-facts.ts";
@@ -24,6 +25,7 @@ const getBonds = defineMethod({
       z.strictObject({
         publicKey: hash("Validator key"),
         owner: z.string().describe("Address that gets it back"),
+        tier: z.enum(TIERS).describe("It has locked 1, 10 or 100 bonds"),
         ...amountFields,
         freeAt: height("Height of the block that pays it back")
           .optional()
@@ -35,7 +37,7 @@ const getBonds = defineMethod({
     const network = addressNetworkOf(facts.genesis.profile);
     const owner =
       address === undefined ? undefined : toHex(orThrow(decodeAddress(address, network)));
-    const { maxEvidenceAgeBlocks } = facts.genesis.parameters;
+    const { maxEvidenceAgeBlocks, validatorBond } = facts.genesis.parameters;
     const bonded = facts
       .head()
       .validatorState.members.filter(
@@ -46,6 +48,7 @@ const getBonds = defineMethod({
       bonds: bonded.map((member) => ({
         publicKey: toHex(member.validator.publicKey),
         owner: addressText(facts, member.owner),
+        tier: tierOfBond(member.bond, validatorBond),
         ...amounts(member.bond),
         ...(member.until === NEVER ? {} : { freeAt: member.until + maxEvidenceAgeBlocks }),
       })),

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { FakeNode } from "../../../test/fake-node-facts.ts";
 import { doubleSigned, ledgerWorld, walletOf } from "../../../test/ledger-fixtures.ts";
+import { SATOSHI_PER_TIME } from "../../codec/amount.ts";
 import { toHex } from "../../codec/hex.ts";
 import { encodeAddress } from "../../crypto/address.ts";
 import { presentSetsOf } from "../../types/member-sets.ts";
@@ -94,6 +95,17 @@ it("getbonds sums up what is locked, for all or for one address", async () => {
   const own = await ask(facts, "getbonds", { address });
   expect(own).toMatchObject({ total: { satoshi: "5" }, bonds: [{ owner: address }] });
   expect((own["bonds"] as object[])[0]).not.toHaveProperty("freeAt");
+});
+
+it("getvalidators and getbonds tell the tier, also after a conviction", async () => {
+  const bonds = [0n, 1_000n, 10_000n, 95_000n];
+  const facts = factsWith(
+    50,
+    bonds.map((time) => ({ bond: time * SATOSHI_PER_TIME })),
+  );
+  const tiers = ["Bronze", "Bronze", "Silver", "Gold"].map((tier) => ({ tier }));
+  expect(await ask(facts, "getvalidators", {})).toMatchObject({ members: tiers });
+  expect(await ask(facts, "getbonds", {})).toMatchObject({ bonds: tiers.slice(1) });
 });
 
 it("getevidence shows the proof as long as its block is kept", async () => {

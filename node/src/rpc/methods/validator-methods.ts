@@ -10,6 +10,7 @@ import { mostChanges } from "../../ledger/block-members.ts";
 import { EPOCH_BLOCKS } from "../../ledger/epochs.ts";
 import { validatorsAt } from "../../ledger/validator-state.ts";
 import type { CertifiedBlock, Height, ValidatorSet } from "../../types/chain.ts";
+import { TIERS, tierOfBond } from "../../types/tiers.ts";
 import { type Member, NEVER } from "../../types/validator-state.ts";
 import { notFound } from "../error-numbers.ts";
 import { amountFields, defineMethod, hash, height } from "../method.ts";
@@ -33,6 +34,9 @@ const MemberView = z.strictObject({
   until: height("First height at which it votes no more").optional(),
   convictedAt: height("Height of the block with evidence against it").optional(),
   lastSigned: height("Last height whose certificate in a block holds its signature").optional(),
+  tier: z
+    .enum(TIERS)
+    .describe("1, 10 or 100 bonds, and as many parts of the rewards; always one vote"),
   bond: z.strictObject(amountFields).describe("What it has locked"),
   owner: z.string().describe("Address that gets the bond back").optional(),
   bondFreeAt: height("Height of the block that pays the bond back").optional(),
@@ -48,7 +52,7 @@ function stateOf({ from, until }: Member, next: number): (typeof STATES)[number]
 
 function memberView(facts: NodeFacts, member: Member): z.input<typeof MemberView> {
   const { validator, from, until, convictedAt, bond, owner } = member;
-  const { maxEvidenceAgeBlocks } = facts.genesis.parameters;
+  const { maxEvidenceAgeBlocks, validatorBond } = facts.genesis.parameters;
   const isBonded = bond > 0n;
   const signed = facts
     .head()
@@ -66,6 +70,7 @@ function memberView(facts: NodeFacts, member: Member): z.input<typeof MemberView
     ...(until === NEVER ? {} : { until }),
     ...(convictedAt === 0 ? {} : { convictedAt }),
     ...(signed === undefined ? {} : { lastSigned: signed.lastHeight }),
+    tier: tierOfBond(bond, validatorBond),
     bond: amounts(bond),
     ...(isBonded ? { owner: addressText(facts, owner) } : {}),
     ...(isBonded && until !== NEVER ? { bondFreeAt: until + maxEvidenceAgeBlocks } : {}),
@@ -81,7 +86,7 @@ const getValidators = defineMethod({
   result: z.strictObject({
     height: height("Height of the newest block"),
     members: z.array(MemberView),
-    validatorBond: z.strictObject(amountFields).describe("What a new validator locks"),
+    validatorBond: z.strictObject(amountFields).describe("What a new Bronze validator locks"),
     minValidators: z.int().describe("No exit leaves fewer"),
     setChanges: z.int().describe("Joins and exits in this epoch"),
     maxSetChanges: z.int().describe("The most that an epoch may have"),
