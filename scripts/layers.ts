@@ -200,6 +200,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/src/daemon",
     "node/src/adapters",
     "node/src/chaos/plan/regions.ts",
+    "node/src/faults/around.ts",
     // the naive ledger, a judge that shares only types with the product's
     "node/test",
   ],

@@ -6,6 +6,7 @@ import { encodeFrame, type Message } from "../../src/codec/frames.ts";
 import { proposalSignBytes, voteSignBytes } from "../../src/codec/sign-bytes.ts";
 import { quorumPower } from "../../src/crypto/certificate.ts";
 import { blockHashOf } from "../../src/crypto/ids.ts";
+import { around } from "../../src/faults/around.ts";
 import type { Transport, TransportEvents } from "../../src/ports.ts";
 import type { Block } from "../../src/types/chain.ts";
 import type { Proposal, ProposalMessage, Vote } from "../../src/types/consensus.ts";
@@ -13,7 +14,6 @@ import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { type Chain, keyOf } from "../world/chain.ts";
 import type { FrameReader } from "../world/frame-reader.ts";
 import { fakeVerify } from "../world/keyring.ts";
-import { portWith } from "../world/port-with.ts";
 import type { Rng } from "../world/rng.ts";
 import type { Plot } from "./plot.ts";
 import { Seen } from "./seen.ts";
@@ -92,7 +92,7 @@ export class CulpritAdapter {
 
   /** Stands between a node and its links. */
   corrupt(transport: Transport): Transport {
-    return portWith(transport, {
+    return around(transport, {
       start: (events) => transport.start(this.#listening(events)),
       send: (peerId, frame) => {
         for (const { frame: other, delayMs, tries = 0 } of this.#outgoing(peerId, frame)) {

@@ -4,6 +4,7 @@
 
 import type { VerifyFunction } from "../../src/crypto/verify/verify.ts";
 import type { NodePorts } from "../../src/daemon/consensus-node.ts";
+import { around } from "../../src/faults/around.ts";
 import type {
   Clock,
   LastingSigner,
@@ -18,7 +19,6 @@ import type { BlockCommit } from "../../src/types/ledger.ts";
 import type { Scheduler } from "../../test/memory/memory-hub.ts";
 import type { FrameReader } from "../world/frame-reader.ts";
 import { readUint32 } from "../world/keyring.ts";
-import { portWith } from "../world/port-with.ts";
 import { type Costs, costOf, HANDLED, type TaskType, transactionsOf } from "./costs.ts";
 import type { Thread } from "./processor.ts";
 
@@ -103,7 +103,7 @@ function threadTransport(transport: Transport, node: ChargedNode): Transport {
       thread.enqueue(handle, receivedMs(frame));
     },
   });
-  return portWith(transport, {
+  return around(transport, {
     start: (inner) => transport.start(events(inner)),
     send(peerId, frame) {
       chargeBlock(frame);
@@ -129,13 +129,13 @@ function threadStore(store: Store, node: ChargedNode): Store {
       else time.startTimer(restMs, () => written(error));
     });
   };
-  return portWith(store, { commit });
+  return around(store, { commit });
 }
 
 /** A sync without anything new touches no disk. */
 function chargedWal(wal: Wal, { thread, costs }: ChargedNode): Wal {
   let isNews = true;
-  return portWith(wal, {
+  return around(wal, {
     append(record) {
       isNews = true;
       wal.append(record);
@@ -157,7 +157,7 @@ function chargedWal(wal: Wal, { thread, costs }: ChargedNode): Wal {
 
 function chargedSigner(signer: LastingSigner, node: ChargedNode): LastingSigner {
   const { thread, costs, peers } = node;
-  return portWith(signer, {
+  return around(signer, {
     sign(request: SignRequest) {
       const own = request.step === 1 ? costs.ownProposal : costs.ownVote;
       thread.spend("handle", costOf(own, { peers }));

@@ -14,6 +14,7 @@ import {
 } from "../../src/daemon/consensus-node.ts";
 import { seenSigning } from "../../src/daemon/seen-signing.ts";
 import { SignHold } from "../../src/driver/watches/sign-hold.ts";
+import { around } from "../../src/faults/around.ts";
 import type { LastingSigner, Log, Metrics, SignRequest, Transport } from "../../src/ports.ts";
 import type { CertifiedBlock, Height } from "../../src/types/chain.ts";
 import type { ForkFound } from "../../src/types/fork.ts";
@@ -29,7 +30,6 @@ import type { FrameReader } from "./frame-reader.ts";
 import { lastSigned } from "./history.ts";
 import { fakeVerify } from "./keyring.ts";
 import { MachineClock, type Power } from "./machine-clock.ts";
-import { portWith } from "./port-with.ts";
 import { type PointKind, ProcessDeath, ProcessGate } from "./process-gate.ts";
 import { gatedStore, gatedTransport } from "./process-ports.ts";
 import type { Rng } from "./rng.ts";
@@ -231,7 +231,7 @@ export class Machine {
   #heard(signer: LastingSigner): LastingSigner {
     const { events } = this.options;
     let hasSigned = false;
-    return portWith(signer, {
+    return around(signer, {
       sign: (request: SignRequest) => {
         const result = signer.sign(request);
         if (result.ok) events.signed(this, request);

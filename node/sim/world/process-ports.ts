@@ -4,10 +4,10 @@
 import { storeError } from "../../src/adapters/level-store/errors.ts";
 import { ZERO_HASH } from "../../src/codec/bytes.ts";
 import { encodeFrame } from "../../src/codec/frames.ts";
+import { around } from "../../src/faults/around.ts";
 import type { Clock, Store, Transport } from "../../src/ports.ts";
 import type { BlockCommit } from "../../src/types/ledger.ts";
 import type { Disks } from "./disks.ts";
-import { portWith } from "./port-with.ts";
 import type { ProcessGate } from "./process-gate.ts";
 
 /** `store` with a point before a batch is handed over and one after. */
@@ -26,7 +26,7 @@ export function gatedStore(
     }
     gate.pass("store");
   };
-  return portWith(store, { commit });
+  return around(store, { commit });
 }
 
 interface LinkEvents {
@@ -47,7 +47,7 @@ export function gatedTransport(
   gate: ProcessGate,
   events: LinkEvents,
 ): Transport {
-  return portWith(transport, {
+  return around(transport, {
     start: (heard) =>
       transport.start({
         ...heard,

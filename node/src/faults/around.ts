@@ -1,5 +1,6 @@
 // An object that does some things itself and leaves the rest to another one. For ports with many methods of which a
-// fault changes one or two. Made once for each port: a call of what was not changed costs no more than a call.
+// fault or the simulator changes one or two. Made once for each port: a call of what was not changed costs no more
+// than a call.
 
 /** `port` with `changes` in the place of its own; what is read of it is read anew each time. */
 export function around<T extends object>(port: T, changes: Partial<T>): T {

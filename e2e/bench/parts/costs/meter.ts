@@ -3,9 +3,9 @@
 // of a daemon that count and log are given as a daemon has them. Called by handling.ts.
 
 import { type TaskType, transactionsOf } from "../../../../node/sim/timed/costs.ts";
-import { portWith } from "../../../../node/sim/world/port-with.ts";
 import type { Message } from "../../../../node/src/codec/frames.ts";
 import type { NodePorts } from "../../../../node/src/daemon/consensus-node.ts";
+import { around } from "../../../../node/src/faults/around.ts";
 import type { LastingSigner, Log, Metrics, Transport } from "../../../../node/src/ports.ts";
 
 /** What a task did besides handling its input. */
@@ -52,7 +52,7 @@ export class Meter {
           clock.startTimer(delayMs, () => this.#task("timer", 0, fire)),
       },
       transport: this.#transport(ports.transport),
-      store: portWith(store, {
+      store: around(store, {
         commit: (blocks, done) => {
           this.#did("decide");
           this.#txs = Math.max(this.#txs, ...blocks.map(({ txids }) => txids.length));
@@ -60,7 +60,7 @@ export class Meter {
           this.#away(() => store.commit(blocks, written));
         },
       }),
-      wal: portWith(wal, { sync: () => this.#away(() => wal.sync()) }),
+      wal: around(wal, { sync: () => this.#away(() => wal.sync()) }),
       signer: signer === undefined ? undefined : this.#signer(signer),
       ...(verify === undefined ? {} : { verify: (a, b, c) => this.#away(() => verify(a, b, c)) }),
       decode: (frame) => {
@@ -73,7 +73,7 @@ export class Meter {
   }
 
   #signer(signer: LastingSigner): LastingSigner {
-    return portWith(signer, {
+    return around(signer, {
       sign: (request) => {
         this.#did(request.step === 1 ? "proposal" : "vote");
         return this.#away(() => signer.sign(request));
@@ -82,7 +82,7 @@ export class Meter {
   }
 
   #transport(transport: Transport): Transport {
-    return portWith(transport, {
+    return around(transport, {
       start: (events) =>
         transport.start({
           connected: (peer) => this.#task("linked", 0, () => events.connected(peer)),
