@@ -4,6 +4,7 @@
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type LoosePeer } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
+import { decodeFrame } from "../../codec/frames.ts";
 import { leaderOf } from "../../consensus/proposer.ts";
 import { certificateOf } from "../../consensus/tally.ts";
 import { blockHashOf } from "../../crypto/ids.ts";
@@ -106,13 +107,32 @@ describe("a commit certificate in a mesh", () => {
     expect(shownBeside(1)).toBe(1);
   });
 
+  it("does not go to a validator that has voted in the next height, although its status is lost", () => {
+    const network = new DriverNetwork({
+      validators: 7,
+      parameters: { emptyBlockIntervalMs: 100 },
+      delayMs: (_from, _to, frame) => {
+        const message = frame === undefined ? undefined : decodeFrame(frame);
+        return message?.type === "status" && message.status.height > 2 ? undefined : 2;
+      },
+    });
+    network.start();
+    network.untilHeight(10);
+    const shown = () =>
+      network.at(0).metrics.value("p2p_messages_total", { direction: "out", type: "certificate" });
+    const before = shown();
+    network.untilHeight(17);
+    // It leads one of these heights, and shows that one to the next leader.
+    expect(shown() - before).toBe(1);
+  });
+
   it("goes to everybody at once where every vote is needed", () => {
     expect(shownBeside(2)).toBe(6);
   });
 
   it("does not wait where a second block was prevoted, and does after a nil prevote", () => {
     // Any prevote that differs makes a node show its polka to the six others, too.
-    expect(shownBeside(1, new Uint8Array(32))).toBe(6 + 1);
+    expect(shownBeside(1, new Uint8Array(32))).toBe(6);
     expect(shownBeside(1, new Uint8Array(32).fill(1))).toBeGreaterThanOrEqual(6 + 5);
   });
 });

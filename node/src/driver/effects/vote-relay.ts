@@ -9,8 +9,8 @@
 // it holds into its block.
 //
 // A commit certificate goes to validators that are not known to have decided. In a full mesh they decide from the votes
-// and say so in their next status, so this node waits for that first. It does not wait where only a bare quorum votes,
-// or where two blocks were prevoted in one round. The height's leader sends it to the next leader at once.
+// and show it by their next status or vote, so this node waits for that first. It does not wait where only a bare
+// quorum votes, or where two blocks were prevoted in one round. The height's leader sends it to the next one at once.
 // While votes are relayed, a node that received the commit certificate does not pass it on: that would be n² messages
 // again. A validator that the leader left out learns our height from our status and fetches the block.
 
@@ -134,6 +134,11 @@ export class VoteRelay {
     if (certificate === undefined) return;
     this.#polkaHeight = context.height;
     outbound.toValidators({ type: "certificate", certificate });
+  }
+
+  /** A peer that speaks of a height has decided the one before. A liar only loses the certificates meant for it. */
+  heard(peerId: string, height: Height): void {
+    this.#options.peers.decided(peerId, height - 1);
   }
 
   /** A peer has shown a verified certificate. */

@@ -16,6 +16,7 @@ import type { Evidence } from "../../types/evidence.ts";
 import { TokenBucket } from "../../types/token-bucket.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { EvidenceExchange } from "../effects/evidence-exchange.ts";
+import type { VoteRelay } from "../effects/vote-relay.ts";
 import { isRefused, type Punish } from "../peers/penalties.ts";
 import type { Timing } from "../timing/timing.ts";
 import type { ForkWatch } from "../watches/fork-watch.ts";
@@ -43,6 +44,7 @@ export interface InboundOptions
   readonly clock: Clock;
   readonly chain: ChainState;
   readonly hold: SignHold;
+  readonly votes: Pick<VoteRelay, "learned" | "heard">;
   readonly exchange: EvidenceExchange;
   readonly forks: ForkWatch;
   readonly timing: Timing;
@@ -115,8 +117,9 @@ export class Inbound {
   }
 
   #ofVoter(peer: Peer, message: VoterMessage, frame: Uint8Array): void {
-    const { chain, hold } = this.#options;
+    const { chain, hold, votes } = this.#options;
     const height = heightOf(message);
+    votes.heard(peer.id, height);
     const current = chain.head.height + 1;
     if (height < current) this.#past(peer, message);
     else if (height === current && hold.mayBegin(current)) this.#current(peer, message);

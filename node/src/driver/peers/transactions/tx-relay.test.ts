@@ -538,3 +538,20 @@ it("takes the late answer of a validator, and does not let its work wait", () =>
   expect([...held.keys()]).toEqual([idOf(txOf(0))]);
   expect(vain).toEqual([]);
 });
+
+it.each([
+  { areValidators: true, holds: 0 },
+  { areValidators: false, holds: 1 },
+])(
+  "holds $holds times for a body that became final long ago: validator $areValidators",
+  (given) => {
+    const { relay, receive, all, vain } = world(1, {
+      areValidators: given.areValidators,
+      refuse: () => "TX_INPUT_MISSING",
+      isFinal: () => true,
+    });
+    relay.announced(first(all), [witnessIdOf(txOf(0))]);
+    receive(first(all), [txOf(0)]);
+    expect(vain).toHaveLength(given.holds);
+  },
+);
