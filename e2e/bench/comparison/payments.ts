@@ -56,14 +56,14 @@ async function measureFinality(run: TrialRun): Promise<Readonly<Record<string, n
       await drained(chain);
     });
     const finalMs = await finalTimes(seen, transactions);
+    // One that never became final counts as the slowest.
     const waits = load.dueMs
-      .map((dueMs, place) => (finalMs.get(place) ?? Number.NaN) - dueMs)
+      .map((dueMs, place) => (finalMs.get(place) ?? Number.POSITIVE_INFINITY) - dueMs)
       .slice(uncounted)
-      .filter(Number.isFinite)
       .sort((a, b) => a - b);
-    if (waits.length < count - uncounted) {
+    if (load.dueMs.length < count || !Number.isFinite(quantile(waits, 0.99))) {
       throw new Error(
-        `of ${count - uncounted} transactions ${waits.length} became final; ${load.dueMs.length} of ${count} were sent, ${load.refused} refused`,
+        `of ${count - uncounted} transactions ${waits.filter(Number.isFinite).length} became final; ${load.dueMs.length} of ${count} were sent, ${load.refused} refused`,
       );
     }
     return {

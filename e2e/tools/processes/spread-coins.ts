@@ -92,14 +92,15 @@ export class SpreadCoins {
   /** Spreads a coin, and waits until that is final. */
   async split(coin: Part, outputs: number): Promise<readonly Part[]> {
     const { tx, parts } = this.spread(coin, outputs);
-    await this.send(tx);
     const txid = toHex(txidOf(tx.body));
     await waitFor(`payment ${txid}`, WAIT_MS, async () => {
+      // Behind the address of a Service a call may reach a node that lags, or one that has the payment already.
+      const waiting = await this.send(tx).then(() => "not final", String);
       const seen = await this.#network
         .node(0)
         .rpc("waitfortransaction", [txid, 10_000])
         .catch(() => 0);
-      return seen === 0 ? { waiting: "not final" } : { done: undefined };
+      return seen === 0 ? { waiting } : { done: undefined };
     });
     return parts;
   }
