@@ -7,6 +7,7 @@
 /** What all of the node may use. */
 const INNER = ["node/src/types", "node/src/codec", "node/src/crypto"];
 const GENESIS = "node/src/genesis";
+const CHAOS = ["node/src/chaos", "node/src/chaos/plan", "node/src/chaos/verdict"];
 const PORTS = "node/src/ports.ts";
 const CORES = ["node/src/consensus", "node/src/ledger", "node/src/mempool", "node/src/sync"];
 
@@ -123,7 +124,8 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   "node/src/faults": [
     ...INNER,
     PORTS,
-    "node/src/adapters/ws-transport/links",
+    // links for their faults, and the files that a fault wipes or damages
+    "node/src/adapters",
     "node/src/ops/admin-body.ts",
   ],
   "node/src/rpc": [...INNER, PORTS, GENESIS, "node/src/ledger"],
@@ -160,7 +162,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   ],
   // experiments with a verdict: what is planned and what is judged are pure
   "node/src/chaos/plan": [...INNER, "node/src/faults/fault-spec.ts"],
-  "node/src/chaos/verdict": [...INNER, "node/src/chaos/plan"],
+  "node/src/chaos/verdict": [...INNER, "node/src/chaos/plan", "node/src/faults/fault-spec.ts"],
   "node/src/chaos": [
     ...INNER,
     GENESIS,
@@ -292,7 +294,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     GENESIS,
     "e2e/tools/network",
     "node/src/cli",
-    "node/src/chaos",
+    ...CHAOS,
     "node/src/devnet",
     "node/src/ops",
     "node/src/types",
@@ -305,7 +307,10 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     ...TOOLING,
     ...INNER,
     GENESIS,
+    ...CHAOS,
     "node/src/devnet",
+    "node/src/faults",
+    "e2e/scenarios",
     "e2e/tools/cluster",
     "e2e/tools/network",
     "e2e/tools/newcomer",
@@ -325,15 +330,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/sim",
     "node/test",
   ],
-  "e2e/scenarios": [
-    "node/src/chaos",
-    "node/src/chaos/verdict",
-    "node/src/config",
-    "node/src/devnet",
-    "node/src/types",
-    "node/src/chaos/plan",
-    "node/sim",
-  ],
+  "e2e/scenarios": [...CHAOS, "node/src/config", "node/src/devnet", "node/src/types", "node/sim"],
   "e2e/cluster": [...TOOLING, "e2e/tools/cluster", "e2e/tools/network"],
 
   // what generates the pages reads the tables of every room

@@ -81,13 +81,21 @@ describe("experiments on a network of four validators", () => {
     const { kube, product } = fixture();
     const mainnet = smallNetwork("demo", product, { chain: { ...CHAIN, profile: "Mainnet" } });
     expect(await refusalOf(kube.apply(mainnet))).toContain("not allowed on Mainnet");
-    await kube.apply(smallNetwork("demo", product, { chain: CHAIN }));
+    const fullNodes = [{ name: "rpc", replicas: 1 }];
+    await kube.apply(smallNetwork("demo", product, { chain: CHAIN, fullNodes }));
   });
 
   it("are taken as the scenario files have them, and not with two faults in one", async () => {
     await kubectl("apply", "--dry-run=server", "-f", fromRoot("e2e/scenarios"));
     const steps = [step("two", "1s", { partition: {}, clock: { skew: "1s" } })];
     expect(await refusalOf(apply("two", { steps }))).toContain("needs exactly one of");
+  });
+
+  it("can have a schedule", async () => {
+    // Its runs are refused at once, so they are in the way of no other test.
+    const steps = [step("frozen", "1m", { process: { action: "Pause" } })];
+    await apply("often", { schedule: { cron: "* * * * *", historyLimit: 1 }, steps });
+    await until("often", "condition=Accepted");
   });
 
   it("are refused where they would take the quorum, unless both file and owner allow it", async () => {
@@ -112,7 +120,7 @@ describe("experiments on a network of four validators", () => {
     await kubectl("patch", "tcn/demo", "--type=merge", "-p", JSON.stringify({ spec: { latency } }));
     await waitFor(`each member has ${faults} faults`, WAIT_MS, async () => {
       const counts = [...(await network().nodeStatuses()).values()].map((one) => one.faults.length);
-      return counts.filter((count) => count === faults).length === 4
+      return counts.filter((count) => count === faults).length >= 4
         ? { done: undefined }
         : { waiting: counts.join() };
     });
@@ -178,5 +186,35 @@ describe("experiments on a network of four validators", () => {
     expect(end).toMatch(/^Failed, Finished: FinalityP99/);
     expect(injection).toMatchObject([{ bit: true, cleared: true }]);
     expect((await kubectl("events", "--for=tcx/twice")).stdout).toContain("StepStarted");
+  });
+
+  it("wipe a validator and damage a full node, and make a rollout, a join and a leave under a delay", async () => {
+    const policy = JSON.stringify({ spec: { chaos: { policy: "AllowQuorumLoss" } } });
+    await kubectl("patch", "tcn/demo", "--type=merge", "-p", policy);
+    const slow = { target: { all: true }, network: { delay: "50ms", direction: "Egress" } };
+    const follower = { target: { role: "FullNode", count: 1 }, disk: { action: "Damage" } };
+    const wipe = step("wipe", "3s", { disk: { action: "Wipe" } });
+    const { exitCode, all } = await chaosRun("changes", {
+      load: { ratePerSecond: 5 },
+      steps: [
+        { ...wipe, faults: [...wipe.faults, follower] },
+        ...["Rollout", "Join", "Leave"].map((change) => ({
+          ...step(change.toLowerCase(), "3m", slow),
+          change,
+        })),
+      ],
+    });
+    expect(exitCode, all).toBe(0);
+    expect((await completed("changes")).injection?.map(({ after }) => after)).toEqual(
+      expect.arrayContaining(["Empty", "Damaged", "2 of 2", "5 of 5"]),
+    );
+    expect(await network().pods()).toHaveLength(5);
+  });
+
+  it("have been made by that schedule meanwhile, which keeps one and tells its verdict", async () => {
+    await kubectl("wait", "tcx/often", "--for=condition=Passed=False", `--timeout=${WAIT_MS}ms`);
+    const runs = () => fixture().kube.list("tcx", "timecoin.dev/schedule=often");
+    await kubectl("patch", "tcx/often", "--type=merge", "-p", '{"spec":{"abort":true}}');
+    await expect.poll(runs, { timeout: WAIT_MS, interval: 500 }).toHaveLength(1);
   });
 });

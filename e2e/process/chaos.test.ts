@@ -52,7 +52,7 @@ function chaos(text: string, out: string) {
 }
 
 it("kills, delays, cuts off and freezes members, and says Passed", async () => {
-  const { status, stderr } = await chaos(EXPERIMENT, "good");
+  const { status, stderr } = await chaos(`${EXPERIMENT}slo: {viewChange: 15s}`, "good");
   const read = (name: string): string => readFileSync(join(directory, "good", name), "utf8");
   const report = JSON.parse(read("report.json")) as Report;
   expect([report.outcome, report.reasons, status], stderr).toEqual(["Passed", [], 0]);
@@ -78,4 +78,36 @@ it("starts nothing for an experiment that it refuses", async () => {
   const { status, stderr } = await chaos(EXPERIMENT.replace("count: 1", "count: 2"), "refused");
   expect([status, stderr]).toEqual([2, expect.stringContaining("CHAOS_QUORUM")]);
   expect(existsSync(join(directory, "refused"))).toBe(false);
+});
+
+it("wipes and damages disks, and the members come back", async () => {
+  const text = `
+baseline: 1s
+load: {ratePerSecond: 20}
+steps:
+- {name: wipe, for: 3s, faults: [{target: {count: 1}, disk: {action: Wipe}}]}
+- {name: damage, for: 3s, faults: [{target: {count: 1}, disk: {action: Damage}}]}
+`;
+  const { status, stderr } = await chaos(text, "disks");
+  const report = JSON.parse(
+    readFileSync(join(directory, "disks", "report.json"), "utf8"),
+  ) as Report;
+  expect([report.reasons, status], stderr).toEqual([[], 0]);
+  expect(report.steps.flatMap(({ injections }) => injections)).toMatchObject([
+    { during: "no answer", after: "Empty" },
+    { during: "no answer", after: "Damaged" },
+  ]);
+});
+
+it("restarts all members under a delay, which each of them has again afterwards", async () => {
+  const text = `
+baseline: 1s
+load: {ratePerSecond: 20}
+steps:
+- {name: roll, for: 3m, change: Rollout, faults: [{target: {all: true}, network: {delay: 50ms}}]}
+`;
+  const { status, stderr } = await chaos(text, "roll");
+  const report = JSON.parse(readFileSync(join(directory, "roll", "report.json"), "utf8")) as Report;
+  expect([report.reasons, status], stderr).toEqual([[], 0]);
+  expect(report.steps).toMatchObject([{ change: { made: 4, isFinished: true } }]);
 });

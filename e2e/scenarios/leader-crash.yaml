@@ -13,4 +13,4 @@ spec:
       faults:
         - target: { leader: Current }
           process: { action: Kill }
-  slo: { blockIntervalP99: 10s, finalityP99: 10s, noProgress: 15s }
+  slo: { blockIntervalP99: 10s, finalityP99: 10s, noProgress: 15s, viewChange: 5s }

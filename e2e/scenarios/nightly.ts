@@ -26,7 +26,10 @@ const {
   seed: firstSeed = Math.floor(Date.now() / 60_000),
   validators = 4,
 } = command.opts<Record<string, number | undefined>>();
-const written = readdirSync(import.meta.dirname).filter((name) => name.endsWith(".yaml"));
+/** Nobody joins a devnet. */
+const written = readdirSync(import.meta.dirname).filter(
+  (name) => name.endsWith(".yaml") && name !== "membership.yaml",
+);
 const files =
   command.args.length > 0 ? command.args : ["everything.ts", "random.ts", ...written].map(here);
 

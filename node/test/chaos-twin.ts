@@ -1,12 +1,20 @@
 // A network for experiments that exists only in memory: it makes a block a second while enough members are there. Its
 // clock is virtual, so minutes take milliseconds. It can be made to misbehave, and so can its faults.
 
-import type { ChaosNetwork, MemberStatus, RunningLoad } from "../src/chaos/chaos-network.ts";
+import type {
+  ChaosNetwork,
+  MemberStatus,
+  RunningChange,
+  RunningLoad,
+} from "../src/chaos/chaos-network.ts";
+import { type Change, membersAfter } from "../src/chaos/plan/changes.ts";
 import type { Member } from "../src/chaos/plan/member.ts";
 import type { Hit } from "../src/chaos/plan/prediction.ts";
 import type { BlockFact, ChainFacts } from "../src/chaos/verdict/observations.ts";
 import type { Reading } from "../src/chaos/verdict/proof.ts";
+import type { RoundEntry } from "../src/chaos/verdict/view-changes.ts";
 import { quorumPower } from "../src/crypto/certificate.ts";
+import type { DiskState } from "../src/faults/fault-spec.ts";
 import { CodedError } from "../src/types/errors.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
@@ -27,17 +35,29 @@ export interface Mischief {
   readonly staysAway?: boolean;
   /** Each fault is told, and then refused; its members need five seconds to come back. */
   readonly isRefused?: boolean;
+  /** A member that should lose its data is only killed. */
+  readonly keepsData?: boolean;
+  /** Whoever was hit comes back without its blocks at first. */
+  readonly forgets?: boolean;
+  /** A change gets no further than so many of its two steps. */
+  readonly changeStopsAt?: number;
+  /** The last member never answers. */
+  readonly lacksOne?: boolean;
   /** The chain stands still while anybody is away. */
   readonly isFragile?: boolean;
 }
 
 export class ChaosTwin implements ChaosNetwork {
   readonly clock = new VirtualClock();
-  readonly members: readonly Member[];
+  members: readonly Member[];
   /** Each fault that began or ended. */
   readonly log: string[] = [];
   readonly #mischief: Mischief;
   readonly #away = new Set<Member>();
+  readonly #stressed = new Set<Member>();
+  readonly #disks = new Map<Member, DiskState["found"]>();
+  /** They show height 0 once. */
+  readonly #emptied = new Set<Member>();
   #height = 1;
   #lastBlockMs = 0;
 
@@ -48,8 +68,10 @@ export class ChaosTwin implements ChaosNetwork {
 
   status(member: Member): Promise<MemberStatus | undefined> {
     this.#advance();
-    const status = { height: this.#height, isReady: true };
-    return Promise.resolve(this.#away.has(member) ? undefined : status);
+    const isMissing = this.#mischief.lacksOne === true && member === this.members.at(-1);
+    if (this.#away.has(member) || isMissing) return Promise.resolve(undefined);
+    const height = this.#emptied.delete(member) ? 0 : this.#height;
+    return Promise.resolve({ height, isReady: true });
   }
 
   leader(): Promise<string | undefined> {
@@ -57,32 +79,68 @@ export class ChaosTwin implements ChaosNetwork {
     return Promise.resolve(this.members[this.#height % this.members.length]?.publicKey);
   }
 
-  inject({ members }: Hit): Promise<void> {
+  inject({ fault, members }: Hit): Promise<void> {
     this.#advance();
     this.log.push(`+ ${members.map(({ name }) => name).join(" ")}`);
-    if (this.#mischief.isInert !== true) for (const member of members) this.#away.add(member);
+    const hit = fault.stress === undefined ? this.#away : this.#stressed;
+    if (this.#mischief.isInert !== true) for (const member of members) hit.add(member);
     if (this.#mischief.isRefused === true)
       return Promise.reject(new CodedError("CHAOS_FAULT", "it does not answer"));
     return Promise.resolve();
   }
 
-  clear({ members }: Hit): Promise<void> {
+  clear({ fault, members }: Hit): Promise<void> {
     this.#advance();
     this.log.push(`- ${members.map(({ name }) => name).join(" ")}`);
     if (this.#mischief.staysAway === true) return Promise.resolve();
+    const action = this.#mischief.keepsData === true ? undefined : fault.disk?.action;
+    for (const member of members) {
+      if (action === "Wipe" || this.#mischief.forgets === true) this.#emptied.add(member);
+      if (action === "Wipe" || action === "Damage")
+        this.#disks.set(member, action === "Wipe" ? "Empty" : "Damaged");
+    }
     const comeBack = (): void => {
       for (const member of members) this.#away.delete(member);
+      this.#stressed.clear();
     };
     if (this.#mischief.isRefused !== true) comeBack();
     else void this.clock.sleep(5_000, new AbortController().signal).then(comeBack);
     return Promise.resolve();
   }
 
+  beginChange(change: Change): Promise<RunningChange> {
+    const last = this.#mischief.changeStopsAt ?? 2;
+    let made = 0;
+    const advance = (isSettled: boolean) => {
+      if (isSettled && made < last && ++made === 2)
+        this.members = membersAfter(change, this.members);
+      return Promise.resolve({ made, wanted: 2 });
+    };
+    this.log.push(`+ ${change}`);
+    return Promise.resolve({ advance, end: () => void this.log.push(`- ${change}`) });
+  }
+
   measure({ members }: Hit): Promise<Reading> {
-    const answering = members.filter((one) => !this.#away.has(one)).length;
+    const disks = members
+      .filter((one) => !this.#away.has(one))
+      .map((one) => ({ found: this.#disks.get(one) ?? "Whole", lostBlocks: 0 }));
+    const answering = disks.length;
     const rttMs = answering > 0 ? 1 : 500;
-    const honest = { signing: answering, convicted: 0, acting: 0, faulty: 0 };
-    return Promise.resolve({ answering, links: answering, rttMs, trips: [], ...honest });
+    const honest = { signing: answering, convicted: 0, acting: this.#stressed.size, faulty: 0 };
+    return Promise.resolve({ answering, links: answering, rttMs, trips: [], disks, ...honest });
+  }
+
+  /** Before the run one round took 9 s. While somebody is away, the last node needs 300 ms to leave one. */
+  rounds(members: readonly Member[]): Promise<readonly RoundEntry[]> {
+    const failed = (height: number, tookMs: number) =>
+      members.flatMap((_, node) => [
+        { node, height, round: 0, atMs: node },
+        { node, height, round: 1, atMs: tookMs - (members.length - 1 - node) },
+      ]);
+    return Promise.resolve([
+      ...failed(1, 9_000),
+      ...(this.#away.size > 0 ? failed(this.#height, 300) : []),
+    ]);
   }
 
   startLoad(): Promise<RunningLoad> {

@@ -70,8 +70,32 @@ spec:
                     - name
                 abort:
                   default: false
-                  description: "In a cluster: set it to end the faults and the run"
+                  description: "In a cluster: set it to end the faults and the run. A schedule makes no runs while it
+                    is set"
                   type: boolean
+                schedule:
+                  description: "In a cluster: this object does not run, but makes a run at these times"
+                  type: object
+                  properties:
+                    cron:
+                      type: string
+                      maxLength: 128
+                      description: Minute, hour, day of the month, month and day of the week, as numbers, in UTC
+                    concurrency:
+                      default: Forbid
+                      description: "While an earlier run is not over. Forbid: none is added. Allow: it waits for its turn"
+                      type: string
+                      enum:
+                        - Forbid
+                        - Allow
+                    historyLimit:
+                      default: 5
+                      description: So many finished runs are kept with their reports, of each verdict
+                      type: integer
+                      minimum: 1
+                      maximum: 100
+                  required:
+                    - cron
                 seed:
                   default: 1
                   description: Chooses the targets
@@ -113,13 +137,30 @@ spec:
                       description: Payments that come with another one of the same coin
                       type: integer
                       minimum: 0
-                      maximum: 500
+                      maximum: 1000
                     invalidPermille:
                       default: 0
                       description: Payments with a false signature, besides
                       type: integer
                       minimum: 0
                       maximum: 500
+                    burst:
+                      description: More payments, besides the even rate
+                      type: object
+                      properties:
+                        every:
+                          description: From one burst to the next
+                          type: string
+                          maxLength: 10
+                          pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                        payments:
+                          type: integer
+                          minimum: 1
+                          maximum: 2000
+                          description: How many are due at once
+                      required:
+                        - every
+                        - payments
                   required:
                     - ratePerSecond
                 regions:
@@ -166,6 +207,15 @@ spec:
                         type: integer
                         minimum: 1
                         maximum: 1000
+                      change:
+                        description: "Made while the faults last. The step ends when it is done, which must be within `for`.
+                          Rollout: all members restart in turn. Join: one more validator. Leave: the
+                          one that joined last goes"
+                        type: string
+                        enum:
+                          - Rollout
+                          - Join
+                          - Leave
                       faults:
                         minItems: 1
                         maxItems: 16
@@ -178,10 +228,11 @@ spec:
                               properties:
                                 role:
                                   default: Validator
-                                  description: Among whom it chooses
+                                  description: Among whom it chooses. Full nodes are chosen by members, count or all
                                   type: string
                                   enum:
                                     - Validator
+                                    - FullNode
                                 regions:
                                   description: Chooses only among the members of these regions
                                   maxItems: 16
@@ -220,7 +271,7 @@ spec:
                                   enum:
                                     - Current
                                 all:
-                                  description: Every validator
+                                  description: Every member of that role
                                   type: boolean
                                   enum:
                                     - true
@@ -377,7 +428,11 @@ spec:
                                   enum:
                                     - Slow
                                     - Full
-                                  description: "Full: the node ends at its next write, and is started again when the step is over"
+                                    - Wipe
+                                    - Damage
+                                  description: "Full: the node ends at its next write, and is started again when the step is over.
+                                    Wipe, Damage: it is killed, and starts with no data, or with a
+                                    bad block and a bad log"
                                 delay:
                                   description: "With Slow: time that each durable write takes longer"
                                   type: string
@@ -478,6 +533,11 @@ spec:
                       type: string
                       maxLength: 10
                       pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
+                    viewChange:
+                      description: Longest time from the start of a round that fails until a quorum is in the next
+                      type: string
+                      maxLength: 10
+                      pattern: ^([1-9][0-9]{0,6})(ms|s|m)$
                     noProgress:
                       default: 15s
                       description: Longest time without a block
@@ -502,6 +562,10 @@ spec:
                     == oldSelf.networkRef)
                   message: "only abort can be changed: delete the experiment and apply it again"
                   fieldPath: .networkRef
+                - rule: has(self.schedule) == has(oldSelf.schedule) && (!has(self.schedule) || self.schedule ==
+                    oldSelf.schedule)
+                  message: "only abort can be changed: delete the experiment and apply it again"
+                  fieldPath: .schedule
                 - rule: has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed)
                   message: "only abort can be changed: delete the experiment and apply it again"
                   fieldPath: .seed
@@ -559,6 +623,11 @@ spec:
                   maxLength: 40
                   format: date-time
                   description: When the verdict was written
+                lastScheduleTime:
+                  type: string
+                  maxLength: 40
+                  format: date-time
+                  description: "Of a schedule: the last time at which a run was due"
                 step:
                   description: The step that began last
                   type: object
@@ -688,6 +757,28 @@ spec:
                       - member
                       - action
                   description: Members that have no pod until the step is over
+                changes:
+                  type: object
+                  properties:
+                    open:
+                      description: The change that may be made now
+                      type: string
+                      enum:
+                        - Rollout
+                        - Join
+                        - Leave
+                    rollouts:
+                      type: integer
+                      minimum: 0
+                      description: Rollouts that were asked for so far
+                    guests:
+                      type: integer
+                      minimum: 0
+                      description: Validators beyond those of the network's spec
+                  required:
+                    - rollouts
+                    - guests
+                  description: The rollouts, joins and leaves of the experiment
                 verdict:
                   type: string
                   enum:

@@ -2586,8 +2586,8 @@ spec:
                     policy:
                       default: WithinBudget
                       description: "WithinBudget: faults that leave a quorum. AllowQuorumLoss: also faults that stop the
-                        chain, or eject validators for good. A stricter policy ends a run that it
-                        forbids"
+                        chain, eject validators for good, or wipe or damage disks. A stricter policy
+                        ends a run that it forbids"
                       type: string
                       enum:
                         - Forbidden
@@ -2946,7 +2946,7 @@ spec:
                       items:
                         type: string
                         maxLength: 32
-                      description: The validators that it may hit
+                      description: The members that it may hit
                     down:
                       maxItems: 256
                       type: array
@@ -2967,6 +2967,31 @@ spec:
                           - member
                           - action
                       description: Members that have no pod until the step is over
+                    changes:
+                      type: object
+                      properties:
+                        open:
+                          description: The change that may be made now
+                          type: string
+                          enum:
+                            - Rollout
+                            - Join
+                            - Leave
+                        rollouts:
+                          type: integer
+                          minimum: 0
+                          description: Rollouts that were asked for so far
+                        guests:
+                          type: integer
+                          minimum: 0
+                          description: Validators beyond those of the network's spec
+                      required:
+                        - rollouts
+                        - guests
+                      description: The rollouts, joins and leaves of the experiment
+                    generation:
+                      description: Of the spec, where the experiment makes changes. Another one ends it
+                      type: integer
                     latency:
                       description: Hash of spec.latency when the run began
                       type: string
@@ -2977,7 +3002,8 @@ spec:
                     - deadline
                     - members
                     - down
-                  description: The permit of the experiment that runs. Rollouts, scaling and drains wait for it
+                  description: The permit of the experiment that runs. Rollouts and scaling that are not its own wait
+                    for it, and so do drains
                 conditions:
                   description: "Ready: Is the network as its spec wants it, and does it decide blocks? True while all
                     is well. Accepted: Can the spec be acted on, with what there is? True while all

@@ -27,9 +27,10 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 - apiGroups: [timecoin.dev]
   resources: [timecoinnodes]
   verbs: [get, list, watch, create, patch, delete]
+# The runs of a schedule are created, and old ones deleted.
 - apiGroups: [timecoin.dev]
   resources: [timecoinchaos]
-  verbs: [get, list, watch]
+  verbs: [get, list, watch, create, delete]
 - apiGroups: [timecoin.dev]
   resources: [timecoinchaos/status]
   verbs: [patch]

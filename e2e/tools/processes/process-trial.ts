@@ -5,10 +5,11 @@
 import { decodeBlock } from "@timecoin/node/codec/chain";
 import { fromHex, toHex } from "@timecoin/node/codec/hex";
 import { decodeLightBlock } from "@timecoin/node/codec/light-block";
+import { type ViewChange, viewChangesOf } from "../../../node/src/chaos/verdict/view-changes.ts";
 import { waitFor } from "../wait-for.ts";
 import { LocalNetwork, type LocalNode } from "./local-network.ts";
 import { Payments } from "./payments.ts";
-import { committedAtMs, roundEntriesOf, type ViewChange, viewChangesOf } from "./round-log.ts";
+import { committedAtMs, roundEntriesOf } from "./round-log.ts";
 
 const STOPPED_MS = 10_000;
 const WAIT_MS = 180_000;

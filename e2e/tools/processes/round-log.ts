@@ -1,24 +1,8 @@
-// View changes of real daemons, read from their debug logs: every node writes when it enters a round,
-// and all of them share the machine's clock. A view change runs from the first node's entering a round
-// that fails until a quorum of nodes is in the next round of that height, as in node/sim/timed. The logs
-// say when a block was committed, too.
+// When real daemons entered rounds and committed blocks, read from their debug logs. All of them share the machine's
+// clock, so view changes can be measured with it (node/src/chaos/verdict/view-changes.ts).
 
 import { z } from "zod";
-
-/** A node entered a round. */
-export interface RoundEntry {
-  readonly node: number;
-  readonly height: number;
-  readonly round: number;
-  readonly atMs: number;
-}
-
-export interface ViewChange {
-  readonly height: number;
-  /** The round that failed. */
-  readonly round: number;
-  readonly tookMs: number;
-}
+import type { RoundEntry } from "../../../node/src/chaos/verdict/view-changes.ts";
 
 const NewRound = z.object({
   time: z.string(),
@@ -72,32 +56,4 @@ function jsonOf(line: string): unknown {
   } catch {
     return undefined;
   }
-}
-
-/** All view changes; `quorum` counts nodes. A node in a later round of the height has left the earlier. */
-export function viewChangesOf(
-  entries: readonly RoundEntry[],
-  quorum: number,
-): readonly ViewChange[] {
-  const heights = Map.groupBy(entries, ({ height }) => height);
-  return [...heights].flatMap(([height, ofHeight]) => {
-    const last = Math.max(...ofHeight.map(({ round }) => round));
-    return Array.from({ length: last }, (_, round) => round).flatMap((round) => {
-      const startMs = entryTimes(ofHeight, round)[0];
-      const endMs = entryTimes(ofHeight, round + 1)[quorum - 1];
-      return startMs === undefined || endMs === undefined
-        ? []
-        : [{ height, round, tookMs: endMs - startMs }];
-    });
-  });
-}
-
-/** When each node was first in this round or a later one, earliest first. */
-function entryTimes(entries: readonly RoundEntry[], round: number): readonly number[] {
-  const first = new Map<number, number>();
-  for (const entry of entries) {
-    if (entry.round < round) continue;
-    first.set(entry.node, Math.min(entry.atMs, first.get(entry.node) ?? entry.atMs));
-  }
-  return [...first.values()].sort((a, b) => a - b);
 }

@@ -1,11 +1,13 @@
 // All that an experiment may do with a network, and learn of it. Running nodes are one (live/), and so is the twin that
 // the tests run on.
 
+import type { Change } from "./plan/changes.ts";
 import type { Load } from "./plan/experiment.ts";
 import type { Member } from "./plan/member.ts";
 import type { Hit } from "./plan/prediction.ts";
 import type { ChainFacts, LoadFacts } from "./verdict/observations.ts";
 import type { Reading } from "./verdict/proof.ts";
+import type { RoundEntry } from "./verdict/view-changes.ts";
 
 export interface MemberStatus {
   readonly height: number;
@@ -26,7 +28,21 @@ export interface LoadPlan {
   readonly nowMs: () => number;
 }
 
+/** How far a change is, in steps of its own: members that have restarted, for example. */
+export interface ChangeProgress {
+  readonly made: number;
+  readonly wanted: number;
+}
+
+export interface RunningChange {
+  /** Called again and again. `isSettled`: all members that should run have signed since the last progress. */
+  advance(isSettled: boolean): Promise<ChangeProgress>;
+  /** Nothing more of it is begun. */
+  end(): void;
+}
+
 export interface ChaosNetwork {
+  /** As they are now: a change may add one, or take one away. */
   readonly members: readonly Member[];
   /** Undefined where the member does not answer. */
   status(member: Member): Promise<MemberStatus | undefined>;
@@ -36,8 +52,12 @@ export interface ChaosNetwork {
   inject(hit: Hit, forMs: number): Promise<void>;
   /** Ends it; also one that did not begin. */
   clear(hit: Hit): Promise<void>;
+  /** Begins a change beside these faults, which are in already and last for so long at most. */
+  beginChange(change: Change, hits: readonly Hit[], forMs: number): Promise<RunningChange>;
   /** What shows of it now. */
   measure(hit: Hit): Promise<Reading>;
+  /** When these members entered the rounds of heights that needed more than one. Who does not answer is left out. */
+  rounds(members: readonly Member[]): Promise<readonly RoundEntry[]>;
   /** Resolves once the first payment is about to be offered. */
   startLoad(plan: LoadPlan): Promise<RunningLoad>;
   /** Members that ended although no fault told them to, and how. */

@@ -19,6 +19,13 @@ export function reportDirectory(name: string, startedAt: string): string {
  * An experiment in YAML, or in a module that exports `experiment`: the object, or a function that makes it of the seed.
  */
 export async function readExperiment(file: string, seed: number | undefined): Promise<Experiment> {
+  const experiment = await read(file, seed);
+  if (experiment.spec.schedule === undefined) return experiment;
+  const reason = "a schedule has no verdict to wait for. Use kubectl apply, or remove the schedule";
+  throw new CodedError("CHAOS_EXPERIMENT", `${file}: ${reason}`);
+}
+
+async function read(file: string, seed: number | undefined): Promise<Experiment> {
   const name = basename(file).replace(/\.\w+$/, "");
   if (!/\.[cm]?[jt]s$/.test(file))
     return orThrow(parseExperiment(readText(file), name), `${file}: `);

@@ -89,6 +89,8 @@ describe("an experiment", () => {
     expect(seen.steps[0]?.prediction).toBe("SafeMayHalt");
     expect(verdict).toMatchObject({ outcome: "Passed", reasons: [] });
     await expect(run({ steps })).rejects.toMatchObject({ code: "CHAOS_QUORUM" });
+    const stuck = await run({ steps, allowQuorumLoss: true }, { staysAway: true });
+    expect(stuck.verdict.checks.find(({ name }) => name === "Recovery")?.result).toBe("Fail");
   });
 
   it("ends its faults when it is stopped, and is inconclusive", async () => {
@@ -109,5 +111,57 @@ describe("an experiment", () => {
     const { verdict, log } = await run({ steps, deadline: "51s" });
     expect(log).toHaveLength(2);
     expect(verdict.reasons[0]).toContain("the deadline of 51s was over before step crash");
+  });
+});
+
+describe.each(["Wipe", "Damage"] as const)("a disk fault %s", (action) => {
+  const harm = { target: { count: 1 }, disk: { action } };
+  const steps = [{ ...CRASH, faults: [harm] }];
+
+  it("is passed where the member finds its disk so, and comes back", async () => {
+    expect((await run({ steps })).verdict).toMatchObject({ outcome: "Passed", reasons: [] });
+  });
+
+  it("is inconclusive where the member was only killed", async () => {
+    const { verdict } = await run({ steps }, { keepsData: true });
+    expect(verdict.outcome).toBe("Inconclusive");
+    expect(verdict.reasons).toEqual([expect.stringMatching(/no effect.*Whole, no answer, Whole/)]);
+  });
+
+  it("does not begin while a copy of the chain is missing", async () => {
+    const { verdict, log } = await run({ steps }, { lacksOne: true });
+    expect(log).toEqual([]);
+    expect(verdict.reasons.join()).toContain("node-4 did not show the newest block");
+  });
+
+  it("hits no more than may fail, liars included, whatever the experiment allows", async () => {
+    const liar = { target: { count: 1 }, byzantine: { behaviour: "FalseHeight" } } as const;
+    for (const faults of [[{ ...harm, target: { count: 2 } }], [harm, harm], [harm, liar]]) {
+      const refused = run({ steps: [{ ...CRASH, faults }], allowQuorumLoss: true });
+      await expect(refused).rejects.toThrow("2 of 4 votes would lose data or lie");
+    }
+  });
+});
+
+it("fails a member that loses its blocks although no fault has wiped them", async () => {
+  const { verdict } = await run({}, { forgets: true });
+  expect(verdict.reasons).toEqual([expect.stringMatching(/^MonotonicHeight: .* back to 0/)]);
+});
+
+describe("the view change", () => {
+  const checkOf = async (...given: Parameters<typeof run>) =>
+    (await run(...given)).verdict.checks.find(({ name }) => name === "ViewChange");
+
+  it("is measured within the step, and shown beside the bound of its links", async () => {
+    expect(await checkOf({ slo: { viewChange: "1s" } })).toMatchObject({
+      result: "Pass",
+      observed: "300ms (3 one-way delays are 750ms)",
+      samples: 1,
+    });
+  });
+
+  it("proves nothing where no round has failed", async () => {
+    const check = await checkOf({ slo: { viewChange: "1s" } }, { isInert: true });
+    expect(check?.result).toBe("NotMeasured");
   });
 });

@@ -2,16 +2,25 @@
 // each step until all members are back, so that two steps never add up. Whatever happens, every fault is ended. The
 // verdict is made elsewhere, from what was observed.
 
+import { quorumPower } from "../crypto/certificate.ts";
 import { CodedError, orThrow, reasonOf } from "../types/errors.ts";
 import { allOf } from "./all-of.ts";
+import { runChange } from "./change-run.ts";
 import type { ChaosNetwork, RunClock, RunningLoad } from "./chaos-network.ts";
-import { checkPlan, hitsOf } from "./plan/check-plan.ts";
+import { checkedHits, checkPlan } from "./plan/check-plan.ts";
 import { formatDuration } from "./plan/duration.ts";
-import { type ExperimentSpec, ejectsTargets, type Step } from "./plan/experiment.ts";
-import type { Member } from "./plan/member.ts";
-import { type Hit, predict } from "./plan/prediction.ts";
-import type { Injection, LoadFacts, Observations, StepFacts } from "./verdict/observations.ts";
+import { type ExperimentSpec, ejectsTargets, harmsData, type Step } from "./plan/experiment.ts";
+import { type Member, powerOf } from "./plan/member.ts";
+import { downBy, type Hit, type Prediction, predict, targetsOf } from "./plan/prediction.ts";
+import type {
+  ChangeFacts,
+  Injection,
+  LoadFacts,
+  Observations,
+  StepFacts,
+} from "./verdict/observations.ts";
 import { injectionOf, type Reading } from "./verdict/proof.ts";
+import { viewChangesOf } from "./verdict/view-changes.ts";
 import { Watcher } from "./watcher.ts";
 
 const LOOK_MS = 50;
@@ -120,6 +129,9 @@ class ExperimentRun {
     if (stop.aborted) return whyStopped(stop);
     if (this.#watcher.nowMs() + next.for > spec.deadline)
       return `the deadline of ${formatDuration(spec.deadline)} was over before step ${next.name}`;
+    const { change } = this.#steps.at(-1) ?? {};
+    if (change?.isFinished === false)
+      return `the ${change.change} is not finished, so step ${next.name} could have hit too many`;
     const waits = Object.entries(this.#steps.at(-1)?.backMs ?? {});
     const away = waits.filter(([, waitMs]) => waitMs === undefined).map(([name]) => name);
     if (away.length === 0) return undefined;
@@ -131,32 +143,72 @@ class ExperimentRun {
     const { name } = step;
     const { members } = network;
     const leader = await network.leader();
-    const hits = orThrow(hitsOf(step, repetition, { spec, members, leader }));
+    // Checked again: the validators may be others than when the run began.
+    const hits = orThrow(checkedHits(step, repetition, { spec, members, leader }));
     const prediction = predict(hits, members);
+    if (step.faults.some(harmsData)) await this.#requireAllCopies();
     const before = await this.#measure(hits);
-    const names = [...new Set(hits.flatMap((hit) => hit.members.map(({ name }) => name)))];
+    const names = targetsOf(hits).map(({ name }) => name);
     const turn = step.repeat === 1 ? "" : ` ${repetition} of ${step.repeat}`;
-    say(`${step.name}${turn}: ${formatDuration(step.for)} of faults at ${names.join(", ")}`);
+    const what =
+      step.change === undefined ? `${formatDuration(step.for)} of` : `a ${step.change} under`;
+    say(`${name}${turn}: ${what} faults at ${names.join(", ")}`);
     listener?.began({ index: spec.steps.indexOf(step), name, repetition, hits, prediction });
-    let startedAtMs: number;
-    let endedAtMs: number;
-    let during: readonly Reading[];
-    try {
-      await allOf(hits.map((hit) => network.inject(hit, step.for)));
-      startedAtMs = this.#watcher.nowMs();
-      await this.#sleep(step.for);
-      during = await this.#measure(hits);
-    } finally {
-      endedAtMs = this.#watcher.nowMs();
-      await allOf(hits.map((hit) => network.clear(hit)));
-    }
-    const ejected = hits.filter(({ fault }) => ejectsTargets(fault)).flatMap((hit) => hit.members);
-    const awaited = members.filter((member) => !ejected.includes(member));
-    const backMs = await this.#untilBack(awaited, endedAtMs);
+    const { during, ...held } = await this.#hold(step, hits, prediction);
+    const ejected = targetsOf(hits.filter(({ fault }) => ejectsTargets(fault)));
+    const awaited = network.members.filter((member) => !ejected.includes(member));
+    const backMs = await this.#untilBack(awaited, held.endedAtMs);
     const injections = await this.#proofs(hits, before, during);
-    const facts = { name, repetition, startedAtMs, endedAtMs, prediction, injections, backMs };
+    const oneWayMs = Math.max(...during.map(({ rttMs }) => rttMs || 0)) / 2;
+    const facts = { name, repetition, prediction, ...held, injections, oneWayMs, backMs };
     listener?.ended(facts);
     return facts;
+  }
+
+  /** From the start of the faults to their end. */
+  async #hold(step: Step, hits: readonly Hit[], prediction: Prediction) {
+    const { network } = this.#options;
+    const watcher = this.#watcher;
+    const start = { height: watcher.headHeight, power: powerOf(network.members) };
+    try {
+      await allOf(hits.map((hit) => network.inject(hit, step.for)));
+      const startedAtMs = watcher.nowMs();
+      let change: ChangeFacts | undefined;
+      if (step.change === undefined) await this.#sleep(step.for);
+      else
+        change = await runChange(step.change, { ...this.#options, watcher, hits, forMs: step.for });
+      const [during, viewChangesMs] = await Promise.all([
+        this.#measure(hits),
+        prediction === "SafeAndLive" ? this.#viewChanges(hits, start) : [],
+      ]);
+      return { startedAtMs, endedAtMs: watcher.nowMs(), change, viewChangesMs, during };
+    } finally {
+      for (const member of targetsOf(hits.filter(({ fault }) => fault.disk?.action === "Wipe")))
+        watcher.noteWipe(member);
+      await allOf(hits.map((hit) => network.clear(hit)));
+    }
+  }
+
+  /** How long those since the start of a step took, as the validators tell that still run. */
+  async #viewChanges(
+    hits: readonly Hit[],
+    start: { readonly height: number; readonly power: number },
+  ): Promise<readonly number[]> {
+    const { network } = this.#options;
+    const down = downBy(hits);
+    const asked = network.members.filter((member) => member.power > 0 && !down.includes(member));
+    const entries = (await network.rounds(asked)).filter(({ height }) => height > start.height);
+    const quorum = quorumPower(Math.min(start.power, powerOf(network.members)));
+    return viewChangesOf(entries, quorum).map(({ tookMs }) => tookMs);
+  }
+
+  /** No data is harmed unless every member has just shown the newest block. */
+  async #requireAllCopies(): Promise<void> {
+    const backMs = await this.#untilBack(this.#options.network.members, this.#watcher.nowMs());
+    const away = Object.keys(backMs).filter((name) => backMs[name] === undefined);
+    if (away.length === 0) return;
+    const reason = `${away.join(", ")} did not show the newest block, so no disk is harmed`;
+    throw new CodedError("CHAOS_FAULT", reason);
   }
 
   /** How long each member took; all are waited for, as a fault may hit more than its targets. */

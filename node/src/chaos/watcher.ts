@@ -21,14 +21,22 @@ export class Watcher {
   readonly #startMs: number;
   readonly #over = new AbortController();
   readonly #last = new Map<string, Look>();
-  readonly #following: readonly Promise<void>[];
+  readonly #following: Promise<void>[] = [];
 
   constructor(network: ChaosNetwork, clock: RunClock) {
     this.#network = network;
     this.#clock = clock;
     this.#startMs = clock.nowMs();
-    for (const { name } of network.members) this.heights[name] = [];
-    this.#following = network.members.map((member, place) => this.#follow(member, place));
+    this.followNew();
+  }
+
+  /** Begins to look at the members that have joined. */
+  followNew(): void {
+    for (const [place, member] of this.#network.members.entries()) {
+      if (member.name in this.heights) continue;
+      this.heights[member.name] = [];
+      this.#following.push(this.#follow(member, place));
+    }
   }
 
   /** Milliseconds since the watch began. */
@@ -47,6 +55,11 @@ export class Watcher {
     const before = this.head.findLast(({ atMs }) => atMs <= sinceMs)?.height ?? 0;
     if (look === undefined || look.atMs <= sinceMs || !look.isReady) return false;
     return look.height > before && look.height >= this.headHeight - 1;
+  }
+
+  /** Called while the member is down. */
+  noteWipe({ name }: Member): void {
+    this.heights[name]?.push({ atMs: this.nowMs(), height: 0, isWiped: true });
   }
 
   async stop(): Promise<void> {

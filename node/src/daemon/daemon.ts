@@ -40,7 +40,7 @@ import { ChainUpkeep } from "./chain-upkeep.ts";
 import { buildNode, type ConsensusNode, type NodeOptions } from "./consensus-node.ts";
 import { openControl } from "./control.ts";
 import { openOps, openRpc } from "./listeners.ts";
-import { loadFaults } from "./load-faults.ts";
+import { harmDiskAsOrdered, loadFaults } from "./load-faults.ts";
 import { finished, type OpenChain, openChain, sayWhatIsDamaged } from "./open-chain.ts";
 import { openSigner } from "./open-signer.ts";
 import { openTransport, protectValidators } from "./open-transport.ts";
@@ -204,6 +204,7 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   const lock = await lockDataDir(config.dataDir);
   steps.add("data directory lock", () => lock.release());
   refuseWhereHalted(config.dataDir);
+  await harmDiskAsOrdered(options);
   const chain = await openChain(config);
   const held = { store: chain.store };
   steps.add("store", () => finished((done) => held.store.close(done)));

@@ -1,27 +1,62 @@
 // Faults for experiments (docs/adr/0039): only where the genesis allows them, and where there is an admin API that
 // could ask for any. Otherwise their code is not even loaded. Called by daemon.ts.
 
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { readSeedFile } from "../adapters/signer/seed-file.ts";
+import { signStatePath } from "../adapters/signer/sign-state-file.ts";
 import { systemClock } from "../adapters/system-clock.ts";
 import type { NodeConfig } from "../config.ts";
 import { openSigningKey } from "../crypto/keys.ts";
+import type { DataFiles } from "../faults/disk-harm.ts";
+import type { DiskState } from "../faults/fault-spec.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { Log, Metrics } from "../ports.ts";
-import type { OpenChain } from "./open-chain.ts";
+import { chainDirectory, type OpenChain, readGenesis, walPath } from "./open-chain.ts";
 
 export interface LoadFaultsOptions {
-  readonly config: Pick<NodeConfig, "admin" | "keys">;
+  readonly config: Pick<NodeConfig, "admin" | "keys" | "dataDir" | "genesisFile">;
   readonly log: Log;
   readonly metrics: Metrics;
 }
 
+const filesIn = (dataDir: string): DataFiles => ({
+  order: join(dataDir, "disk-fault.json"),
+  chain: chainDirectory(dataDir),
+  wal: walPath(dataDir),
+  signState: signStatePath(dataDir),
+});
+
+/** Wipes or damages the data where a fault of the last process has ordered it. Called before the chain is opened. */
+export async function harmDiskAsOrdered({
+  config,
+  log,
+}: Omit<LoadFaultsOptions, "metrics">): Promise<void> {
+  const files = filesIn(config.dataDir);
+  if (!existsSync(files.order) || !readGenesis(config.genesisFile).parameters.faultInjection)
+    return;
+  const { harmDisk } = await import("../faults/disk-harm.ts");
+  const action = await harmDisk(files, systemClock.nowMs());
+  if (action !== undefined) log.warn({ action }, "a fault has changed the data directory");
+}
+
+/** By what opening the chain has found, and not by what a fault says it did. */
+function diskStateOf({ store, wal }: OpenChain, isValidator: boolean): () => DiskState {
+  // Only a validator writes a log.
+  const isDamaged = store.damage !== undefined && (wal.damage !== undefined || !isValidator);
+  const found = store.head()?.height === 0 ? "Empty" : isDamaged ? "Damaged" : "Whole";
+  return () => ({ found, lostBlocks: store.holes().size });
+}
+
 export async function loadFaults(
   { config, log, metrics }: LoadFaultsOptions,
-  { genesis, genesisHash }: Pick<OpenChain, "genesis" | "genesisHash">,
+  chain: OpenChain,
 ): Promise<Faults | undefined> {
+  const { genesis, genesisHash } = chain;
   if (!genesis.parameters.faultInjection || config.admin.tokenFile === undefined) return undefined;
   const { Faults: Loaded } = await import("../faults/open-faults.ts");
   const keyFile = config.keys.validatorKeyFile;
   const key = keyFile === undefined ? undefined : openSigningKey(readSeedFile(keyFile).seed);
-  return new Loaded({ clock: systemClock, log, metrics, genesisHash, key });
+  const disk = { files: filesIn(config.dataDir), state: diskStateOf(chain, key !== undefined) };
+  return new Loaded({ clock: systemClock, log, metrics, genesisHash, key, disk });
 }

@@ -25,6 +25,8 @@ export interface OpenChain {
 /** Where blocks and state are. */
 export const chainDirectory = (dataDir: string): string => join(dataDir, "chain");
 
+export const walPath = (dataDir: string): string => join(dataDir, "wal");
+
 /** @throws CodedError GENESIS_INVALID, STORE_*, WAL_*. */
 export async function openChain(config: NodeConfig): Promise<OpenChain> {
   const genesis = readGenesis(config.genesisFile);
@@ -38,7 +40,7 @@ export async function openChain(config: NodeConfig): Promise<OpenChain> {
   const directory = chainDirectory(config.dataDir);
   const store = await openLevelStore({ directory, genesisHash, audit: config.store.audit });
   if (store.head() === undefined) await initialise(store, genesis, genesisHash);
-  const wal = openFileWal({ path: join(config.dataDir, "wal"), genesisHash });
+  const wal = openFileWal({ path: walPath(config.dataDir), genesisHash });
   return { genesis, genesisHash, store, wal };
 }
 
@@ -51,7 +53,7 @@ export function sayWhatIsDamaged({ store, wal }: OpenChain, log: Pick<Log, "erro
   }
 }
 
-function readGenesis(path: string): Genesis {
+export function readGenesis(path: string): Genesis {
   let text: string;
   try {
     text = readPlainFile(path, MAX_GENESIS_BYTES).toString("utf8");

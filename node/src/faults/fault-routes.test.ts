@@ -106,7 +106,7 @@ it("is described, request by request", () => {
   const page = readFileSync(`${import.meta.dirname}/../../../docs/reference/admin.md`, "utf8");
   const source = readFileSync(`${import.meta.dirname}/fault-routes.ts`, "utf8");
   const routes = [...source.matchAll(/app\.(get|put|post|delete)\("([^"]+)"/g)];
-  expect(routes).toHaveLength(5);
+  expect(routes).toHaveLength(7);
   for (const [, method = "", path = ""] of routes)
     expect(page).toContain(`| ${method.toUpperCase()} ${path} |`);
 });

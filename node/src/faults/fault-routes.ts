@@ -6,7 +6,7 @@ import * as z from "zod";
 import { bodyOf } from "../ops/admin-body.ts";
 import { CodedError, orThrow } from "../types/errors.ts";
 import type { ActiveFaults } from "./active-faults.ts";
-import { FaultRequestSchema } from "./fault-spec.ts";
+import { type DiskState, type EnteredRounds, FaultRequestSchema } from "./fault-spec.ts";
 import type { MeasuredLink } from "./link-probe.ts";
 
 const FaultId = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/);
@@ -14,9 +14,12 @@ const FaultId = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/);
 export interface FaultRoutesOptions {
   readonly faults: ActiveFaults;
   readonly links: () => Promise<readonly MeasuredLink[]>;
+  readonly rounds: () => EnteredRounds;
+  readonly disk: () => DiskState | undefined;
 }
 
-export function addFaultRoutes(app: Express, { faults, links }: FaultRoutesOptions): void {
+export function addFaultRoutes(app: Express, options: FaultRoutesOptions): void {
+  const { faults, links, rounds, disk } = options;
   app.get("/faults", (_request, response) => {
     response.json({ faults: faults.list() });
   });
@@ -37,5 +40,11 @@ export function addFaultRoutes(app: Express, { faults, links }: FaultRoutesOptio
   });
   app.get("/links", async (_request, response) => {
     response.json({ links: await links() });
+  });
+  app.get("/rounds", (_request, response) => {
+    response.json(rounds());
+  });
+  app.get("/disk", (_request, response) => {
+    response.json(disk() ?? null);
   });
 }

@@ -75,13 +75,28 @@ const Clock = z.strictObject({
 
 const Disk = z
   .strictObject({
-    action: z.enum(["Slow", "Full"]),
+    action: z.enum(["Slow", "Full", "Wipe", "Damage"]),
     delayMs: whole(1, MAX_DELAY_MS, "Time that each durable write takes longer").optional(),
   })
   .refine(({ action, delayMs }) => (action === "Slow") === (delayMs !== undefined), {
     message: "belongs to Slow, which needs it",
     path: ["delayMs"],
   });
+
+/** The answer of `GET /disk`. */
+export const DiskState = z.object({
+  /** What the node found when it started. Damaged: its blocks, and of a validator also its write-ahead log. */
+  found: z.enum(["Empty", "Damaged", "Whole"]),
+  /** Blocks that it has not got back from its peers yet. */
+  lostBlocks: z.int(),
+});
+export type DiskState = z.output<typeof DiskState>;
+
+/** The answer of `GET /rounds`: when the node entered each round, by the true clock of its machine. */
+export const EnteredRounds = z.object({
+  rounds: z.array(z.object({ height: z.int(), round: z.int(), atMs: z.number() })),
+});
+export type EnteredRounds = z.output<typeof EnteredRounds>;
 
 const Process = z.strictObject({ action: z.enum(["Pause"]) });
 const Dns = z.strictObject({ action: z.enum(["Fail"]) });

@@ -107,3 +107,12 @@ it.each(["DoubleVote", "Equivocate"])(
     network.checkSafety();
   },
 );
+
+it("notes the rounds of the heights whose leader failed, and of no others", () => {
+  expect(faults.notes.rounds).toEqual([]);
+  begin(600_000, { byzantine: { behaviour: "Silent" } });
+  network.untilHeight(9);
+  const [first, second] = faults.notes.rounds;
+  expect([first?.round, second?.round, second?.height]).toEqual([0, 1, first?.height]);
+  expect(second?.atMs).toBeGreaterThanOrEqual(first?.atMs ?? Number.NaN);
+});

@@ -6,14 +6,16 @@ import type { Express } from "express";
 import type { SigningKey } from "../crypto/keys.ts";
 import type { Clock, Log, Metrics, Transport } from "../ports.ts";
 import { ActiveFaults, type Effects } from "./active-faults.ts";
+import { type DataFiles, orderHarm } from "./disk-harm.ts";
 import { addFaultRoutes } from "./fault-routes.ts";
-import { type Fault, kindOf, type SpecOf } from "./fault-spec.ts";
+import { type DiskState, type Fault, kindOf, type SpecOf } from "./fault-spec.ts";
 import { FaultyTransport } from "./faulty-transport.ts";
 import { Hits } from "./hits.ts";
 import { Liar } from "./liar.ts";
 import type { MeasuredLink } from "./link-probe.ts";
 import { isApart, type LinkFaults } from "./link-rules.ts";
 import { type MachinePorts, NodeFaults } from "./node-faults.ts";
+import { RoundNotes } from "./round-notes.ts";
 import { Stress } from "./stress.ts";
 
 export interface OpenFaultsOptions {
@@ -23,12 +25,15 @@ export interface OpenFaultsOptions {
   readonly genesisHash: Uint8Array;
   /** The validator's, to lie with; undefined for a node without a vote. */
   readonly key: SigningKey | undefined;
+  /** Absent where the node has no data directory. */
+  readonly disk?: { readonly files: DataFiles; readonly state: () => DiskState };
 }
 
 export class Faults {
   readonly #options: OpenFaultsOptions;
   /** What the admin API begins and ends. */
   readonly active: ActiveFaults;
+  readonly notes: RoundNotes;
   readonly #hits = new Hits();
   readonly #machine: NodeFaults;
   #links: LinkFaults = { network: [], partition: [] };
@@ -36,6 +41,7 @@ export class Faults {
 
   constructor(options: OpenFaultsOptions) {
     this.#options = options;
+    this.notes = new RoundNotes(options.clock);
     this.#machine = new NodeFaults(options.clock, this.#hits);
     const refusal = ({ byzantine }: Fault): string | undefined =>
       byzantine !== undefined && options.key === undefined
@@ -71,8 +77,8 @@ export class Faults {
   }
 
   /** And in the place of its other ports. */
-  around<P extends MachinePorts>(ports: P): P {
-    return this.#machine.around(ports);
+  around<P extends MachinePorts & { readonly log: Log }>(ports: P): P {
+    return { ...this.#machine.around(ports), log: this.notes.around(ports.log) };
   }
 
   /** And in the place of the system's name resolution. */
@@ -87,7 +93,12 @@ export class Faults {
 
   /** Adds what the admin API has beside its own. */
   addRoutes(app: Express): void {
-    addFaultRoutes(app, { faults: this.active, links: () => this.measure() });
+    addFaultRoutes(app, {
+      faults: this.active,
+      links: () => this.measure(),
+      rounds: () => ({ rounds: this.notes.rounds }),
+      disk: () => this.#options.disk?.state(),
+    });
   }
 
   close(): void {
@@ -102,12 +113,20 @@ export class Faults {
       network: (network) => this.#changeLinks({ network }),
       partition: (partition) => this.#changeLinks({ partition }),
       clock: (specs) => machine.skew(specs),
-      disk: (specs) => machine.trouble(specs),
+      disk: (specs, lastsMs) => this.#changeDisk(specs, lastsMs),
       process: (specs, lastsMs) => machine.pause(specs, lastsMs),
       dns: (specs) => machine.unname(specs),
       stress: (specs) => stress.follow(specs),
       byzantine: (specs) => this.#lie(specs),
     };
+  }
+
+  #changeDisk(specs: readonly SpecOf<"disk">[], lastsMs: number): void {
+    const { disk, clock } = this.#options;
+    this.#machine.trouble(specs.filter(({ action }) => action === "Slow" || action === "Full"));
+    const action = specs.map((spec) => spec.action).find((it) => it === "Wipe" || it === "Damage");
+    if (disk !== undefined)
+      orderHarm(disk.files, action && { action, endsAtMs: clock.nowMs() + lastsMs });
   }
 
   #changeLinks(change: Partial<LinkFaults>): void {

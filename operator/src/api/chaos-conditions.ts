@@ -10,6 +10,8 @@ export const CHAOS_CONDITIONS = {
         "Its network is not there or cannot be read, or it names none and there are several.",
       InvalidExperiment:
         "A field is wrong, or a fault hits nobody or too many. The message says which.",
+      Refused:
+        "The API server does not let a schedule create or delete a run. The message has its words.",
       NoFaultInjection: "The genesis of the network allows no faults.",
       PolicyForbids: "spec.chaos.policy of the network does not allow it.",
     },
@@ -29,6 +31,8 @@ export const CHAOS_CONDITIONS = {
     good: "True",
     reasons: {
       Waiting: "It waits for its network or its permit. The message says why.",
+      Scheduled:
+        "It is a schedule. Its runs are objects of their own, and Passed is that of the last one.",
       Starting: "Its runner has not answered yet.",
       Running: "It runs.",
       Finished: "The runner has given its verdict.",

@@ -3,7 +3,7 @@
  * file, and most of its status is what the runner reports.
  */
 import { ExperimentSpec } from "@timecoin/node/chaos-experiment";
-import { HeldDown, RunProgress, RunVerdict } from "@timecoin/node/chaos-runner";
+import { Changes, HeldDown, RunProgress, RunVerdict } from "@timecoin/node/chaos-runner";
 import { faultsOf } from "@timecoin/node/types/errors";
 import { z } from "zod";
 import { CHAOS_CONDITIONS } from "./chaos-conditions.ts";
@@ -39,8 +39,10 @@ export const ChaosStatusSchema = z
     job: name("The Job of its runner, whose log tells the run"),
     startTime: dateTime.describe("When that Job was made"),
     completionTime: dateTime.describe("When the verdict was written"),
+    lastScheduleTime: dateTime.describe("Of a schedule: the last time at which a run was due"),
     ...RunProgress.shape,
     down: HeldDown,
+    changes: Changes,
     ...RunVerdict.shape,
     reportRef: z
       .object({ configMap: name("ConfigMap with junit.xml, report.json.gz and chart.svg") })

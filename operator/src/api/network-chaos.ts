@@ -1,5 +1,5 @@
 /** What a TimeCoinNetwork says of experiments: its owner's policy, its latency, and the permit of the one that runs. */
-import { HeldDown } from "@timecoin/node/chaos-runner";
+import { Changes, HeldDown } from "@timecoin/node/chaos-runner";
 import { LatencyMap, Regions } from "@timecoin/node/regions";
 import { z } from "zod";
 import { dateTime } from "./schema-parts.ts";
@@ -10,7 +10,7 @@ export const ChaosPolicySchema = z
       .enum(["Forbidden", "WithinBudget", "AllowQuorumLoss"])
       .default("WithinBudget")
       .describe(
-        "WithinBudget: faults that leave a quorum. AllowQuorumLoss: also faults that stop the chain, or eject validators for good. A stricter policy ends a run that it forbids",
+        "WithinBudget: faults that leave a quorum. AllowQuorumLoss: also faults that stop the chain, eject validators for good, or wipe or damage disks. A stricter policy ends a run that it forbids",
       ),
   })
   .prefault({})
@@ -23,15 +23,25 @@ export const LatencySchema = z
     "Delays between the validators, as if they stood in these regions. It needs faultInjection. A change restarts nobody",
   );
 
+/** Of one experiment. */
+export const MAX_MEMBERS = 100;
+
 export const ExperimentPermitSchema = z
   .object({
     name: z.string().max(253).describe("Name of the TimeCoinChaos object"),
     uid: z.string().max(64).describe("Its UID"),
     deadline: dateTime.describe("When the permit ends at the latest"),
-    members: z.array(z.string().max(32)).max(100).describe("The validators that it may hit"),
+    members: z.array(z.string().max(32)).max(MAX_MEMBERS).describe("The members that it may hit"),
     down: HeldDown,
+    changes: Changes.optional(),
+    generation: z
+      .int()
+      .optional()
+      .describe("Of the spec, where the experiment makes changes. Another one ends it"),
     latency: z.string().max(64).optional().describe("Hash of spec.latency when the run began"),
   })
-  .describe("The permit of the experiment that runs. Rollouts, scaling and drains wait for it");
+  .describe(
+    "The permit of the experiment that runs. Rollouts and scaling that are not its own wait for it, and so do drains",
+  );
 
 export type ExperimentPermit = z.output<typeof ExperimentPermitSchema>;

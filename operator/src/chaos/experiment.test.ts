@@ -323,6 +323,8 @@ describe("an experiment", () => {
     ["PolicyForbids", { chaos: { policy: "Forbidden" } }, {}],
     ["PolicyForbids", {}, { allowQuorumLoss: true }],
     ["PolicyForbids", {}, { steps: stepsOf({ byzantine: { behaviour: "DoubleVote" } }) }],
+    ["PolicyForbids", {}, { steps: stepsOf({ disk: { action: "Wipe" } }) }],
+    ["PolicyForbids", {}, { steps: stepsOf({ disk: { action: "Damage" } }) }],
     ["Valid", { chaos: { policy: "AllowQuorumLoss" } }, { allowQuorumLoss: true }],
     ["InvalidExperiment", {}, { deadline: "1s" }],
     ["InvalidExperiment", {}, { steps: stepsOf({ process: { action: "Pause" } }, "1m") }],

@@ -18,6 +18,7 @@ import { applyStatus } from "../reconcile/apply-status.ts";
 import { isRefusal, wordsOf } from "../reconcile/failures/attempts.ts";
 import type { Reflectors } from "../reconcile/stores.ts";
 import { type ChaosOptions, endRunner, followRunner, type Run, startRunner } from "./runner.ts";
+import { scheduleState } from "./schedule.ts";
 import {
   inconclusive,
   type RunState,
@@ -29,6 +30,7 @@ import {
 } from "./states.ts";
 
 const FOLLOW_MS = 1_000;
+const SCHEDULE_MS = 5_000;
 const END_AGAIN_MS = 60_000;
 
 export const experimentSources = (reflectors: Reflectors): Source[] => [
@@ -65,7 +67,7 @@ export function experimentReconcile(options: ChaosOptions): Reconcile {
       });
       announce(options, object, chaos.status, state);
     }
-    return { requeueAfterMs: FOLLOW_MS };
+    return { requeueAfterMs: chaos.spec?.schedule === undefined ? FOLLOW_MS : SCHEDULE_MS };
   };
 }
 
@@ -106,6 +108,8 @@ async function nextState(
   const { spec, namespace } = chaos;
   if (spec === undefined)
     return refused({ reason: "InvalidExperiment", message: chaos.specFaults });
+  const { schedule } = spec;
+  if (schedule !== undefined) return await scheduleState(options, { chaos, spec, schedule });
   const [parsed, other] = networks;
   if (other !== undefined) {
     const message = `namespace ${namespace} has ${networks.length} networks: name one in spec.networkRef`;

@@ -3,6 +3,7 @@
  * first asked, and that is after its start stands in the status. So no crash of the operator runs an experiment twice.
  */
 import { isIPv6 } from "node:net";
+import { timesOf } from "@timecoin/node/chaos-changes";
 import type { ExperimentSpec } from "@timecoin/node/chaos-experiment";
 import {
   MAX_ANSWER_BYTES,
@@ -25,7 +26,7 @@ import { runnerJob, runnerName, runnerPolicy } from "./manifests.ts";
 import { endsOf, memberPods } from "./member-pods.ts";
 import { storeReport } from "./report.ts";
 import { finished, inconclusive, type RunState, refused, unfinished } from "./states.ts";
-import { validatorsOf } from "./validators.ts";
+import { fullNodesOf, validatorsOf } from "./validators.ts";
 
 const ASK_MS = 5_000;
 const START_MS = 180_000;
@@ -78,7 +79,8 @@ export async function startRunner(
 ): Promise<RunState> {
   const { http, reflectors, operator, clock } = options;
   const names = network.status.experiment?.members ?? [];
-  const members = validatorsOf(reflectors, network).filter(({ name }) => names.includes(name));
+  const all = [...validatorsOf(reflectors, network), ...fullNodesOf(reflectors, network)];
+  const members = all.filter(({ name }) => names.includes(name));
   if (members.length < names.length)
     return unfinished(
       "Waiting",
@@ -110,15 +112,21 @@ export async function followRunner(options: ChaosOptions, run: Run): Promise<Run
   const pod = podOf(options, chaos);
   const address = pod && podAddressOf(pod);
   const pods = memberPods(options.reflectors, network);
-  const request = { order: spec.abort ? "Abort" : "Run", pods } as const;
+  const hasJoins = timesOf(spec.steps, "Join") > 0;
+  const validators = hasJoins ? validatorsOf(options.reflectors, network) : undefined;
+  const request = { order: spec.abort ? "Abort" : "Run", pods, validators } as const;
   const answer = address === undefined ? undefined : await options.askRunner(address, request);
   if (answer === undefined) return withoutAnswer(run, pod, options.clock.epochMs());
-  const { progress, down, result, error } = answer;
+  const { progress, down, changes, result, error } = answer;
   if (error?.isRefusal === true)
     return refused({ reason: "InvalidExperiment", message: error.message });
   if (error !== undefined) return inconclusive("RunnerFailed", error.message);
   if (result === undefined)
-    return unfinished("Running", "the runner answers", { ...progress, down });
+    return unfinished("Running", "the runner answers", {
+      ...progress,
+      down,
+      ...(changes && { changes }),
+    });
   const configMap = await options.attempts.run(actOf("store the report", chaos), () =>
     storeReport(options.http, chaos, result),
   );

@@ -64,12 +64,16 @@ const membersIn = (operator: "In" | "NotIn", names: readonly string[]): JsonMap 
   values: [...names],
 });
 
-/** One full node at a time; nothing where the network has none. */
+/** One full node at a time, beside those that an experiment holds down; nothing where the network has none. */
 export function fullNodeBudget(context: BuildContext, fullNodes: number): Manifest | undefined {
   if (fullNodes === 0) return undefined;
+  const down = context.network.status.experiment?.down.map(({ member }) => member) ?? [];
   return budget(context, fullNodeBudgetName(context.network.name), {
     bound: { maxUnavailable: 1 },
-    selector: { matchLabels: roleSelector(context.network.name, "FullNode") },
+    selector: {
+      matchLabels: roleSelector(context.network.name, "FullNode"),
+      ...(down.length === 0 ? {} : { matchExpressions: [membersIn("NotIn", down)] }),
+    },
   });
 }
 

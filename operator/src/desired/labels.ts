@@ -16,6 +16,8 @@ export const CHECK_LABEL = "timecoin.dev/check";
 export const KEY_LABEL = "timecoin.dev/public-key";
 /** On what an experiment owns: its name. */
 export const EXPERIMENT_LABEL = "timecoin.dev/experiment";
+/** On a run that a schedule has made: the name of the schedule. */
+export const SCHEDULE_LABEL = "timecoin.dev/schedule";
 /** On the pod of a runner: the UID of its experiment, and the name of its network. */
 export const RUNNER_LABEL = "timecoin.dev/runner";
 export const RUNS_ON_LABEL = "timecoin.dev/runs-on";
@@ -29,6 +31,8 @@ export const CONFIG_ANNOTATION = "timecoin.dev/config";
 export const GENESIS_HASH_ANNOTATION = "timecoin.dev/genesis-hash";
 /** On the pod: the spec.restartedAt that it was started for. */
 export const RESTARTED_ANNOTATION = "timecoin.dev/restarted-at";
+/** On the pod: the UID of the experiment that has restarted it last, and which of its rollouts that was. */
+export const EXPERIMENT_RESTART_ANNOTATION = "timecoin.dev/restarted-by";
 /** Where `kubectl rollout restart` writes. */
 export const KUBECTL_RESTART_ANNOTATION = "kubectl.kubernetes.io/restartedAt";
 /** On a claim: the hash of the genesis that its validator's sign state is for. Put there once it is. */

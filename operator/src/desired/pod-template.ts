@@ -74,7 +74,7 @@ export function podTemplate(context: BuildContext, input: PodInput): PodTemplate
   const template = templateOf(network.spec, member);
   const annotations = {
     ...template.metadata.annotations,
-    ...restartAnnotations(network.spec.restartedAt, restarts),
+    ...restartAnnotations(network, restarts),
     [CONFIG_ANNOTATION]: config,
     [GENESIS_HASH_ANNOTATION]: genesis.hash,
   };

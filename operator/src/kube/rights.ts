@@ -25,7 +25,7 @@ export const RIGHTS: readonly Right[] = [
   { kind: KINDS.TimeCoinNetwork, subresource: "finalizers", verbs: ["update"] },
   { kind: KINDS.TimeCoinNode, verbs: OWN },
   { kind: KINDS.TimeCoinNode, subresource: "status", verbs: ["get", "patch"] },
-  { kind: KINDS.TimeCoinChaos, verbs: WATCH },
+  { kind: KINDS.TimeCoinChaos, verbs: [...WATCH, "create", "delete"] },
   { kind: KINDS.TimeCoinChaos, subresource: "status", verbs: ["patch"] },
   { kind: KINDS.Job, verbs: ["get", "create", "delete"] },
   { kind: KINDS.Secret, verbs: ["get", "create"] },

@@ -5,7 +5,7 @@
  */
 import type { Verdict } from "../api/condition.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
-import { experimentInTheWay } from "./experiments.ts";
+import { experimentInTheWay, heldDown, wantedReserve } from "./experiments.ts";
 import { type Facts, FRESH_MS, isStopped, isVoter, type MemberFacts } from "./facts.ts";
 import { healthOf, signingMembers, validAnswer } from "./health.ts";
 import { neededBeside, reserveOf } from "./quorum.ts";
@@ -24,14 +24,14 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   const { member } = subject;
   const risk = isAtRisk(facts, subject) ? riskVerdict(facts) : undefined;
   if (risk !== undefined) return { allowed: false, verdict: risk };
-  const experiment = experimentInTheWay(facts);
+  const experiment = experimentInTheWay(facts, "Rollout");
   if (experiment !== undefined) return blocked("ExperimentRunning", experiment);
   if (!isVoter(subject)) return { allowed: true };
   const validators = facts.members.filter(isVoter);
   const others = votersBeside(facts, subject);
   const fresh = others.filter((other) => validAnswer(facts, other, FRESH_MS) !== undefined);
   const total = validators.length + (facts.chain?.others ?? 0);
-  const reserve = isKnownSilent(facts, subject) ? 0 : facts.network.spec.disruption.reserve;
+  const reserve = isKnownSilent(facts, subject) ? 0 : wantedReserve(facts);
   const needed = neededBeside(total, reserve);
   const othersSigning = freshSignersBeside(facts, subject);
   if (othersSigning < needed) {
@@ -56,9 +56,11 @@ export function freshSignersBeside(facts: Facts, subject: MemberFacts): number {
   return here.length + (facts.chain?.othersSigning ?? 0);
 }
 
-/** A pod that is stopping or has crashed may have given an answer just before. */
-const votersBeside = ({ members }: Facts, { member }: MemberFacts) =>
-  members.filter((other) => isVoter(other) && other.member.name !== member.name && !isGoing(other));
+/** A pod that is stopping or has crashed may have given an answer just before. So may one that a fault takes down. */
+const votersBeside = ({ members, network }: Facts, { member }: MemberFacts) =>
+  members
+    .filter((other) => isVoter(other) && other.member.name !== member.name && !isGoing(other))
+    .filter((other) => !heldDown(network).includes(other.member.name));
 
 const isGoing = ({ pod }: MemberFacts) => pod !== undefined && (pod.deleting || !pod.running);
 

@@ -3,18 +3,25 @@
  * it is given only to a network at rest. Like a rollout's permit it is written to the status before any act.
  * Called by plan.ts.
  */
-import { type ExperimentSpec, ejectsTargets } from "@timecoin/node/chaos-experiment";
+import { type Change, timesOf } from "@timecoin/node/chaos-changes";
+import {
+  type ExperimentSpec,
+  ejectsTargets,
+  harmsData,
+  hitsFullNodes,
+} from "@timecoin/node/chaos-experiment";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import type { Verdict } from "../api/condition.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
-import type { ExperimentPermit } from "../api/network-chaos.ts";
+import { type ExperimentPermit, MAX_MEMBERS } from "../api/network-chaos.ts";
+import type { Disruption } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import { hasFaultInjection } from "../desired/chaos-secret.ts";
 import { intentHash } from "../desired/intent-hash.ts";
 import { riskVerdict } from "./at-risk.ts";
-import { type Facts, FRESH_MS, isVoter } from "./facts.ts";
+import { type Facts, FRESH_MS, isValidator, isVoter } from "./facts.ts";
 import { signingMembers } from "./health.ts";
 
 /** For the runner to start, and to read the chain at the end. */
@@ -55,7 +62,17 @@ export function experimentRefusal(
     if (allowQuorumLoss) return forbids("allowQuorumLoss", "AllowQuorumLoss");
     if (steps.some(({ faults }) => faults.some(ejectsTargets)))
       return forbids("a lie that can eject a validator for good", "AllowQuorumLoss");
+    if (steps.some(({ faults }) => faults.some(harmsData)))
+      return forbids("a disk that is wiped or damaged", "AllowQuorumLoss");
+    if (timesOf(steps, "Join") > 0)
+      return forbids("a Join, which locks a bond of the treasury,", "AllowQuorumLoss");
   }
+  const fullNodes = spec.fullNodes.reduce((sum, { replicas }) => sum + replicas, 0);
+  if (hitsFullNodes({ steps }) && spec.validators.replicas + fullNodes > MAX_MEMBERS)
+    return refused(
+      "InvalidExperiment",
+      `full nodes can be hit in a network of at most ${MAX_MEMBERS} members`,
+    );
   const long = steps.find(
     (step) =>
       step.for > MAX_PAUSE_MS && step.faults.some(({ process }) => process?.action === "Pause"),
@@ -97,13 +114,22 @@ export function planExperiment(
   // The runner can neither hit nor judge validators that are no members.
   if (next?.spec === undefined || !isAtRest || chain?.others !== 0) return NONE;
   const voters = facts.members.filter(isVoter);
+  // A member without a vote would be the first to leave, in the place of the guest.
+  const isExact = voters.length === facts.members.filter(isValidator).length;
+  if (timesOf(next.spec.steps, "Join") > 0 && !isExact) return NONE;
   const signing = signingMembers(facts, FRESH_MS);
   if (!voters.every(({ member, pod }) => pod?.ready === true && signing.has(member.name)))
     return { ...NONE, needsFreshAnswers: true };
+  const fullNodes = hitsFullNodes(next.spec)
+    ? facts.members.filter((one) => !isValidator(one))
+    : [];
+  if (fullNodes.some(({ pod }) => pod?.ready !== true)) return NONE;
   const deadline = rfc3339(nowMs + permitMsOf(next.spec));
-  const members = voters.map(({ member }) => member.name);
+  const members = [...voters, ...fullNodes].map(({ member }) => member.name);
   const { name, uid } = next;
-  return { ...NONE, permit: { name, uid, deadline, members, down: [], ...latencyOf(network) } };
+  const permit = { name, uid, deadline, members, down: [], ...latencyOf(network) };
+  const hasChanges = next.spec.steps.some(({ change }) => change !== undefined);
+  return { ...NONE, permit: hasChanges ? { ...permit, generation: network.generation } : permit };
 }
 
 const latencyOf = ({ spec }: TimeCoinNetwork): Pick<ExperimentPermit, "latency"> =>
@@ -119,7 +145,11 @@ function kept(
   if (holder === undefined || nowMs > Date.parse(permit.deadline)) return undefined;
   // The verdict would blame the network for delays that it knows nothing of.
   if (latencyOf(network).latency !== permit.latency) return undefined;
-  const down = (holder.status.down ?? []).filter(({ member }) => permit.members.includes(member));
+  // The owner's own change would ride on a rollout or a join of the experiment.
+  if ((permit.generation ?? network.generation) !== network.generation) return undefined;
+  const guests = (permit.changes?.guests ?? 0) > 0 ? members.filter(isVoter) : [];
+  const mayHit = [...permit.members, ...guests.map(({ member }) => member.name)];
+  const down = (holder.status.down ?? []).filter(({ member }) => mayHit.includes(member));
   // After a change of the spec, killing members would be a rollout without its safeguards.
   const wouldUpdate = members.some(
     ({ member, pod, wanted }) =>
@@ -127,12 +157,40 @@ function kept(
       pod !== undefined &&
       pod.templateHash !== wanted?.templateHash,
   );
-  return wouldUpdate ? undefined : { ...permit, down };
+  return wouldUpdate ? undefined : { ...permit, down, ...changesOf(holder) };
 }
 
-/** What a rollout or a scale step says while a permit is open; undefined where none is. */
-export function experimentInTheWay({ network }: Facts): string | undefined {
-  const name = network.status.experiment?.name;
+/** What the runner asks for, as far as the spec of its experiment has such steps. */
+function changesOf({
+  spec,
+  status: { changes },
+}: TimeCoinChaos): Pick<ExperimentPermit, "changes"> {
+  if (spec === undefined || changes === undefined) return {};
+  const { open, rollouts, guests } = changes;
+  return {
+    changes: {
+      ...(open !== undefined && timesOf(spec.steps, open) > 0 ? { open } : {}),
+      rollouts: Math.min(rollouts, timesOf(spec.steps, "Rollout")),
+      guests: Math.min(guests, timesOf(spec.steps, "Join")),
+    },
+  };
+}
+
+/** How many validators the chain is to have: those of the spec, and the guests of an experiment. */
+export const wantedValidators = ({ network: { spec, status } }: Facts): number =>
+  spec.validators.replicas + (status.experiment?.changes?.guests ?? 0);
+
+/** The reserve that a stop or a change of the set must leave. An experiment may use it up. */
+export const wantedReserve = ({ network: { spec, status } }: Facts) =>
+  status.experiment === undefined ? spec.disruption.reserve : 0;
+
+/** What an act says while a permit is open; undefined where none is, or where the experiment asks for one of `own`. */
+export function experimentInTheWay(
+  { network }: Facts,
+  ...own: readonly Change[]
+): string | undefined {
+  const { name, changes } = network.status.experiment ?? {};
+  if (changes?.open !== undefined && own.includes(changes.open)) return undefined;
   return name === undefined ? undefined : `it waits for the verdict of experiment ${name}`;
 }
 
@@ -140,12 +198,14 @@ export function experimentInTheWay({ network }: Facts): string | undefined {
 export const heldDown = ({ status }: Pick<TimeCoinNetwork, "status">): readonly string[] =>
   status.experiment?.down.map(({ member }) => member) ?? [];
 
-/** An experiment has the whole disruption budget. The members that it holds down may be evicted, and no others. */
+/** An experiment has the whole disruption budget. Only those that it holds down or restarts may be evicted. */
 export function budgetUnder(
   permit: ExperimentPermit | undefined,
   budget: ValidatorBudgetInput,
+  disruptions: readonly Disruption[],
 ): ValidatorBudgetInput {
   if (permit === undefined) return budget;
-  const withoutVote = [...budget.withoutVote, ...permit.down.map(({ member }) => member)];
+  const going = [...permit.down, ...(permit.changes?.open === "Rollout" ? disruptions : [])];
+  const withoutVote = [...budget.withoutVote, ...going.map(({ member }) => member)];
   return { ...budget, needed: budget.active, withoutVote };
 }

@@ -114,7 +114,7 @@ function planRunning(all: Facts): Decision {
     upgrade,
     experiment: experiment.permit,
     health,
-    budget: budgetUnder(experiment.permit, budgetFigures(all, health)),
+    budget: budgetUnder(experiment.permit, budgetFigures(all, health), rollout.disruptions),
     verdicts: {
       Ready: readyVerdict(
         { accepted, quorate, progressing, upgrade: upgrade.progress },

@@ -6,7 +6,7 @@
 import type { Verdict } from "../api/condition.ts";
 import { freshSignersBeside } from "./arbiter.ts";
 import { risksOf } from "./at-risk.ts";
-import { experimentInTheWay } from "./experiments.ts";
+import { experimentInTheWay, wantedReserve, wantedValidators } from "./experiments.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, type Standing } from "./facts.ts";
 import { type Health, signersOf } from "./health.ts";
 import { neededBeside } from "./quorum.ts";
@@ -68,7 +68,7 @@ export interface ScalingInput {
 
 export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision {
   const validators = facts.members.filter(isValidator);
-  const wanted = facts.network.spec.validators.replicas;
+  const wanted = wantedValidators(facts);
   if (facts.genesis.state !== "Present") return AT_REST;
   if (facts.chain === undefined && validators.length === wanted) return AT_REST;
   const next = nextPlan(facts, validators, input);
@@ -109,7 +109,7 @@ function nextPlan(
 ): Plan | undefined {
   const { chain, network } = facts;
   if (chain === undefined) return waits("too few members tell who votes", "ProbeUnanswered");
-  const wanted = network.spec.validators.replicas;
+  const wanted = wantedValidators(facts);
   const gone = validators.find(({ standing }) => standing === "Left");
   if (gone !== undefined) return removal(gone);
   const leaving = validators.find(({ standing }) => standing === "Leaving");
@@ -117,7 +117,7 @@ function nextPlan(
   const isNew = ({ standing }: MemberFacts) => standing === "New" || standing === "Registered";
   const newcomer = validators.find(isNew);
   if (validators.length === wanted && newcomer === undefined) return undefined;
-  const experiment = experimentInTheWay(facts);
+  const experiment = experimentInTheWay(facts, "Join", "Leave");
   if (experiment !== undefined) return waits(experiment, "ExperimentRunning");
   const [open] = network.status.disruptions ?? [];
   if (open !== undefined) {
@@ -192,14 +192,11 @@ function changeOfSet(
   { health, quorate }: ScalingInput,
   { subject, total, change }: SetChange,
 ): Plan {
-  const { chain, network } = facts;
+  const { chain } = facts;
   const others = signersOf(health) - Number(health.signing.has(subject.member.name));
   if (quorate.status !== "True") return waits(quorate.message, "FinalityDegraded");
   // Sets below four can spare nobody: there all others must sign.
-  const needed = Math.min(
-    neededBeside(total, network.spec.disruption.reserve),
-    Math.max(1, total - 1),
-  );
+  const needed = Math.min(neededBeside(total, wantedReserve(facts)), Math.max(1, total - 1));
   if (others < needed) {
     const text = `a set of ${total} needs ${needed} others that sign, and ${others} do`;
     return waits(text, "QuorumReserve");

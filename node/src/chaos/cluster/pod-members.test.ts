@@ -61,3 +61,39 @@ it("holds down a member that was told to crash, once it has", async () => {
   await away;
   expect([members.down.length, members.crashes]).toEqual([1, []]);
 });
+
+it("asks for a change only once its killed members have no pod", async () => {
+  const { members, later } = world();
+  await members.takeAway("a", "Kill", 1_000);
+  const begun = members.beginChange("Join");
+  await later();
+  expect(members.changes).toBeUndefined();
+  members.see({});
+  await begun;
+  expect(members.changes).toEqual({ open: "Join", rollouts: 0, guests: 1 });
+});
+
+it("takes a new pod for the work of its rollout, and only while that is open", async () => {
+  const { members, stop } = world();
+  const rollout = await members.beginChange("Rollout");
+  members.see({});
+  expect(rollout.restarted()).toEqual([]);
+  members.see(pod("second"));
+  expect([rollout.restarted(), stop.aborted]).toEqual([["a"], false]);
+  rollout.end();
+  members.see(pod("third"));
+  expect([members.changes, stop.aborted]).toEqual([{ rollouts: 1, guests: 0 }, true]);
+});
+
+it("knows a guest from its key until its pod is gone", async () => {
+  const { members, stop } = world();
+  const [a, b] = ["a", "b"].map((name) => [{ name, publicKey: name, nodeId: name }]);
+  const both = { ...pod("first", 2), b: pod("guest").a };
+  await members.beginChange("Join");
+  members.see(both, [...(a ?? []), ...(b ?? [])]);
+  await members.beginChange("Leave");
+  members.see(both, a);
+  expect(members.guests).toMatchObject([{ name: "b", isGuest: true }]);
+  members.see(pod("first", 2), a);
+  expect([members.guests, stop.aborted]).toEqual([[], false]);
+});

@@ -1,11 +1,13 @@
-// The members of a network as pods. The runner cannot touch a pod: it lists who must be down, the operator does it,
-// and the operator's next requests show whether it has happened (docs/adr/0041).
+// The members of a network as pods. The runner cannot touch a pod: it lists who must be down and what must change,
+// the operator does it, and the operator's next requests show whether it has happened (docs/adr/0041).
 
 import { CodedError } from "../../types/errors.ts";
 import type { RunClock } from "../chaos-network.ts";
-import { CRASH_MS, type MemberHost } from "../live/member-host.ts";
+import { CRASH_MS, type HostedChange, type MemberHost } from "../live/member-host.ts";
+import type { Change } from "../plan/changes.ts";
 import type { Absence } from "../plan/experiment.ts";
-import type { HeldDown, RunnerRequest } from "../plan/runner-protocol.ts";
+import type { Member } from "../plan/member.ts";
+import type { Changes, HeldDown, RunnerRequest } from "../plan/runner-protocol.ts";
 
 const NEVER = new AbortController().signal;
 const LOOK_MS = 100;
@@ -27,6 +29,9 @@ export interface PodMembersOptions {
 
 export class PodMembers implements MemberHost {
   readonly crashes: string[] = [];
+  guests: readonly Member[] = [];
+  /** Undefined before the first one. */
+  changes: Changes | undefined;
   readonly #options: PodMembersOptions;
   readonly #down = new Map<string, HeldDown[number]["action"]>();
   /** Told to crash, and not yet seen to. */
@@ -46,19 +51,54 @@ export class PodMembers implements MemberHost {
   }
 
   /** Takes the pods as the operator sees them now. What happened before the first look does not count. */
-  see(pods: RunnerRequest["pods"]): void {
+  see(pods: RunnerRequest["pods"], validators: RunnerRequest["validators"] = []): void {
     const known = this.#pods ?? pods;
     this.#pods = pods;
-    for (const name of this.#options.names.filter((one) => !this.#down.has(one))) {
+    const open = this.changes?.open;
+    if (open === "Join" || open === "Leave") this.#seeGuests(validators);
+    const guests = open === "Leave" ? [] : this.guests.map(({ name }) => name);
+    for (const name of [...this.#options.names, ...guests].filter((one) => !this.#down.has(one))) {
       const [before, now] = [known[name], pods[name]];
-      if (before !== undefined && before.uid !== now?.uid)
-        this.#options.stop.abort(`the pod of ${name} was deleted, and not by this experiment`);
-      else if (now !== undefined && now.ends > (before?.ends ?? 0)) {
+      if (before !== undefined && before.uid !== now?.uid) {
+        if (open !== "Rollout")
+          this.#options.stop.abort(`the pod of ${name} was deleted, and not by this experiment`);
+      } else if (now !== undefined && now.ends > (before?.ends ?? 0)) {
         // The kubelet would start it again at once.
         if (this.#crashing.delete(name)) this.#down.set(name, "PodDelete");
         else this.crashes.push(`${name} ${now.lastEnd}`);
       }
     }
+  }
+
+  /** A guest stays one until its pod is gone, too. */
+  #seeGuests(validators: NonNullable<RunnerRequest["validators"]>): void {
+    const kept = this.guests.filter(
+      ({ name }) => this.#pods?.[name] !== undefined || validators.some((one) => one.name === name),
+    );
+    const known = [...this.#options.names, ...kept.map(({ name }) => name)];
+    const added = validators.filter(({ name }) => !known.includes(name));
+    this.guests = [...kept, ...added.map((one): Member => ({ ...one, power: 1, isGuest: true }))];
+  }
+
+  async beginChange(open: Change): Promise<HostedChange> {
+    // The operator must never count on a member that is about to go.
+    for (const name of this.#down.keys()) await this.#untilPod(name, "removed");
+    const { rollouts = 0, guests = 0 } = this.changes ?? {};
+    const asked = {
+      rollouts: rollouts + Number(open === "Rollout"),
+      guests: guests + Number(open === "Join") - Number(open === "Leave"),
+    };
+    this.changes = { ...asked, open };
+    const before = Object.entries(this.#pods ?? {});
+    return {
+      restarted: () =>
+        before
+          .filter(([name, { uid }]) => (this.#pods?.[name]?.uid ?? uid) !== uid)
+          .map(([name]) => name),
+      end: () => {
+        this.changes = asked;
+      },
+    };
   }
 
   async takeAway(name: string, action: Absence, forMs: number): Promise<void> {

@@ -59,8 +59,15 @@ export class ClusterRunner {
     this.#say = say;
     this.#assignment = Assignment.parse(JSON.parse(readText(this.#path("assignment"))));
     this.#genesis = orThrow(parseGenesis(readText(this.#path("genesis"))));
-    this.#members = this.#assignment.members.map((member) => ({ ...member, power: 1 }));
-    this.#faults = new NodeFaults(this.#members, this.#urlOf, () => this.#path("token"));
+    this.#members = this.#assignment.members.map((member) => ({
+      ...member,
+      power: member.publicKey === "" ? 0 : 1,
+    }));
+    this.#faults = new NodeFaults(
+      () => [...this.#members, ...this.#pods.guests],
+      this.#urlOf,
+      () => this.#path("token"),
+    );
     this.#pods = new PodMembers({
       names: this.#members.map(({ name }) => name),
       freeze: (name, ttlMs) =>
@@ -80,14 +87,15 @@ export class ClusterRunner {
       called.resolve();
       dismissed.resolve();
     });
-    const server = await openOperatorPort(({ order, pods }) => {
+    const server = await openOperatorPort(({ order, pods, validators }) => {
       clearTimeout(silence);
       silence = setTimeout(() => stop.abort("the operator no longer calls"), SILENCE_MS).unref();
       if (order !== "Run") stop.abort("spec.abort was set");
       if (order === "Exit") dismissed.resolve();
-      this.#pods.see(pods);
+      this.#pods.see(pods, validators);
       called.resolve();
-      return { progress: this.#notes.progress, down: this.#pods.down, ...this.#end };
+      const { down, changes } = this.#pods;
+      return { progress: this.#notes.progress, down, changes, ...this.#end };
     });
     this.#say("waiting for the operator");
     await called.promise;

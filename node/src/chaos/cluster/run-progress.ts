@@ -10,7 +10,7 @@ import {
   type RunProgress,
   type RunResult,
 } from "../plan/runner-protocol.ts";
-import type { Injection, StepFacts } from "../verdict/observations.ts";
+import type { StepFacts } from "../verdict/observations.ts";
 import type { ReportFiles } from "../verdict/report-files.ts";
 
 export class ProgressNotes implements StepListener {
@@ -29,17 +29,30 @@ export class ProgressNotes implements StepListener {
     this.progress = { ...this.progress, step: { index, name, repetition }, resolved };
   }
 
-  ended({ name: step, repetition, injections }: StepFacts): void {
+  ended({ name: step, repetition, injections, change }: StepFacts): void {
     const rows = injections.map((one) => {
       const { kind, metric, before, during, after, hasBitten: bit, isCleared: cleared } = one;
       return { step, repetition, kind, metric, before, during, after, bit, cleared };
     });
+    if (change !== undefined) {
+      const { change: kind, made, wanted, isFinished: cleared } = change;
+      const during = `${made} of ${wanted}`;
+      const told = {
+        metric: "steps made under the faults",
+        before: `0 of ${wanted}`,
+        during,
+        after: during,
+      };
+      rows.push({ step, repetition, kind, ...told, bit: made > 0, cleared });
+    }
     const injection = [...this.progress.injection, ...rows].slice(-MAX_ROWS);
     this.progress = { ...this.progress, injection };
   }
 }
 
-function injectedOf(injections: readonly Injection[]): RunResult["injected"] {
+function injectedOf(steps: readonly StepFacts[]): RunResult["injected"] {
+  const injections = steps.flatMap((step) => step.injections);
+  if (steps.some(({ change }) => change?.made === 0)) return "DidNotBite";
   if (injections.length === 0) return "NotMeasured";
   if (injections.some(({ hasBitten }) => !hasBitten)) return "DidNotBite";
   return injections.every(({ isCleared }) => isCleared) ? "AllBit" : "NotCleared";
@@ -60,6 +73,6 @@ export const resultOf = ({ report, files }: ReportFiles): RunResult => ({
     observed: observed.slice(0, MAX_TEXT),
     limit,
   })),
-  injected: injectedOf(report.steps.flatMap(({ injections }) => injections)),
+  injected: injectedOf(report.steps),
   files: Object.fromEntries(Object.entries(files).map(bounded)),
 });

@@ -5,7 +5,12 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { endOf, type NodeProcess } from "../../devnet/node-process.ts";
 import { type StopOptions, stopNodes } from "../../devnet/node-starter.ts";
-import { CRASH_MS, type MemberHost, TTL_MARGIN_MS } from "../live/member-host.ts";
+import {
+  CRASH_MS,
+  type HostedChange,
+  type MemberHost,
+  TTL_MARGIN_MS,
+} from "../live/member-host.ts";
 import type { Absence } from "../plan/experiment.ts";
 
 interface Place {
@@ -27,6 +32,8 @@ function wakeLater(pid: number, afterMs: number): ChildProcess {
 export class DevnetMembers implements MemberHost {
   /** How nodes ended by themselves. */
   readonly crashes: string[] = [];
+  /** Nobody joins a devnet. */
+  readonly guests = [];
   readonly #start: (name: string) => NodeProcess;
   readonly #places = new Map<string, Place>();
   #isStopping = false;
@@ -65,6 +72,20 @@ export class DevnetMembers implements MemberHost {
     if (this.#place(name).isHeldDown) this.start(name);
     else this.#resume(name);
     return Promise.resolve();
+  }
+
+  /** A rollout: run-on-devnet.ts has refused the other changes. */
+  beginChange(): Promise<HostedChange> {
+    const due = [...this.#places].filter(([, place]) => !place.isHeldDown).map(([name]) => name);
+    const restarted: string[] = [];
+    const goOn = async (): Promise<void> => {
+      const name = due.shift();
+      if (name === undefined) return;
+      await this.takeAway(name, "PodDelete", 0);
+      this.start(name);
+      restarted.push(name);
+    };
+    return Promise.resolve({ restarted: () => restarted, goOn, end: () => undefined });
   }
 
   /** Stops a process; it goes on by itself after the time at the latest. */

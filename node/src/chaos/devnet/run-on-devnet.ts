@@ -21,11 +21,13 @@ import { nodeStarter, type StarterOptions } from "../../devnet/node-starter.ts";
 import type { StopSignals } from "../../devnet/stop-on-signals.ts";
 import { type Genesis, parseGenesis } from "../../genesis.ts";
 import { CodedError, orThrow, reasonOf } from "../../types/errors.ts";
+import type { ChaosNetwork } from "../chaos-network.ts";
 import { runExperiment } from "../experiment-run.ts";
 import { ChainReader } from "../live/chain-reader.ts";
 import { LiveNetwork } from "../live/live-network.ts";
 import type { UrlOf } from "../live/member-host.ts";
 import { NodeFaults } from "../live/node-faults.ts";
+import { timesOf } from "../plan/changes.ts";
 import { checkPlan } from "../plan/check-plan.ts";
 import type { ExperimentSpec } from "../plan/experiment.ts";
 import type { Member } from "../plan/member.ts";
@@ -49,6 +51,8 @@ export interface DevnetRunOptions extends StarterOptions {
   readonly signals: Pick<StopSignals, "stop" | "now">;
   /** Called once nothing speaks against the run any more, before anything is started. */
   readonly onAccepted: () => void;
+  /** Stands between the run and its network, to try whether a verdict can fail. */
+  readonly mutate?: (network: ChaosNetwork) => ChaosNetwork;
 }
 
 /** One by one: the recursive mkdirSync of Node never returns where a file system answers ENOENT, as /proc does. */
@@ -120,9 +124,10 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
     for (const { name } of plan.nodes) processes.start(name);
     await awaitFirstBlock(plan.nodes, FIRST_BLOCK_MS, signals.stop);
     const [members, urlOf] = [inRegions(spec, membersOf(genesis)), urlsOf(plan)];
-    const faults = new NodeFaults(members, urlOf, devnetPaths(directory).adminToken);
+    const faults = new NodeFaults(() => members, urlOf, devnetPaths(directory).adminToken);
     const reader = new ChainReader(genesis, members);
-    const network = new LiveNetwork({ members, reader, urlOf, host: processes, keys, faults });
+    const live = new LiveNetwork({ members, reader, urlOf, host: processes, keys, faults });
+    const network = options.mutate?.(live) ?? live;
     return await runExperiment({ spec, network, clock: SYSTEM_CLOCK, stop: signals.stop, say });
   } finally {
     const out = (text: string): void => say(text.trimEnd().replace(/^==> /, ""));
@@ -132,11 +137,15 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
 
 /**
  * Makes the network, runs the experiment, and ends every process.
- * @throws CodedError CHAOS_TARGET, CHAOS_QUORUM, DEVNET_NO_BLOCK, PORT_IN_USE,
+ * @throws CodedError CHAOS_EXPERIMENT, CHAOS_TARGET, CHAOS_QUORUM, DEVNET_NO_BLOCK, PORT_IN_USE,
  * CLI_FILE and CLI_FILE_EXISTS of the directory.
  */
 export async function runOnDevnet(options: DevnetRunOptions): Promise<Observations> {
   const { spec, validators, directory, say } = options;
+  if (timesOf(spec.steps, "Join") > 0) {
+    const reason = "only the operator lets validators join. Run it with kubectl timecoin chaos run";
+    throw new CodedError("CHAOS_EXPERIMENT", reason);
+  }
   const { nodes, claim } = await choosePorts(validators, undefined);
   try {
     // Names decide who is hit; the keys come later.

@@ -4,6 +4,11 @@ import { json } from "node:stream/consumers";
 import { afterEach, expect, it } from "vitest";
 import { twinMembers } from "../../../test/chaos-twin.ts";
 import { sampleGenesis } from "../../../test/ledger-fixtures.ts";
+import { fromHex, toHex } from "../../codec/hex.ts";
+import { voteSignBytes } from "../../codec/sign-bytes.ts";
+import { openSigningKey } from "../../crypto/keys.ts";
+import { genesisHashOf } from "../../genesis.ts";
+import { PRECOMMIT } from "../../types/chain.ts";
 import { ChainReader } from "./chain-reader.ts";
 
 interface Question {
@@ -53,12 +58,16 @@ afterEach(() => {
 });
 
 /** The RPC of a member at this height. */
-async function rpcAt(head: number, reward = parameters.slotReward): Promise<string> {
+async function rpcAt(
+  head: number,
+  reward = parameters.slotReward,
+  answer = answerTo,
+): Promise<string> {
   const server = createServer((request, response) => {
     json(request).then(
       (questions) => {
         const answers = (questions as readonly Question[]).map((question) => {
-          const result = answerTo(question, head, reward);
+          const result = answer(question, head, reward);
           return { id: question.id, ...(result === undefined ? { error: {} } : { result }) };
         });
         response.end(JSON.stringify(answers));
@@ -97,5 +106,53 @@ it.each([1, 6, 7, 8])(
     await reader.startFrom(await rpcAt(from));
     const { members, startCoins } = await reader.read(places, from);
     expect(members.map(({ state }) => state.coins - startCoins)).toEqual([0n, 0n, 1n]);
+  },
+);
+
+const KEYS = [1, 2, 3, 4, 5].map((seed) => openSigningKey(new Uint8Array(32).fill(seed)));
+const VALIDATORS = twinMembers(5).map((member, place) => ({
+  ...member,
+  publicKey: toHex(KEYS[place]?.publicKey ?? new Uint8Array()),
+}));
+
+/** The fifth validator votes at heights 2 and 3. The member always claims a set of four. */
+const signedBy =
+  (places: readonly number[]): typeof answerTo =>
+  (question, head, reward) => {
+    const answer = answerTo(question, head, reward);
+    if (question.method === "getvalidators") {
+      const members = VALIDATORS.map(({ publicKey }, place) => ({
+        publicKey,
+        bond: { satoshi: "0" },
+        ...(place === 4 ? { from: 2, until: 4 } : { from: 1 }),
+      }));
+      return { height: head, members };
+    }
+    if (question.method !== "getcommit") return answer;
+    const commit = answer as { height: number; round: number; blockhash: string };
+    const vote = { ...commit, type: PRECOMMIT, blockHash: fromHex(commit.blockhash, 32) } as const;
+    const signers = KEYS.filter((_, place) => places.includes(place)).map((key) => ({
+      publicKey: toHex(key.publicKey),
+      signature: toHex(key.sign(voteSignBytes(genesisHashOf(genesis), vote))),
+    }));
+    return { ...commit, signers };
+  };
+
+it.each([
+  [[0, 1, 2], 5, [true, false, false, true]],
+  [[0, 1, 4], 5, [false, false, false, false]],
+  [[0, 1, 2, 4], 5, [true, true, true, true]],
+  // The experiment has not let the fifth one join.
+  [[0, 1, 2, 4], 4, [true, false, false, true]],
+])(
+  "judges the signers %j by the set of each height, of %i known",
+  async (places, known, certified) => {
+    const url = await rpcAt(4, 0n, signedBy(places));
+    const reader = new ChainReader(genesis, VALIDATORS.slice(0, known));
+    const { members } = await reader.read(
+      twinMembers(1).map((member) => ({ member, url })),
+      0,
+    );
+    expect(members[0]?.blocks.map(({ isCertified }) => isCertified)).toEqual(certified);
   },
 );

@@ -46,12 +46,21 @@ const Satoshi = z.object({ satoshi: z.string().transform((text) => BigInt(text))
 const Info = z.object({ blocks: z.int(), stateroot: z.string(), supply: Satoshi, feePot: Satoshi });
 const Validators = z.object({
   height: z.int(),
-  members: z.array(z.object({ publicKey: z.string(), bond: Satoshi })),
+  members: z.array(
+    z.object({
+      publicKey: z.string(),
+      bond: Satoshi,
+      from: z.int().optional(),
+      until: z.int().optional(),
+    }),
+  ),
 });
 
 interface State extends StateFact {
   /** By validator key. */
   readonly bonds: ReadonlyMap<string, bigint>;
+  /** The chain's list: each votes from one height on, and no more at another. */
+  readonly terms: z.output<typeof Validators>["members"];
 }
 
 /** Where a member is asked. */
@@ -76,17 +85,22 @@ export class ChainReader {
   #start: Pick<State, "height" | "coins" | "bonds">;
   readonly #genesis: Genesis;
   readonly #genesisHash: Uint8Array;
-  readonly #validators: ReadonlySet<string>;
+  readonly #validators = new Set<string>();
   /** Members hold mostly the same signatures. */
   readonly #verified = new Map<string, boolean>();
 
-  /** @param validators who vote during the run. */
+  /** @param validators who vote when the run begins. */
   constructor(genesis: Genesis, validators: readonly Member[]) {
     const coins = genesis.allocations.reduce((sum, { amount }) => sum + amount, 0n);
     this.#start = { height: 0, coins, bonds: new Map() };
     this.#genesis = genesis;
     this.#genesisHash = genesisHashOf(genesis);
-    this.#validators = new Set(validators.map(({ publicKey }) => publicKey));
+    this.admit(validators);
+  }
+
+  /** Only the signatures of admitted validators count, whoever else a member's list names. */
+  admit(validators: readonly Member[]): void {
+    for (const { publicKey } of validators) this.#validators.add(publicKey);
   }
 
   /** For a chain with a past: rewards have added to the genesis's coins, and convictions have burned some. */
@@ -149,7 +163,7 @@ export class ChainReader {
     const hashes = await askAll(url, heights("getblockhash", from, state.height), z.string());
     const blocks = commits.map((commit, place): BlockFact => {
       const hash = hashes[place] ?? "";
-      const isCertified = commit.blockhash === hash && this.#isQuorum(commit);
+      const isCertified = commit.blockhash === hash && this.#isQuorum(commit, state);
       const signers = commit.signers.map(({ publicKey }) => publicKey);
       return { height: commit.height, hash, isCertified, round: commit.round, signers };
     });
@@ -171,12 +185,18 @@ export class ChainReader {
       const bonds = new Map(
         validators.members.map(({ publicKey, bond }) => [publicKey, bond.satoshi]),
       );
-      return { height: info.blocks, stateRoot: info.stateroot, coins, bonds };
+      return {
+        height: info.blocks,
+        stateRoot: info.stateroot,
+        coins,
+        bonds,
+        terms: validators.members,
+      };
     }
   }
 
-  /** Every member has one vote. */
-  #isQuorum({ height, round, blockhash, validators, signers }: Commit): boolean {
+  /** Of the set of that height. Every validator has one vote. */
+  #isQuorum({ height, round, blockhash, validators, signers }: Commit, { terms }: State): boolean {
     const message = voteSignBytes(this.#genesisHash, {
       type: PRECOMMIT,
       height,
@@ -191,8 +211,12 @@ export class ChainReader {
       this.#verified.set(id, isValid);
       return isValid;
     });
+    const set = terms
+      .filter(({ from = Infinity, until = Infinity }) => from <= height && height < until)
+      .map(({ publicKey }) => publicKey);
     const keys = valid.map(({ publicKey }) => publicKey);
-    const voters = new Set(keys.filter((key) => this.#validators.has(key)));
-    return valid.length === signers.length && voters.size >= quorumPower(validators);
+    const voters = new Set(keys.filter((key) => this.#validators.has(key) && set.includes(key)));
+    const needed = quorumPower(Math.max(validators, set.length));
+    return valid.length === signers.length && voters.size >= needed;
   }
 }

@@ -5,25 +5,36 @@ import * as z from "zod";
 import type { KeyPair } from "../../crypto/pure-keys.ts";
 import { type NodeStatus, NodeStatusSchema } from "../../ops/status-schema.ts";
 import { allOf } from "../all-of.ts";
-import type { ChaosNetwork, LoadPlan, MemberStatus, RunningLoad } from "../chaos-network.ts";
+import type {
+  ChaosNetwork,
+  LoadPlan,
+  MemberStatus,
+  RunningChange,
+  RunningLoad,
+} from "../chaos-network.ts";
 import { RpcLoadNetwork } from "../load/rpc-load-network.ts";
 import { startLoad } from "../load/start-load.ts";
-import { absenceOf } from "../plan/experiment.ts";
-import type { Member } from "../plan/member.ts";
+import type { Change } from "../plan/changes.ts";
+import { absenceOf, harmsData } from "../plan/experiment.ts";
+import { type Member, powerOf } from "../plan/member.ts";
 import { nodeFaultsOf } from "../plan/node-fault.ts";
-import { cutOff, type Hit } from "../plan/prediction.ts";
+import { cutOff, downBy, type Hit } from "../plan/prediction.ts";
 import { askAll } from "../rpc-batch.ts";
 import { SYSTEM_CLOCK } from "../system-clock.ts";
 import type { ChainFacts } from "../verdict/observations.ts";
 import type { Reading, RoundTrip } from "../verdict/proof.ts";
 import { quantile } from "../verdict/timeline.ts";
+import type { RoundEntry } from "../verdict/view-changes.ts";
 import type { ChainReader, MemberUrl } from "./chain-reader.ts";
-import { type MemberHost, TTL_MARGIN_MS, type UrlOf } from "./member-host.ts";
+import { type HostedChange, type MemberHost, TTL_MARGIN_MS, type UrlOf } from "./member-host.ts";
 import { FAULT_PREFIX, isOfExperiment, type NodeFaults } from "./node-faults.ts";
 
 const STATUS_TIMEOUT_MS = 1_000;
 /** A frozen member, or the address of a pod that is gone, answers nothing. The payment then goes to the next one. */
 const LOAD_TIMEOUT_MS = 2_000;
+
+/** The order to wipe or damage a disk must still hold when a slow cluster has made the new pod. */
+const START_MS = 120_000;
 
 const Consensus = z.object({ leader: z.string() });
 
@@ -37,8 +48,17 @@ export interface LiveOptions {
   readonly faults: NodeFaults;
 }
 
+async function ofThoseThatAnswer<T>(
+  members: readonly Member[],
+  ask: (name: string) => Promise<T>,
+): Promise<readonly T[]> {
+  const answers = await Promise.allSettled(members.map(({ name }) => ask(name)));
+  return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+}
+
 export class LiveNetwork implements ChaosNetwork {
-  readonly members: readonly Member[];
+  /** Without the guests. */
+  readonly #first: readonly Member[];
   readonly #host: MemberHost;
   readonly #urlOf: UrlOf;
   readonly #reader: ChainReader;
@@ -50,10 +70,14 @@ export class LiveNetwork implements ChaosNetwork {
   constructor({ members, reader, urlOf, host, keys, faults }: LiveOptions) {
     this.#keys = keys;
     this.#faults = faults;
-    this.members = members;
+    this.#first = members;
     this.#host = host;
     this.#urlOf = urlOf;
     this.#reader = reader;
+  }
+
+  get members(): readonly Member[] {
+    return [...this.#first, ...this.#host.guests];
   }
 
   async status(member: Member): Promise<MemberStatus | undefined> {
@@ -74,25 +98,87 @@ export class LiveNetwork implements ChaosNetwork {
 
   async inject(hit: Hit, forMs: number): Promise<void> {
     this.#ids.set(hit, `${FAULT_PREFIX}${this.#ids.size + 1}`);
-    const ttlMs = forMs + TTL_MARGIN_MS;
     const action = absenceOf(hit.fault);
-    const away =
-      action === undefined
-        ? []
-        : hit.members.map(({ name }) => this.#host.takeAway(name, action, forMs));
+    const tell = (member: Member): Promise<void> => this.#tell(hit, member, forMs);
     const begin = async (member: Member): Promise<void> => {
-      for (const { id, fault } of this.#told(hit, member))
-        await this.#faults.begin(member.name, id, { ttlMs, ...fault });
+      if (action === undefined) return await tell(member);
+      // The host must expect a crash before the node is told what makes it crash.
+      if (action === "Crash")
+        return await allOf([this.#host.takeAway(member.name, action, forMs), tell(member)]);
+      await tell(member);
+      try {
+        await this.#host.takeAway(member.name, action, forMs);
+      } catch (error) {
+        // It still runs, so an order for its disk would wait for its next crash.
+        await this.#end(hit, member);
+        throw error;
+      }
     };
-    await allOf([...away, ...hit.members.map(begin)]);
+    await allOf(hit.members.map(begin));
+  }
+
+  async #tell(hit: Hit, member: Member, forMs: number): Promise<void> {
+    const ttlMs = forMs + (harmsData(hit.fault) ? START_MS : TTL_MARGIN_MS);
+    for (const { id, fault } of this.#told(hit, member))
+      await this.#faults.begin(member.name, id, { ttlMs, ...fault });
+  }
+
+  async beginChange(change: Change, hits: readonly Hit[], forMs: number): Promise<RunningChange> {
+    const down = downBy(hits);
+    const running = this.members.filter((member) => !down.includes(member));
+    const hosted = await this.#host.beginChange(change);
+    const advance =
+      change === "Rollout"
+        ? this.#rollout(hosted, running, { hits, forMs })
+        : this.#changeOfSet(change === "Join" ? 1 : -1, running);
+    return { advance, end: () => hosted.end() };
+  }
+
+  /** A restart ends the faults inside a member. It counts once the member has them again. */
+  #rollout(
+    hosted: HostedChange,
+    running: readonly Member[],
+    { hits, forMs }: { readonly hits: readonly Hit[]; readonly forMs: number },
+  ): RunningChange["advance"] {
+    const done = new Set<Member>();
+    const waiting = () =>
+      running.filter((member) => hosted.restarted().includes(member.name) && !done.has(member));
+    const tellAgain = async (member: Member): Promise<void> => {
+      if ((await this.#nodeStatus(member)) === undefined) return;
+      for (const hit of hits.filter(({ members }) => members.includes(member)))
+        await this.#tell(hit, member, forMs);
+      done.add(member);
+    };
+    return async (isSettled) => {
+      if (isSettled && waiting().length === 0) await hosted.goOn?.();
+      // One that does not listen yet is told at the next call.
+      await Promise.allSettled(waiting().map(tellAgain));
+      return { made: done.size, wanted: running.length };
+    };
+  }
+
+  /** Two steps: the host has one member more or less, and so has the chain, as a member says that stays. */
+  #changeOfSet(by: number, running: readonly Member[]): RunningChange["advance"] {
+    const wanted = powerOf(this.members) + by;
+    const witness = running.find(({ power }) => power > 0);
+    let isOnChain = false;
+    return async () => {
+      this.#reader.admit(this.#host.guests);
+      isOnChain ||= (witness && (await this.#nodeStatus(witness)))?.validators.total === wanted;
+      return { made: Number(isOnChain) + Number(powerOf(this.members) === wanted), wanted: 2 };
+    };
   }
 
   async clear(hit: Hit): Promise<void> {
     const end = async (member: Member): Promise<void> => {
       if (absenceOf(hit.fault) !== undefined) return await this.#host.bringBack(member.name);
-      for (const { id } of this.#told(hit, member)) await this.#faults.end(member.name, id);
+      await this.#end(hit, member);
     };
     await allOf(hit.members.map(end));
+  }
+
+  async #end(hit: Hit, member: Member): Promise<void> {
+    for (const { id } of this.#told(hit, member)) await this.#faults.end(member.name, id);
   }
 
   /** The faults that a target has of this hit, with their names there; none before it was injected. */
@@ -117,10 +203,11 @@ export class LiveNetwork implements ChaosNetwork {
       isInside && id !== undefined
         ? await Promise.all(members.map(({ name }) => this.#faults.hits(name, `${id}-0`)))
         : [];
+    const running = members.filter((_, place) => statuses[place] !== undefined);
     const among = (keys: readonly string[]): number =>
       members.filter(({ publicKey }) => keys.includes(publicKey)).length;
     return {
-      answering: statuses.filter((status) => status !== undefined).length,
+      answering: running.length,
       signing: among(seen?.signedRecently ?? []),
       convicted: among(ejected),
       acting: hits.filter((count) => count > 0).length,
@@ -128,6 +215,9 @@ export class LiveNetwork implements ChaosNetwork {
       trips,
       links: rttsMs.length,
       rttMs: quantile(rttsMs, 0.5),
+      disks: harmsData(fault)
+        ? await ofThoseThatAnswer(running, (name) => this.#faults.disk(name))
+        : [],
     };
   }
 
@@ -142,6 +232,14 @@ export class LiveNetwork implements ChaosNetwork {
       });
     };
     return (await Promise.all(hit.members.map(ofTarget))).flat();
+  }
+
+  async rounds(members: readonly Member[]): Promise<readonly RoundEntry[]> {
+    const ofMember = async (name: string) => {
+      const node = members.findIndex((member) => member.name === name);
+      return (await this.#faults.rounds(name)).map((entry) => ({ ...entry, node }));
+    };
+    return (await ofThoseThatAnswer(members, ofMember)).flat();
   }
 
   async startLoad(plan: LoadPlan): Promise<RunningLoad> {

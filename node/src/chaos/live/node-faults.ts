@@ -2,7 +2,7 @@
 
 import * as z from "zod";
 import { type AdminCall, callAdmin } from "../../cli/admin-client.ts";
-import type { Fault as NodeFault } from "../../faults/fault-spec.ts";
+import { DiskState, EnteredRounds, type Fault as NodeFault } from "../../faults/fault-spec.ts";
 import { CodedError, reasonOf } from "../../types/errors.ts";
 import type { Member } from "../plan/member.ts";
 import type { UrlOf } from "./member-host.ts";
@@ -30,11 +30,15 @@ export const isOfExperiment = ({ id }: { readonly id: string }): boolean =>
   id.startsWith(FAULT_PREFIX);
 
 export class NodeFaults {
-  readonly #members: readonly Member[];
+  readonly #members: () => readonly Member[];
   readonly #urlOf: UrlOf;
   readonly #tokenFileOf: (name: string) => string;
 
-  constructor(members: readonly Member[], urlOf: UrlOf, tokenFileOf: (name: string) => string) {
+  constructor(
+    members: () => readonly Member[],
+    urlOf: UrlOf,
+    tokenFileOf: (name: string) => string,
+  ) {
     this.#members = members;
     this.#urlOf = urlOf;
     this.#tokenFileOf = tokenFileOf;
@@ -65,14 +69,23 @@ export class NodeFaults {
     return links.flatMap(({ id, rttMs }) => (rttMs === null ? [] : [{ peerId: id, rttMs }]));
   }
 
+  async disk(name: string): Promise<DiskState> {
+    return DiskState.parse(await this.#call(name, { method: "GET", path: "/disk" }));
+  }
+
+  async rounds(name: string): Promise<EnteredRounds["rounds"]> {
+    return EnteredRounds.parse(await this.#call(name, { method: "GET", path: "/rounds" })).rounds;
+  }
+
   async #list(name: string) {
     return Listed.parse(await this.#call(name, { method: "GET", path: "/faults" })).faults;
   }
 
   async #call(name: string, call: AdminCall): Promise<unknown> {
     const url = this.#urlOf(name, "admin");
-    if (url === undefined) throw new CodedError("CHAOS_FAULT", `${name} does not run`);
-    const nodeId = this.#members.find((member) => member.name === name)?.nodeId;
+    const nodeId = this.#members().find((member) => member.name === name)?.nodeId;
+    if (url === undefined || nodeId === undefined)
+      throw new CodedError("CHAOS_FAULT", `${name} does not run`);
     try {
       return await callAdmin({ url, nodeId, tokenFile: this.#tokenFileOf(name) }, call);
     } catch (cause) {

@@ -123,3 +123,14 @@ it("hands out again what a member took and lost", async () => {
   expect(payments.every(({ isAccepted }) => isAccepted)).toBe(true);
   expect(ledger.clock.nowMs()).toBeLessThan(30_000);
 });
+
+it("offers bursts besides its rate", async () => {
+  const { payments } = await run(new Ledger(), 400, { burst: { every: 4_010, payments: 100 } });
+  const atOnce = [...Map.groupBy(payments, ({ dueAtMs }) => dueAtMs)].filter(
+    ([, due]) => due.length > 1,
+  );
+  expect(atOnce.map(([atMs, due]) => [atMs, due.length])).toEqual([
+    [4_010, 100],
+    [8_020, 101],
+  ]);
+});

@@ -105,10 +105,15 @@ export class OpenLoop {
     const { clock, nowMs, load } = this.#options;
     const { signal } = this.#offering;
     const startMs = nowMs();
+    const { ratePerSecond, burst = { every: Number.POSITIVE_INFINITY, payments: 0 } } = load;
+    let [even, bursts] = [0, 1];
     while (!signal.aborted) {
-      const due = Math.floor(((nowMs() - startMs) * load.ratePerSecond) / 1_000);
-      for (; this.#due < due; this.#due++)
-        this.#makeDue(this.#due, startMs + (this.#due * 1_000) / load.ratePerSecond);
+      const passedMs = nowMs() - startMs;
+      for (; even < Math.floor((passedMs * ratePerSecond) / 1_000); even++)
+        this.#makeDue(this.#due++, startMs + (even * 1_000) / ratePerSecond);
+      for (; bursts * burst.every <= passedMs; bursts++)
+        for (let made = 0; made < burst.payments; made++)
+          this.#makeDue(this.#due++, startMs + bursts * burst.every);
       this.#handOut();
       await clock.sleep(TURN_MS, signal);
     }

@@ -29,7 +29,9 @@ export async function startLoad(options: LoadOptions): Promise<OpenLoop> {
   const { load, seed, url, keys } = options;
   const chain = await chainRules(url);
   const accounts = new Accounts(load.accounts, seed, chain);
-  const wanted = Math.max(load.accounts, load.ratePerSecond * COINS_FOR_SECONDS);
+  const { every = 1, payments = 0 } = load.burst ?? {};
+  const inBursts = payments * Math.ceil((COINS_FOR_SECONDS * 1_000) / every);
+  const wanted = Math.max(load.accounts, load.ratePerSecond * COINS_FOR_SECONDS + inBursts);
   const shape = { coins: Math.min(MOST_COINS, wanted), accounts: load.accounts };
   const coins = await makeCoins({ url, keys, chain }, accounts, shape);
   return new OpenLoop({ ...options, accounts, coins, fromHeight: chain.height });

@@ -3,10 +3,17 @@
 
 import { faultyPower } from "../../crypto/certificate.ts";
 import { fail, ok, type Result } from "../../types/errors.ts";
-import { absenceOf, type ExperimentSpec, ejectsTargets, type Step } from "./experiment.ts";
+import { membersAfter, whyNoRoom } from "./changes.ts";
+import {
+  absenceOf,
+  type ExperimentSpec,
+  ejectsTargets,
+  harmsData,
+  type Step,
+} from "./experiment.ts";
 import { type Member, powerOf } from "./member.ts";
 import { nodeFaultsOf } from "./node-fault.ts";
-import { type Hit, predict } from "./prediction.ts";
+import { type Hit, predict, takesAway, targetsOf } from "./prediction.ts";
 import { chooseTargets } from "./targets.ts";
 
 /** Where a fault stands: `cut/2/0` is the first fault of step cut in its second repetition. */
@@ -29,14 +36,22 @@ export function hitsOf(
   const hits: Hit[] = [];
   const busy = new Set<Member>();
   const places = [...step.faults.entries()];
-  const isOfProcess = ([, fault]: (typeof places)[number]): boolean =>
-    absenceOf(fault) !== undefined;
-  const ordered = [...places.filter(isOfProcess), ...places.filter((place) => !isOfProcess(place))];
+  // Whoever must be told a fault is chosen later, among those who still run.
+  const rank = ([, fault]: (typeof places)[number]): number =>
+    absenceOf(fault) === undefined ? 2 : Number(harmsData(fault));
+  const ordered = places.toSorted((a, b) => rank(a) - rank(b));
   for (const [index, fault] of ordered) {
     const place = placeOf(step, repetition, index);
-    const choice = { members, seed: spec.seed, place, leader };
+    const choice = {
+      members,
+      seed: spec.seed,
+      place,
+      leader,
+      sparesGuests: step.change === "Leave",
+    };
     const isInside = absenceOf(fault) === undefined;
-    const chosen = chooseTargets(fault.target, isInside ? { ...choice, busy } : choice);
+    const mustAnswer = isInside || harmsData(fault);
+    const chosen = chooseTargets(fault.target, mustAnswer ? { ...choice, busy } : choice);
     if (!chosen.ok) return { ...chosen, reason: `step ${step.name}: ${chosen.reason}` };
     const hit = { fault, members: chosen.value };
     if (isInside && hit.members.every((one) => nodeFaultsOf(hit, one, members).length === 0)) {
@@ -54,42 +69,74 @@ export function hitsOf(
 
 /** Beyond a third of the votes no protocol keeps its promises: there would be nothing to judge by. */
 function tooManyLiars(step: Step, hits: readonly Hit[], members: readonly Member[]) {
-  const liars = new Set(
-    hits.filter(({ fault }) => ejectsTargets(fault)).flatMap((hit) => hit.members),
-  );
-  const [power, total] = [powerOf([...liars]), powerOf(members)];
+  const liars = targetsOf(hits.filter(({ fault }) => ejectsTargets(fault)));
+  const [power, total] = [powerOf(liars), powerOf(members)];
   if (power <= faultyPower(total)) return undefined;
   const reason = `step ${step.name}: ${power} of ${total} votes would sign twice, at most ${faultyPower(total)} may`;
+  return fail("CHAOS_QUORUM", reason);
+}
+
+/**
+ * A validator that has lost its memory waits for blocks of the others, and may not be able to tell a liar. So the
+ * others must be an honest quorum that keeps the chain, whatever the experiment allows.
+ */
+function tooManyHarmed(step: Step, hits: readonly Hit[], members: readonly Member[]) {
+  if (!step.faults.some(harmsData)) return undefined;
+  const weak = hits.filter(({ fault }) => harmsData(fault) || fault.byzantine !== undefined);
+  const [power, total] = [powerOf(targetsOf(weak)), powerOf(members)];
+  if (power <= faultyPower(total)) return undefined;
+  const reason = `step ${step.name}: ${power} of ${total} votes would lose data or lie. At most ${faultyPower(total)} may, also with allowQuorumLoss`;
   return fail("CHAOS_QUORUM", reason);
 }
 
 /** Members that may lead when a step begins, as far as it matters: beside other faults it does who it is. */
 function leadersOf({ faults }: Step, members: readonly Member[]): readonly Member[] {
   const matters = faults.length > 1 && faults.some(({ target }) => target.leader !== undefined);
-  return matters ? members : members.slice(0, 1);
+  return matters ? members.filter(({ power }) => power > 0) : members.slice(0, 1);
 }
 
-function checkRepetition(step: Step, repetition: number, draw: Draw): Result<undefined> {
+/** A rollout waits for each member to sign again, and a restart would end a pause or carry out an order for a disk. */
+function mayStandBesideChange(hit: Hit): boolean {
+  const { process, partition } = hit.fault;
+  if (process !== undefined) return process.action !== "Pause";
+  return partition === undefined && !takesAway(hit);
+}
+
+function noRoomForChange({ name, change }: Step, hits: readonly Hit[], members: readonly Member[]) {
+  if (change === undefined) return undefined;
+  if (!hits.every(mayStandBesideChange)) {
+    const reason = `step ${name}: beside a change only Kill and PodDelete may take members away`;
+    return fail("CHAOS_EXPERIMENT", reason);
+  }
+  const why = whyNoRoom(change, members, targetsOf(hits.filter(takesAway)));
+  return why === undefined ? undefined : fail("CHAOS_QUORUM", `step ${name}: ${why}`);
+}
+
+/** As hitsOf, but it fails where the step must not run on these members. */
+export function checkedHits(step: Step, repetition: number, draw: Draw): Result<readonly Hit[]> {
   const { spec, members } = draw;
   const hits = hitsOf(step, repetition, draw);
   if (!hits.ok) return hits;
-  const refused = tooManyLiars(step, hits.value, members);
-  if (refused !== undefined) return refused;
-  if (spec.allowQuorumLoss || predict(hits.value, members) === "SafeAndLive") return ok(undefined);
-  const power = powerOf([...new Set(hits.value.flatMap((hit) => hit.members))]);
+  for (const rule of [tooManyLiars, tooManyHarmed, noRoomForChange]) {
+    const refused = rule(step, hits.value, members);
+    if (refused !== undefined) return refused;
+  }
+  if (spec.allowQuorumLoss || predict(hits.value, members) === "SafeAndLive") return hits;
+  const power = powerOf(targetsOf(hits.value));
   const reason = `step ${step.name} hits ${power} of ${powerOf(members)} votes at once`;
   return fail("CHAOS_QUORUM", reason);
 }
 
-/** Fails with CHAOS_TARGET or CHAOS_QUORUM, whoever of the members leads. */
-export function checkPlan(spec: ExperimentSpec, members: readonly Member[]): Result<undefined> {
+/** Fails with CHAOS_EXPERIMENT, CHAOS_TARGET or CHAOS_QUORUM, whoever of the members leads. */
+export function checkPlan(spec: ExperimentSpec, first: readonly Member[]): Result<undefined> {
+  let members = first;
   for (const step of spec.steps) {
-    const leaders = leadersOf(step, members);
     for (let repetition = 1; repetition <= step.repeat; repetition++) {
-      for (const { publicKey: leader } of leaders) {
-        const checked = checkRepetition(step, repetition, { spec, members, leader });
+      for (const { publicKey: leader } of leadersOf(step, first)) {
+        const checked = checkedHits(step, repetition, { spec, members, leader });
         if (!checked.ok) return checked;
       }
+      members = membersAfter(step.change, members);
     }
   }
   return ok(undefined);

@@ -4,10 +4,12 @@
 
 import * as z from "zod";
 import { MAX_VALIDATORS } from "../../types/limits.ts";
+import { Change, MAX_JOINS, timesOf } from "./changes.ts";
 import { duration } from "./duration.ts";
 import { exactlyOne } from "./exactly-one.ts";
 import { FaultShapes, type ProcessAction } from "./fault-shapes.ts";
 import { MAX_REGIONS, mapFault, RegionName, Regions } from "./regions.ts";
+import { Schedule } from "./schedule.ts";
 
 const MAX_STEPS = 32;
 const MAX_FAULTS = 16;
@@ -23,7 +25,10 @@ const SELECTORS = ["members", "count", "powerPercent", "size", "leader", "all"] 
 const Target = exactlyOne(
   SELECTORS,
   z.strictObject({
-    role: z.literal("Validator").default("Validator").describe("Among whom it chooses"),
+    role: z
+      .enum(["Validator", "FullNode"])
+      .default("Validator")
+      .describe("Among whom it chooses. Full nodes are chosen by members, count or all"),
     regions: z
       .array(RegionName)
       .max(MAX_REGIONS)
@@ -47,7 +52,7 @@ const Target = exactlyOne(
       .optional()
       .describe("By the seed: as much power as may fail (f), or the least that stops the chain"),
     leader: z.literal("Current").optional().describe("Who leads when the fault begins"),
-    all: z.literal(true).optional().describe("Every validator"),
+    all: z.literal(true).optional().describe("Every member of that role"),
   }),
 ).describe("Whom the fault hits");
 export type Target = z.output<typeof Target>;
@@ -65,12 +70,22 @@ export const ejectsTargets = (fault: Fault): boolean =>
   fault.byzantine?.behaviour === "Nil" ||
   fault.byzantine?.behaviour === "InvalidProposal";
 
+/** Its targets are killed, and find their data wiped or damaged when they start again. */
+export const harmsData = ({ disk }: Fault): boolean =>
+  disk?.action === "Wipe" || disk?.action === "Damage";
+
+/** Only such an experiment watches and judges the full nodes. */
+export const hitsFullNodes = ({ steps }: { readonly steps: readonly Step[] }): boolean =>
+  steps.some(({ faults }) => faults.some(({ target }) => target.role === "FullNode"));
+
 /** Crash: the node ends by itself, as a fault inside it makes it. */
 export type Absence = ProcessAction | "Crash";
 
 /** Why its targets answer nobody during the step; undefined where they go on running. */
-export const absenceOf = ({ process, disk }: Fault): Absence | undefined =>
-  disk?.action === "Full" ? "Crash" : process?.action;
+export function absenceOf(fault: Fault): Absence | undefined {
+  if (harmsData(fault)) return "Kill";
+  return fault.disk?.action === "Full" ? "Crash" : fault.process?.action;
+}
 
 const Fault = exactlyOne(FAULT_KINDS, z.strictObject({ target: Target, ...FaultShapes }));
 export type Fault = z.output<typeof Fault>;
@@ -95,11 +110,14 @@ const Step = z.strictObject({
     .max(MAX_REPEAT)
     .default(1)
     .describe("How often it is run; the targets are chosen anew each time"),
+  change: Change.optional().describe(
+    "Made while the faults last. The step ends when it is done, which must be within `for`. Rollout: all members restart in turn. Join: one more validator. Leave: the one that joined last goes",
+  ),
   faults: z.array(Fault).min(1).max(MAX_FAULTS).describe("All at the same time"),
 });
 export type Step = z.output<typeof Step>;
 
-const permille = (what: string) => z.int().min(0).max(500).default(0).describe(what);
+const permille = (what: string, most: number) => z.int().min(0).max(most).default(0).describe(what);
 
 export const Load = z.strictObject({
   ratePerSecond: z
@@ -108,8 +126,15 @@ export const Load = z.strictObject({
     .max(MAX_RATE_PER_SECOND)
     .describe("Payments a second, whatever the network does"),
   accounts: z.int().min(2).max(MAX_ACCOUNTS).default(20).describe("Who pay each other"),
-  conflictingPermille: permille("Payments that come with another one of the same coin"),
-  invalidPermille: permille("Payments with a false signature, besides"),
+  conflictingPermille: permille("Payments that come with another one of the same coin", 1_000),
+  invalidPermille: permille("Payments with a false signature, besides", 500),
+  burst: z
+    .strictObject({
+      every: duration("From one burst to the next"),
+      payments: z.int().min(1).max(MAX_RATE_PER_SECOND).describe("How many are due at once"),
+    })
+    .optional()
+    .describe("More payments, besides the even rate"),
 });
 export type Load = z.output<typeof Load>;
 
@@ -117,6 +142,9 @@ const ServiceLevels = z.strictObject({
   blockIntervalP99: duration("From one block to the next, 99 of 100").optional(),
   finalityP50: duration("From sending a payment to its finality, half of them").optional(),
   finalityP99: duration("The same, 99 of 100").optional(),
+  viewChange: duration(
+    "Longest time from the start of a round that fails until a quorum is in the next",
+  ).optional(),
   noProgress: duration("Longest time without a block").prefault("15s"),
   catchUp: duration("Until a member is back after its fault").prefault("60s"),
   lostTransactions: z.int().min(0).default(0).describe("Payments that were taken and never final"),
@@ -136,7 +164,12 @@ export const ExperimentSpec = z
     abort: z
       .boolean()
       .default(false)
-      .describe("In a cluster: set it to end the faults and the run"),
+      .describe(
+        "In a cluster: set it to end the faults and the run. A schedule makes no runs while it is set",
+      ),
+    schedule: Schedule.optional().describe(
+      "In a cluster: this object does not run, but makes a run at these times",
+    ),
     seed: z.int().min(0).default(1).describe("Chooses the targets"),
     allowQuorumLoss: z
       .boolean()
@@ -171,10 +204,28 @@ export const ExperimentSpec = z
         refuse(`slo.${name}`, "needs a load: without payments there is nothing to measure");
     }
     for (const [place, { faults }] of spec.steps.entries()) {
-      for (const [index, { latency }] of faults.entries()) {
+      for (const [index, { target, latency, byzantine }] of faults.entries()) {
+        const { role, powerPercent, size, leader, regions } = target;
+        if (
+          role === "FullNode" &&
+          (powerPercent ?? size ?? leader ?? regions ?? latency ?? byzantine) !== undefined
+        )
+          refuse(
+            `steps.${place}.faults.${index}`,
+            "needs validators: a full node has no vote and no region",
+          );
         const fault = latency && mapFault(latency, spec.regions);
         if (fault !== undefined) refuse(`steps.${place}.faults.${index}.latency`, fault);
       }
+    }
+    if ((spec.load?.burst?.every ?? 1_000) < 1_000)
+      refuse("load.burst.every", "must be at least 1s");
+    if (timesOf(spec.steps, "Join") > MAX_JOINS)
+      refuse("steps", `let more than ${MAX_JOINS} validators join`);
+    for (const place of spec.steps.keys()) {
+      const soFar = spec.steps.slice(0, place + 1);
+      if (timesOf(soFar, "Leave") > timesOf(soFar, "Join"))
+        refuse(`steps.${place}.change`, "only a validator that an earlier step let join can leave");
     }
     if (new Set(spec.steps.map(({ name }) => name)).size < spec.steps.length)
       refuse("steps", "two have the same name");

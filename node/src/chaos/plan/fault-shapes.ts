@@ -74,9 +74,9 @@ export const FaultShapes = {
   disk: z
     .strictObject({
       action: z
-        .enum(["Slow", "Full"])
+        .enum(["Slow", "Full", "Wipe", "Damage"])
         .describe(
-          "Full: the node ends at its next write, and is started again when the step is over",
+          "Full: the node ends at its next write, and is started again when the step is over. Wipe, Damage: it is killed, and starts with no data, or with a bad block and a bad log",
         ),
       delay: delayOf("With Slow: time that each durable write takes longer"),
     })

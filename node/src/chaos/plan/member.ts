@@ -2,11 +2,14 @@
 
 export interface Member {
   readonly name: string;
-  /** Its validator key, lowercase hex. */
+  /** Its validator key, lowercase hex; "" for a full node. */
   readonly publicKey: string;
   /** Of its node key: how peers know it. */
   readonly nodeId: string;
+  /** 0 for a full node. */
   readonly power: number;
+  /** The experiment has let it join. */
+  readonly isGuest?: true;
   readonly region?: string | undefined;
 }
 

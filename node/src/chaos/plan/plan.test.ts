@@ -136,3 +136,28 @@ describe("checkPlan", () => {
     expect(everybody).toMatchObject({ reason: "step crash: nobody is left to be cut off from" });
   });
 });
+
+describe("full nodes", () => {
+  const followers = ["rpc-0", "rpc-1"].map((name) => ({
+    name,
+    publicKey: "",
+    nodeId: name,
+    power: 0,
+  }));
+  const members = [...twinMembers(4), ...followers];
+  const choice = { members, seed: 1, place: "a", leader: undefined };
+
+  it("are hit by their role only, and take no vote away", () => {
+    const all = (role: Target["role"]) => chooseTargets({ role, all: true }, choice);
+    expect(all("FullNode")).toEqual({ ok: true, value: followers });
+    expect(all("Validator")).toEqual({ ok: true, value: twinMembers(4) });
+    const read = parseExperiment(SPEC.replace("leader: Current", "role: FullNode, all: true"), "");
+    if (!read.ok) throw new Error(read.reason);
+    expect(checkPlan(read.value.spec, members)).toEqual({ ok: true });
+    expect(checkPlan(read.value.spec, twinMembers(4))).toMatchObject({ code: "CHAOS_TARGET" });
+  });
+
+  it("cannot lead", () => {
+    expect(refusal(SPEC.replace("leader:", "role: FullNode, leader:"))).toContain("has no vote");
+  });
+});

@@ -13,11 +13,20 @@ export interface Hit {
   readonly members: readonly Member[];
 }
 
+/** Each member once. */
+export const targetsOf = (hits: readonly Hit[]): readonly Member[] => [
+  ...new Set(hits.flatMap((hit) => hit.members)),
+];
+
+/** The members that answer nobody while these faults last. */
+export const downBy = (hits: readonly Hit[]): readonly Member[] =>
+  targetsOf(hits.filter(({ fault }) => absenceOf(fault) !== undefined));
+
 /** A member that answers this late is of no use to the others. */
 const TOO_SLOW_MS = 1_000;
 
 /** Whether whom it hits counts as failed. */
-function takesAway({ fault }: Hit): boolean {
+export function takesAway({ fault }: Hit): boolean {
   const { byzantine, clock, network, latency, disk } = fault;
   // Whose clock is wrong signs nothing.
   if (absenceOf(fault) !== undefined || byzantine !== undefined || clock !== undefined) return true;
@@ -33,14 +42,16 @@ export function cutOff(
 ): readonly Member[] {
   if (fault.partition === undefined || !members.includes(target)) return [];
   if (fault.partition.from === "Rest") return all.filter((member) => !members.includes(member));
-  const near = [0, 1, all.length - 1];
-  return all.filter((_, place) => !near.includes(Math.abs(place - all.indexOf(target))));
+  // Validators and full nodes each make a ring of their own.
+  const ring = all.filter(({ power }) => (power === 0) === (target.power === 0));
+  const near = [0, 1, ring.length - 1];
+  return ring.filter((_, place) => !near.includes(Math.abs(place - ring.indexOf(target))));
 }
 
 /** Faults that last at the same time. */
 export function predict(hits: readonly Hit[], members: readonly Member[]): Prediction {
   const away = new Set(hits.filter(takesAway).flatMap((hit) => hit.members));
-  const present = members.filter((member) => !away.has(member));
+  const present = members.filter((member) => member.power > 0 && !away.has(member));
   const lost = new Map(
     present.map((one) => [one, new Set(hits.flatMap((hit) => cutOff(hit, one, members)))]),
   );

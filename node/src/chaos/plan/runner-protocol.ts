@@ -4,6 +4,7 @@
 
 import * as z from "zod";
 import { MAX_VALIDATORS } from "../../types/limits.ts";
+import { Change } from "./changes.ts";
 
 export const RUNNER_PORT = 8080;
 export const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
@@ -28,6 +29,7 @@ export const Assignment = z.object({
   members: z.array(
     z.object({
       name: z.string(),
+      /** "" for a full node. Those come after the validators. */
       publicKey: z.string(),
       nodeId: z.string(),
       region: z.string().optional(),
@@ -50,6 +52,8 @@ export const RunnerRequest = z.object({
   order: z.enum(["Run", "Abort", "Exit"]),
   /** By member; one without a pod is absent. */
   pods: z.record(z.string(), MemberPod),
+  /** All validators that are members now; only for an experiment that lets some join. */
+  validators: Assignment.shape.members.optional(),
 });
 export type RunnerRequest = z.output<typeof RunnerRequest>;
 
@@ -70,6 +74,15 @@ export const HeldDown = z
   .max(MAX_VALIDATORS)
   .describe("Members that have no pod until the step is over");
 export type HeldDown = z.output<typeof HeldDown>;
+
+export const Changes = z
+  .object({
+    open: Change.optional().describe("The change that may be made now"),
+    rollouts: z.int().min(0).describe("Rollouts that were asked for so far"),
+    guests: z.int().min(0).describe("Validators beyond those of the network's spec"),
+  })
+  .describe("The rollouts, joins and leaves of the experiment");
+export type Changes = z.output<typeof Changes>;
 
 export const RunProgress = z.object({
   step: z
@@ -118,6 +131,7 @@ export type RunResult = z.output<typeof RunResult>;
 export const RunnerAnswer = z.object({
   progress: RunProgress,
   down: HeldDown,
+  changes: Changes.optional(),
   result: RunResult.optional(),
   /** Why there will be no result. `isRefusal`: the experiment does not fit the network, and nothing was done. */
   error: z.object({ isRefusal: z.boolean(), message: z.string() }).optional(),

@@ -18,6 +18,8 @@ export interface Choice {
   readonly leader: string | undefined;
   /** Killed or paused by another fault: they can have no second one, so others are chosen. */
   readonly busy?: ReadonlySet<Member>;
+  /** One of the guests is about to leave, so none of them is hit. */
+  readonly sparesGuests?: boolean;
 }
 
 /** All members in the order of this draw, the busy ones last. */
@@ -54,16 +56,18 @@ function named(names: readonly string[], { members }: Choice): Result<readonly M
   const unknown = names.find((name) => members.every((member) => member.name !== name));
   if (unknown === undefined) return ok(members.filter(({ name }) => names.includes(name)));
   const known = members.map(({ name }) => name).join(", ");
-  return fail("CHAOS_TARGET", `the network has no member ${unknown}; it has ${known}`);
+  return fail("CHAOS_TARGET", `the network has no member ${unknown} of that role; it has ${known}`);
 }
 
-/** The members in the experiment's regions; else where their network has them; else in those of its latency maps. */
+/** The validators, which come first, in the experiment's regions; else where their network has them; else in those of its latency maps. */
 export function inRegions(spec: ExperimentSpec, members: readonly Member[]): readonly Member[] {
   if (spec.regions === undefined && members.some(({ region }) => region !== undefined))
     return members;
   const maps = spec.steps.flatMap(({ faults }) => faults.flatMap(({ latency }) => latency ?? []));
   const regions = spec.regions ?? regionsOf(...maps);
-  return members.map((member, index) => ({ ...member, region: regionAt(regions, index) }));
+  return members.map((member, index) =>
+    member.power === 0 ? member : { ...member, region: regionAt(regions, index) },
+  );
 }
 
 /** Shares of the voting power are always those of the whole network. */
@@ -71,9 +75,11 @@ function chosen(target: Target, whole: Choice): Result<readonly Member[]> {
   const { regions = [] } = target;
   const empty = regions.find((name) => whole.members.every(({ region }) => region !== name));
   if (empty !== undefined) return fail("CHAOS_TARGET", `no member stands in region ${empty}`);
-  const members = whole.members.filter(
-    ({ region = "" }) => regions.length === 0 || regions.includes(region),
-  );
+  const members = whole.members
+    .filter(({ power }) => (power === 0) === (target.role === "FullNode"))
+    .filter(({ isGuest }) => !(isGuest && whole.sparesGuests))
+    .filter(({ region = "" }) => regions.length === 0 || regions.includes(region));
+  if (members.length === 0) return fail("CHAOS_TARGET", "the network has no full node");
   const choice = { ...whole, members };
   const { leader } = choice;
   const totalPower = powerOf(whole.members);

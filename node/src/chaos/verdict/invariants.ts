@@ -53,12 +53,14 @@ function noDoubleSign(seen: Observations): Check {
   return noneOf("NoDoubleSign", faults, signed.size);
 }
 
-/** No member ever goes back, also not by a restart. */
+/** No member ever goes back, also not by a restart, unless a fault has wiped its disk. */
 function monotonicHeight({ heights }: Observations): Check {
   const faults = Object.entries(heights).flatMap(([name, seen]) =>
-    seen.flatMap(({ height }, place) => {
+    seen.flatMap(({ height, isWiped }, place) => {
       const before = seen[place - 1]?.height ?? 0;
-      return height < before ? [`${name} went from ${before} back to ${height}`] : [];
+      return height < before && isWiped !== true
+        ? [`${name} went from ${before} back to ${height}`]
+        : [];
     }),
   );
   const samples = Object.values(heights).reduce((sum, seen) => sum + seen.length, 0);

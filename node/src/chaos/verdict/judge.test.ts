@@ -20,7 +20,7 @@ const INPUT: ExperimentInput = {
       faults: [{ target: { members: ["node-2"] }, process: { action: "Kill" } }],
     },
   ],
-  slo: { blockIntervalP99: "2s", finalityP50: "2s", finalityP99: "3s" },
+  slo: { blockIntervalP99: "2s", finalityP50: "2s", finalityP99: "3s", viewChange: "1s" },
 };
 const SPEC = ExperimentSpec.parse(INPUT);
 
@@ -124,6 +124,13 @@ const MUTATIONS: readonly (readonly [check: string, mutate: () => Observations])
   ["Progress during crash", () => withoutBlocks(5_000, 25_200)],
   ["NoProgress", () => withoutBlocks(5_500, 22_000)],
   ["BlockIntervalP99", () => ({ ...good, endedAtMs: good.endedAtMs + 3_000 })],
+  [
+    "FinalityP50",
+    () => {
+      const early = payments().payments.map((one) => ({ ...one, dueAtMs: 0 }));
+      return { ...good, load: { payments: early, withheld: 0 } };
+    },
+  ],
   ["FinalityP99", () => withPayment("tx 14", { dueAtMs: 5_000 })],
   [
     "CatchUp",
@@ -147,6 +154,10 @@ const MUTATIONS: readonly (readonly [check: string, mutate: () => Observations])
       return { ...good, steps };
     },
   ],
+  [
+    "ViewChange",
+    () => ({ ...good, steps: good.steps.map((step) => ({ ...step, viewChangesMs: [20, 1_001] })) }),
+  ],
   ["NoCrash", () => ({ ...good, crashes: ["node-1 ended with exit code 70"] })],
 ];
 
@@ -156,7 +167,7 @@ describe("the verdict", () => {
     expect([outcome, ...reasons]).toEqual(["Passed"]);
     const names = new Set(checks.map(({ name }) => name));
     const untested = [...names].filter((name) => MUTATIONS.every(([check]) => check !== name));
-    expect(untested).toEqual(["FinalityP50"]);
+    expect(untested).toEqual([]);
   });
 
   it.each(MUTATIONS)("fails by %s", (check, mutate) => {

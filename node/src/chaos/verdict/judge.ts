@@ -37,6 +37,21 @@ function healed({ steps }: Observations): Check {
   return noneOf("Healed", faults, injections.length);
 }
 
+/** A change that never began proves nothing: the operator may not have been there. */
+function changeFinished({ steps }: Observations): readonly Check[] {
+  const all = steps.flatMap(({ name, change }) =>
+    change === undefined ? [] : [{ name, ...change }],
+  );
+  if (all.length === 0) return [];
+  const faults = all
+    .filter(({ made, isFinished }) => made > 0 && !isFinished)
+    .map(
+      ({ change, name, made, wanted }) =>
+        `the ${change} in ${name} ran out of time at ${made} of ${wanted}`,
+    );
+  return [noneOf("ChangeFinished", faults, all.filter(({ made }) => made > 0).length)];
+}
+
 /** Where the experiment itself went wrong. */
 function doubtsOf({ steps, cutShort }: Observations, spec: ExperimentSpec): readonly string[] {
   const planned = spec.steps.reduce((sum, { repeat }) => sum + repeat, 0);
@@ -51,6 +66,9 @@ function doubtsOf({ steps, cutShort }: Observations, spec: ExperimentSpec): read
   return [
     ...(cutShort === undefined ? [] : [cutShort]),
     ...(steps.length < planned ? [`${steps.length} of ${planned} steps were run`] : []),
+    ...steps
+      .filter(({ change }) => change?.made === 0)
+      .map(({ name, change }) => `the ${change?.change} in ${name} did not begin`),
     ...told(
       injections.filter(({ hasBitten }) => !hasBitten),
       "a fault had no effect",
@@ -77,6 +95,7 @@ export function judge(spec: ExperimentSpec, seen: Observations): Verdict {
     ...refusedPayments(seen),
     ...serviceChecks(seen, spec),
     healed(seen),
+    ...changeFinished(seen),
     allMembersAnswer(seen),
   ];
   const noCrash = noneOf("NoCrash", seen.crashes, seen.members.length);

@@ -1,6 +1,7 @@
 // What was seen of a network during an experiment: all that the verdict is made from, and nothing else. Times are
 // milliseconds since the run began, by one clock outside the network, so that no member's clock counts. Pure data.
 
+import type { Change } from "../plan/changes.ts";
 import type { Member } from "../plan/member.ts";
 import type { Prediction } from "../plan/prediction.ts";
 
@@ -8,6 +9,8 @@ import type { Prediction } from "../plan/prediction.ts";
 export interface HeightSeen {
   readonly atMs: number;
   readonly height: number;
+  /** Not seen: a fault has wiped its disk, so it may begin again at 0. */
+  readonly isWiped?: true;
 }
 
 /** A block as one member has it. */
@@ -69,6 +72,16 @@ export interface Injection {
   readonly isHealed: boolean;
 }
 
+/** How far the change of a step has come while its faults lasted. */
+export interface ChangeFacts {
+  readonly change: Change;
+  /** Rollout: members that have restarted. Join and Leave have two steps each: the member's pod, and its vote. */
+  readonly made: number;
+  readonly wanted: number;
+  /** All steps were made, and all members that should run have signed since. */
+  readonly isFinished: boolean;
+}
+
 export interface StepFacts {
   readonly name: string;
   /** From 1 on. */
@@ -79,6 +92,11 @@ export interface StepFacts {
   readonly endedAtMs: number;
   readonly prediction: Prediction;
   readonly injections: readonly Injection[];
+  readonly change?: ChangeFacts | undefined;
+  /** How long each view change took while the faults lasted; none where the chain was allowed to stand still. */
+  readonly viewChangesMs: readonly number[];
+  /** Half the longest median round trip that was measured for a fault; 0 where none was. */
+  readonly oneWayMs: number;
   /** From the end of the faults until each member was back; undefined where it was not in time. */
   readonly backMs: Readonly<Record<string, number | undefined>>;
 }
@@ -106,6 +124,7 @@ export interface LoadFacts {
 }
 
 export interface Observations {
+  /** At the end of the run. */
   readonly members: readonly Member[];
   /** First sight of a block at any member. */
   readonly head: readonly HeightSeen[];

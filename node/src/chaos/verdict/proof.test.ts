@@ -77,6 +77,19 @@ describe("a fault", () => {
     expect(proof(fault, during, after)).toEqual(expected);
   });
 
+  it("has not healed while a damaged block is still missing", () => {
+    const disks = [0, 1].map((lostBlocks) => ({ found: "Damaged", lostBlocks }) as const);
+    const readings = {
+      before: reading({}),
+      during: reading({ answering: 0 }),
+      after: reading({ disks }),
+    };
+    expect(injectionOf(hit({ disk: { action: "Damage" } }, 2), readings)).toMatchObject({
+      hasBitten: true,
+      isHealed: false,
+    });
+  });
+
   it("is told to the members in milliseconds, with the peers named", () => {
     const delay = { network: { delay: "2s", jitter: "5ms", direction: "Egress" } } as const;
     expect(told(hit(delay, 1))).toEqual({

@@ -1,7 +1,8 @@
 // The proof that a fault did what it should: the same thing is measured before, during and after it, from outside of
 // what injects it. Pure.
 
-import { absenceOf, kindOf, signsTwice } from "../plan/experiment.ts";
+import type { DiskState } from "../../faults/fault-spec.ts";
+import { absenceOf, harmsData, kindOf, signsTwice } from "../plan/experiment.ts";
 import { type Member, powerOf } from "../plan/member.ts";
 import type { Hit, Prediction } from "../plan/prediction.ts";
 import { type LatencyMap, oneWay } from "../plan/regions.ts";
@@ -32,6 +33,8 @@ export interface Reading {
   readonly trips: readonly RoundTrip[];
   /** The median round trip of these links; NaN where there are none. */
   readonly rttMs: number;
+  /** Of the targets that answer; only for a fault that wipes or damages. */
+  readonly disks?: readonly DiskState[];
 }
 
 export interface Readings {
@@ -64,6 +67,23 @@ const awayProof = (targets: number): Proof => ({
   hasBitten: ({ before, during }) => before.answering === targets && during.answering === 0,
   isCleared: () => true,
 });
+
+/**
+ * The targets were away, and the start after that has found what the fault should leave. One that does not start at
+ * all is for the checks to find.
+ */
+function harmProof(targets: number, wanted: DiskState["found"]): Proof {
+  const count = ({ disks = [] }: Reading): number =>
+    disks.filter(({ found }) => found === wanted).length;
+  return {
+    metric: "what the members found on their disks at their start",
+    told: ({ disks = [] }) => [...new Set(disks.map(({ found }) => found))].join() || "no answer",
+    hasBitten: (readings) =>
+      awayProof(targets).hasBitten(readings) && count(readings.after) === targets,
+    isCleared: () => true,
+    isHealed: ({ after: { disks = [] } }) => disks.every(({ lostBlocks }) => lostBlocks === 0),
+  };
+}
 
 const CUT_PROOF: Proof = {
   metric: "links to the rest",
@@ -149,6 +169,8 @@ function proofOf({ fault, members }: Hit, prediction: Prediction): Proof {
   if (fault.byzantine?.behaviour === "Silent" && prediction === "SafeAndLive")
     return silentProof(members.length);
   if (fault.partition !== undefined) return CUT_PROOF;
+  if (harmsData(fault))
+    return harmProof(members.length, fault.disk?.action === "Wipe" ? "Empty" : "Damaged");
   return absenceOf(fault) === undefined ? ownProof(members.length) : awayProof(members.length);
 }
 

@@ -84,6 +84,20 @@ function catchUp({ steps }: Observations, limitMs: number): Check {
   };
 }
 
+/** No protocol with a leader replaces a silent one in less than three one-way delays (docs/consensus.md). */
+const LEAST_DELAYS = 3;
+
+/** The longest one, with the bound that the links of its step set. */
+function viewChange({ steps }: Observations, limitMs: number | undefined): readonly Check[] {
+  if (limitMs === undefined) return [];
+  const all = steps.flatMap((step) => step.viewChangesMs.map((tookMs) => ({ ...step, tookMs })));
+  const { tookMs = 0, oneWayMs = 0 } = all.toSorted((a, b) => b.tookMs - a.tookMs)[0] ?? {};
+  const check = within("ViewChange", tookMs, limitMs, all.length);
+  if (oneWayMs < 1) return [check];
+  const bound = `${LEAST_DELAYS} one-way delays are ${formatDuration(LEAST_DELAYS * oneWayMs)}`;
+  return [{ ...check, observed: `${check.observed} (${bound})` }];
+}
+
 function finality(seen: Observations, halts: readonly Span[], spec: ExperimentSpec) {
   const { load } = seen;
   if (load === undefined) return [];
@@ -116,6 +130,7 @@ export function serviceChecks(seen: Observations, spec: ExperimentSpec): readonl
       : [within("BlockIntervalP99", quantile(waits, 0.99), blockIntervalP99, waits.length)]),
     ...resumed(seen, recovery.within),
     catchUp(seen, slo.catchUp),
+    ...viewChange(seen, slo.viewChange),
     ...finality(seen, halts, spec),
   ];
 }

@@ -13,6 +13,8 @@ interface LoadOptions {
   readonly accounts: number;
   readonly conflicting: number;
   readonly invalid: number;
+  readonly burst?: number;
+  readonly burstEvery: number;
   readonly drain: number;
   readonly seed: number;
   readonly also: readonly string[];
@@ -30,6 +32,10 @@ async function load(io: CliIo, options: LoadOptions, command: Command): Promise<
         accounts: options.accounts,
         conflictingPermille: options.conflicting,
         invalidPermille: options.invalid,
+        burst:
+          options.burst === undefined
+            ? undefined
+            : { payments: options.burst, every: options.burstEvery * 1_000 },
       },
       urls: [url, ...options.also],
       keyFile: options.key,
@@ -66,10 +72,16 @@ export function addLoadCommand(program: Command, io: CliIo): void {
     .option(
       "--conflicting <permille>",
       "come with another one of the same coin",
-      wholeNumber(0, 500),
+      wholeNumber(0, 1_000),
       0,
     )
     .option("--invalid <permille>", "with a false signature", wholeNumber(0, 500), 0)
+    .option(
+      "--burst <count>",
+      "so many more payments at once, again and again",
+      wholeNumber(1, 2_000),
+    )
+    .option("--burst-every <seconds>", "from one burst to the next", wholeNumber(1, 3_600), 10)
     .option("--drain <seconds>", "at the end, for what is on its way", wholeNumber(0, 3_600), 30)
     .option("--seed <number>", "makes the accounts", wholeNumber(0, 2 ** 32), 1)
     .option("--also <url...>", "RPC of more nodes that take payments", [])

@@ -6,6 +6,7 @@ import type { GenesisFacts } from "../../desired/context.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { Decision } from "../../plan/plan.ts";
 import type { RequestKind } from "../../plan/scaling.ts";
+import { sameJson } from "../../status/worth-writing.ts";
 import { wipe } from "../custody/key-custody.ts";
 import { refuseOldRuling } from "../evict.ts";
 import { contextOf, type Gathered } from "../gather/gather.ts";
@@ -61,13 +62,12 @@ const WORDS = {
 
 /** The caches may be behind the last pass: it may have given a permit to stop a member. */
 async function isStillWanted({ http }: ReconcileOptions, { facts }: Gathered): Promise<boolean> {
-  const { namespace, name, generation } = facts.network;
+  const { namespace, name, generation, status } = facts.network;
   const live = await readIfThere(http, { kind: KINDS.TimeCoinNetwork, namespace, name });
   const permits = live?.status?.["disruptions"];
   const isFree = !Array.isArray(permits) || permits.length === 0;
-  return (
-    live?.metadata.generation === generation && isFree && live.status?.["experiment"] === undefined
-  );
+  const isSame = sameJson(live?.status?.["experiment"], status.experiment);
+  return live?.metadata.generation === generation && isFree && isSame;
 }
 
 async function mayRemove(

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuite name="a &lt;run&gt;" tests="19" failures="2" errors="0">
+<testsuite name="a &lt;run&gt;" tests="20" failures="2" errors="0">
   <testcase classname="a &lt;run&gt;" name="experiment"/>
   <testcase classname="a &lt;run&gt;" name="NoFork">
     <failure message="3: node-1 and node-2 have different blocks 7; node-1 and node-3 have different blocks 7; node-1 and node-4 have different blocks 7, allowed 0"/>
@@ -18,6 +18,7 @@
   <testcase classname="a &lt;run&gt;" name="NoProgress"/>
   <testcase classname="a &lt;run&gt;" name="BlockIntervalP99"/>
   <testcase classname="a &lt;run&gt;" name="CatchUp"/>
+  <testcase classname="a &lt;run&gt;" name="ViewChange"/>
   <testcase classname="a &lt;run&gt;" name="FinalityP50"/>
   <testcase classname="a &lt;run&gt;" name="FinalityP99"/>
   <testcase classname="a &lt;run&gt;" name="Healed"/>

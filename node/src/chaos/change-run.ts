@@ -1,0 +1,45 @@
+// Follows the rollout, join or leave of a step until it is done, or until the step's time is over. The faults of the
+// step last all the while. Called by experiment-run.ts.
+
+import type { ChaosNetwork, RunClock } from "./chaos-network.ts";
+import type { Change } from "./plan/changes.ts";
+import { downBy, type Hit } from "./plan/prediction.ts";
+import type { ChangeFacts } from "./verdict/observations.ts";
+import type { Watcher } from "./watcher.ts";
+
+const LOOK_MS = 250;
+
+export interface ChangeContext {
+  readonly network: ChaosNetwork;
+  readonly watcher: Watcher;
+  readonly clock: RunClock;
+  readonly stop: AbortSignal;
+  readonly hits: readonly Hit[];
+  readonly forMs: number;
+}
+
+export async function runChange(change: Change, context: ChangeContext): Promise<ChangeFacts> {
+  const { network, watcher, clock, stop, hits, forMs } = context;
+  const down = downBy(hits);
+  const endMs = watcher.nowMs() + forMs;
+  const running = await network.beginChange(change, hits, forMs);
+  try {
+    let sinceMs = watcher.nowMs();
+    let progress = await running.advance(false);
+    while (!stop.aborted && watcher.nowMs() < endMs) {
+      watcher.followNew();
+      const isSettled = network.members.every(
+        (member) => down.includes(member) || watcher.isBackSince(member, sinceMs),
+      );
+      if (isSettled && progress.made === progress.wanted)
+        return { change, ...progress, isFinished: true };
+      const next = await running.advance(isSettled);
+      if (next.made !== progress.made) sinceMs = watcher.nowMs();
+      progress = next;
+      await clock.sleep(LOOK_MS, stop);
+    }
+    return { change, ...progress, isFinished: false };
+  } finally {
+    running.end();
+  }
+}

@@ -1,0 +1,45 @@
+// View changes, from when each node entered each round. One runs from the first node's entering a round that fails
+// until a quorum of nodes is in the next round of that height, as in node/sim/timed. Pure.
+
+/** A node entered a round. */
+export interface RoundEntry {
+  readonly node: number;
+  readonly height: number;
+  readonly round: number;
+  readonly atMs: number;
+}
+
+export interface ViewChange {
+  readonly height: number;
+  /** The round that failed. */
+  readonly round: number;
+  readonly tookMs: number;
+}
+
+/** All view changes; `quorum` counts nodes. A node in a later round of the height has left the earlier. */
+export function viewChangesOf(
+  entries: readonly RoundEntry[],
+  quorum: number,
+): readonly ViewChange[] {
+  const heights = Map.groupBy(entries, ({ height }) => height);
+  return [...heights].flatMap(([height, ofHeight]) => {
+    const last = Math.max(...ofHeight.map(({ round }) => round));
+    return Array.from({ length: last }, (_, round) => round).flatMap((round) => {
+      const startMs = entryTimes(ofHeight, round)[0];
+      const endMs = entryTimes(ofHeight, round + 1)[quorum - 1];
+      return startMs === undefined || endMs === undefined
+        ? []
+        : [{ height, round, tookMs: endMs - startMs }];
+    });
+  });
+}
+
+/** When each node was first in this round or a later one, earliest first. */
+function entryTimes(entries: readonly RoundEntry[], round: number): readonly number[] {
+  const first = new Map<number, number>();
+  for (const entry of entries) {
+    if (entry.round < round) continue;
+    first.set(entry.node, Math.min(entry.atMs, first.get(entry.node) ?? entry.atMs));
+  }
+  return [...first.values()].sort((a, b) => a - b);
+}

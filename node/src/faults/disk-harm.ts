@@ -1,0 +1,77 @@
+// A wiped or damaged disk (docs/adr/0057). The running node only writes an order into its data directory. If it is
+// killed while the fault holds, its next start carries the order out, before it opens any file. A fault that ends, and
+// an orderly stop, take the order back. Called by open-faults.ts and daemon/load-faults.ts.
+
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import * as z from "zod";
+import { replaceDurably, systemDisk } from "../adapters/disk.ts";
+import { openDatabase, readRecord } from "../adapters/level-store/reads.ts";
+import { HeadRecord, KEYS } from "../adapters/level-store/records.ts";
+import { readSignState, writeSignState } from "../adapters/signer/sign-state-file.ts";
+import { WAL_HEADER_BYTES } from "../adapters/wal-format.ts";
+
+/** Paths in a node's data directory. */
+export interface DataFiles {
+  readonly order: string;
+  readonly chain: string;
+  readonly wal: string;
+  readonly signState: string;
+}
+
+const Order = z.object({ action: z.enum(["Wipe", "Damage"]), endsAtMs: z.number() });
+type Order = z.output<typeof Order>;
+
+/** Writes the order. Without one it takes the written order back. */
+export function orderHarm(files: DataFiles, order: Order | undefined): void {
+  if (order === undefined) rmSync(files.order, { force: true });
+  else replaceDurably(systemDisk, files.order, Buffer.from(JSON.stringify(order)));
+}
+
+/** Carries out the written order once, unless its time is over. The caller holds the lock of the data directory. */
+export async function harmDisk(
+  files: DataFiles,
+  nowMs: number,
+): Promise<Order["action"] | undefined> {
+  const text = readFileSync(files.order, "utf8");
+  rmSync(files.order);
+  const { action, endsAtMs } = Order.parse(JSON.parse(text));
+  const state = readSignState(files.signState, systemDisk);
+  // A validator that has not signed since its last wipe may lack blocks that only its copy of that time has.
+  if (nowMs > endsAtMs || state?.last === "unknown") return undefined;
+  if (action === "Damage") {
+    await damageBlock(files.chain);
+    damageLog(files.wal);
+    return action;
+  }
+  setAside(files.chain);
+  setAside(files.wal);
+  // Last, and never removed: a start with `--init` would take a missing state for that of a new key.
+  if (state !== undefined)
+    writeSignState(files.signState, { ...state, last: "unknown" }, systemDisk);
+  return action;
+}
+
+function setAside(path: string): void {
+  if (!existsSync(path)) return;
+  rmSync(`${path}.wiped`, { recursive: true, force: true });
+  renameSync(path, `${path}.wiped`);
+}
+
+/** The block below the newest one. A node can mend that; damage to its state would refuse every start. */
+async function damageBlock(directory: string): Promise<void> {
+  const db = await openDatabase(directory);
+  try {
+    const key = KEYS.block(Math.max(0, (readRecord(db, KEYS.head, HeadRecord)?.height ?? 0) - 1));
+    const value = await db.get(key);
+    if (value !== undefined) await db.put(key, flipped(value, value.length >> 1), { sync: true });
+  } finally {
+    await db.close();
+  }
+}
+
+function damageLog(path: string): void {
+  if (existsSync(path)) writeFileSync(path, flipped(readFileSync(path), WAL_HEADER_BYTES - 1));
+}
+
+const flipped = (bytes: Uint8Array, at: number): Uint8Array =>
+  bytes.map((byte, place) => (place === at ? byte ^ 0xff : byte));

@@ -1,0 +1,69 @@
+/** Experiments on the operator's bench. The test plays the Job controller and the runner, and sets the time. */
+import { randomUUID } from "node:crypto";
+import type { RunnerAnswer } from "@timecoin/node/chaos-runner";
+import { ChaosStatusSchema } from "../src/api/chaos.ts";
+import { API_VERSION } from "../src/api/network.ts";
+import { rfc3339 } from "../src/api/rfc3339.ts";
+import { experimentReconcile } from "../src/chaos/experiment.ts";
+import { KINDS } from "../src/kube/kinds.ts";
+import type { KubeObject } from "../src/kube/types.ts";
+import { NAMESPACE } from "./kube-harness.ts";
+import type { OperatorBench } from "./operator-bench.ts";
+
+export const RUNNING: RunnerAnswer = { progress: { resolved: [], injection: [] }, down: [] };
+
+export class ExperimentBench {
+  /** What the runner says. */
+  answer: RunnerAnswer = RUNNING;
+  /** The time of the experiments' controller; undefined for the real one. */
+  nowMs: number | undefined;
+  readonly #bench: OperatorBench;
+
+  constructor(bench: OperatorBench) {
+    this.#bench = bench;
+  }
+
+  put(kind: "TimeCoinChaos" | "Pod", name: string, rest: Partial<KubeObject>): void {
+    const own = { name, namespace: NAMESPACE, uid: randomUUID(), generation: 1 };
+    const creationTimestamp = rfc3339(this.nowMs ?? Date.now());
+    const metadata = { ...rest.metadata, ...own, creationTimestamp };
+    const object = { ...rest, apiVersion: kind === "Pod" ? "v1" : API_VERSION, kind, metadata };
+    this.#bench.fake.table.put({ kind: KINDS[kind], object, ownership: new Map() });
+  }
+
+  statusOf(name: string) {
+    return ChaosStatusSchema.parse(this.#bench.object("TimeCoinChaos", name)?.status);
+  }
+
+  conditionOf(name: string, type: string) {
+    return this.statusOf(name).conditions?.find((each) => each.type === type);
+  }
+
+  /** One pass of the experiments' controller over one object. */
+  async pass(name: string): Promise<void> {
+    const askRunner = () => Promise.resolve(this.answer);
+    await this.#bench.passOf((parts) => {
+      const clock = { ...parts.clock, epochMs: () => this.nowMs ?? Date.now() };
+      return experimentReconcile({ ...parts, clock, askRunner });
+    }, name);
+  }
+
+  /** Both controllers and the cluster move so often. */
+  async beats(name: string, count: number): Promise<void> {
+    for (let i = 0; i < count; i++) {
+      await this.pass(name);
+      await this.#bench.pass();
+      this.#bench.cluster.turn();
+    }
+  }
+
+  /** Applies an experiment, and goes on until its runner answers. */
+  async start(name: string, spec: KubeObject["spec"] & object): Promise<void> {
+    this.put("TimeCoinChaos", name, { spec });
+    await this.beats(name, 5);
+    const job = this.#bench.object("Job", this.statusOf(name).job ?? "");
+    const status = { podIP: "10.1.0.1", containerStatuses: [{ state: { running: {} } }] };
+    this.put("Pod", "runner", { ...(job?.spec?.["template"] as KubeObject), status });
+    await this.beats(name, 1);
+  }
+}
