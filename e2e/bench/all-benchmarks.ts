@@ -1,6 +1,9 @@
 // Every benchmark by name: the one list that main.ts serves.
 
 import type { Benchmark } from "./benchmark.ts";
+import { CLUSTER_BARS } from "./chaos/cluster-bars.ts";
+import { MUTATION_BAR } from "./chaos/mutation.ts";
+import { OVERHEAD_BAR } from "./chaos/overhead.ts";
 import { CLUSTER_BENCHMARKS } from "./cluster-benchmarks.ts";
 import { CONSENSUS_BENCHMARKS } from "./consensus/consensus-benchmarks.ts";
 import { DRIVER_BENCHMARKS } from "./consensus/driver-benchmarks.ts";
@@ -49,6 +52,9 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...OPERATOR_CALM_BENCHMARKS,
   ...OPERATOR_UPGRADE_BENCHMARKS,
   ...STRESS_BENCHMARKS,
+  ...CLUSTER_BARS,
+  MUTATION_BAR,
+  OVERHEAD_BAR,
   ...DEVNET_BENCHMARKS,
   ...FIRST_MINUTE_BENCHMARKS,
   ...SIM_BENCHMARKS,

@@ -55,6 +55,8 @@ export interface Conditions {
   readonly blockMs?: number;
   /** A leader is waited for as long by both, as ours does by default. */
   readonly areTimeoutsAlike?: boolean;
+  /** Ours only: its genesis allows faults. */
+  readonly faultInjection?: boolean;
 }
 
 /** One of the two programs. */

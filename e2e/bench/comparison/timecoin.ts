@@ -70,8 +70,11 @@ export const timecoin = (entry: string): Contender => ({
   name: "ours",
   mostTxPerSec: 3_000,
   async create(conditions: Conditions): Promise<Chain> {
-    const times = timesOf(conditions);
-    const network = await LocalNetwork.create(conditions.validators, times, { entry });
+    const parameters = {
+      ...timesOf(conditions),
+      faultInjection: conditions.faultInjection === true,
+    };
+    const network = await LocalNetwork.create(conditions.validators, parameters, { entry });
     const first = network.node(0);
     const sentBy = async (node: LocalNode): Promise<number> =>
       counterOf(await node.metrics(), "timecoin_p2p_bytes_total", 'direction="out"');

@@ -1,0 +1,130 @@
+// What chaos.mutation does to a good run of real daemons, and which check must fail by it.
+
+import type {
+  Observations,
+  Payment,
+  StepFacts,
+} from "../../../node/src/chaos/verdict/observations.ts";
+
+/** The members answer questions of this method with another text, as a lying build would. */
+export type RpcLie = readonly [
+  check: string,
+  what: string,
+  method: string,
+  from: RegExp,
+  to: string,
+];
+
+export const RPC_LIES: readonly RpcLie[] = [
+  ["NoFork", "one block is altered", "getblockhash", /"result":"[0-9a-f]{8}/, '"result":"00000000'],
+  [
+    "NoFork",
+    "a signature is false",
+    "getcommit",
+    /"signature":"[0-9a-f]{8}/,
+    '"signature":"00000000',
+  ],
+  [
+    "NoFork",
+    "a certificate has no quorum",
+    "getcommit",
+    /"signers":\[\{.*?\},\{.*?\},/,
+    '"signers":[',
+  ],
+  ["LostTransactions", "a payment is in no block", "getblock", /"tx":\[[^\]]+\]/, '"tx":[]'],
+  [
+    "EqualStateRoot",
+    "the state is another",
+    "getblockchaininfo",
+    /"stateroot":"\w{8}/,
+    '"stateroot":"00000000',
+  ],
+  [
+    "CoinsConserved",
+    "there are more coins",
+    "getblockchaininfo",
+    /(?<supply>"supply":\{[^}]*"satoshi":"\d+)/,
+    "$<supply>0",
+  ],
+];
+
+const LATE_MS = 600_000;
+
+const inSteps = (change: (step: StepFacts) => Partial<StepFacts>) => (seen: Observations) => ({
+  steps: seen.steps.map((step) => ({ ...step, ...change(step) })),
+});
+
+const inPayments = (change: (payment: Payment) => Partial<Payment>) => (seen: Observations) => ({
+  load: {
+    withheld: 0,
+    payments: (seen.load?.payments ?? []).map((one) => ({ ...one, ...change(one) })),
+  },
+});
+
+const late = inPayments(({ dueAtMs }) => ({ dueAtMs: dueAtMs - LATE_MS }));
+const stalled = ({ endedAtMs }: Observations) => ({ endedAtMs: endedAtMs + LATE_MS });
+const afterTheEnd = inSteps(() => ({ startedAtMs: LATE_MS, endedAtMs: 2 * LATE_MS }));
+
+type Change = readonly [
+  check: string,
+  what: string,
+  change: (seen: Observations) => Partial<Observations>,
+];
+
+/** Changes of what was observed. */
+export const CHANGES: readonly Change[] = [
+  [
+    "MonotonicHeight",
+    "a member goes back",
+    ({ heights }) => ({ heights: { ...heights, "node-1": heights["node-1"]?.toReversed() ?? [] } }),
+  ],
+  [
+    "OneWinner",
+    "both payments of a pair are final",
+    ({ chain, load }) => {
+      const txids = load?.payments.flatMap(({ rival }) => rival ?? []) ?? [];
+      const contents = chain.contents.map((block) => ({
+        ...block,
+        txids: [...block.txids, ...txids],
+      }));
+      return { chain: { ...chain, contents } };
+    },
+  ],
+  ["InvalidRefused", "a false payment is taken", inPayments(() => ({ isAccepted: true }))],
+  [
+    "ValidAccepted",
+    "no payment is taken",
+    inPayments(({ txid }) => ({ txid: `not ${txid}`, isAccepted: false })),
+  ],
+  ["FinalityP50", "payments are late", late],
+  ["FinalityP99", "payments are late", late],
+  ["NoProgress", "the chain stands still", stalled],
+  [
+    "BlockIntervalP99",
+    "the chain stands still",
+    (seen) => ({ ...stalled(seen), head: seen.head.slice(0, 2) }),
+  ],
+  ["Progress during crash", "no block comes in the step", afterTheEnd],
+  ["Progress during roll", "no block comes in the step", afterTheEnd],
+  ["Recovery", "no block comes after the step", afterTheEnd],
+  ["CatchUp", "a member stays away", inSteps(() => ({ backMs: { "node-1": undefined } }))],
+  ["ViewChange", "a view change is slow", inSteps(() => ({ viewChangesMs: [LATE_MS] }))],
+  [
+    "Healed",
+    "links stay away",
+    inSteps(({ injections }) => ({
+      injections: injections.map((one) => ({ ...one, isHealed: false })),
+    })),
+  ],
+  [
+    "ChangeFinished",
+    "a rollout gets stuck",
+    inSteps(({ change }) => ({ change: change && { ...change, isFinished: false } })),
+  ],
+  [
+    "AllMembersAnswer",
+    "a member is gone",
+    ({ chain }) => ({ chain: { ...chain, members: chain.members.slice(1) } }),
+  ],
+  ["NoCrash", "a member ends by itself", () => ({ crashes: ["node-1 ended with exit code 70"] })],
+];

@@ -1,0 +1,101 @@
+// Networks for the chaos benchmarks on a real cluster, and experiments on them as TimeCoinChaos objects.
+
+import { gunzipSync } from "node:zlib";
+import type { ExperimentInput } from "@timecoin/node/chaos-experiment";
+import type { Report } from "../../../node/src/chaos/verdict/report.ts";
+import type { KubeAccess } from "../../tools/network/kube-access.ts";
+import type { InstalledProduct } from "../../tools/network/operator-release.ts";
+import { PREPARED_CLASS, PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
+import { smallNetwork } from "../../tools/network/small-network.ts";
+import type { Say } from "../benchmark.ts";
+import { onCluster } from "../on-cluster.ts";
+import { requireRoom, roomOf } from "../stress/preflight.ts";
+
+const NAME = "chaos-bench";
+const START_MS = 1_200_000;
+/** Longer than any experiment here waits for its permit and runs. */
+const VERDICT_MS = 5_400_000;
+/** More validators than these get a block every two seconds, as in e2e/networks/stress-50.yaml. */
+const FEW = 16;
+
+/** A run that gave no report has no steps. */
+export type Ran = Pick<Report, "outcome" | "reasons" | "steps"> & Partial<Report>;
+export type Run = (name: string, spec: ExperimentInput) => Promise<Ran>;
+/** Makes a network, lets `use` run experiments on it, and removes it. */
+export type WithNetwork = <T>(validators: number, use: (run: Run) => Promise<T>) => Promise<T>;
+
+export const onChaosCluster = <T>(
+  say: Say,
+  use: (withNetwork: WithNetwork) => Promise<T>,
+): Promise<T> =>
+  onCluster(NAME, (kube, product) =>
+    use(async (validators, useRun) => {
+      requireRoom(await roomOf(kube), { validators, fullNodes: 0 });
+      const volumes = kube.cluster.isKind
+        ? await PreparedVolumes.make(kube, validators)
+        : undefined;
+      try {
+        say(`starting ${validators} validators`);
+        await kube.apply(networkOf(product, validators, volumes !== undefined));
+        await until(kube, `tcn/${NAME}`, "Ready", START_MS);
+        return await useRun(async (name, spec) => {
+          const ran = await run(kube, name, spec);
+          say(`${name}: ${[ran.outcome, ...ran.reasons].join("; ")}`);
+          return ran;
+        });
+      } finally {
+        await kube.run(["delete", "tcn", NAME, "--ignore-not-found", "--cascade=foreground"], {
+          timeoutMs: START_MS,
+        });
+        await volumes?.remove();
+      }
+    }),
+  );
+
+function networkOf(product: InstalledProduct, validators: number, isPrepared: boolean): object {
+  const pace =
+    validators > FEW
+      ? { blockInterval: "2s", emptyBlockInterval: "2s" }
+      : { emptyBlockInterval: "1s" };
+  return smallNetwork(NAME, product, {
+    chain: { id: NAME, profile: "Devnet", genesis: { create: { ...pace, faultInjection: true } } },
+    validators: { replicas: validators, keys: { deletionPolicy: "Delete" } },
+    chaos: { policy: "AllowQuorumLoss" },
+    logLevel: "warn",
+    template: {
+      resources: { requests: { cpu: "5m", memory: "96Mi" }, limits: { memory: "384Mi" } },
+      storage: {
+        size: "1Gi",
+        deletionPolicy: "Delete",
+        ...(isPrepared ? { className: PREPARED_CLASS } : {}),
+      },
+    },
+  });
+}
+
+const until = (kube: KubeAccess, object: string, condition: string, timeoutMs: number) =>
+  kube.run(["wait", object, `--for=condition=${condition}`, `--timeout=${timeoutMs}ms`], {
+    timeoutMs,
+  });
+
+interface Status {
+  readonly reportRef?: { readonly configMap: string };
+  readonly conditions?: readonly { readonly type: string; readonly message: string }[];
+}
+
+async function run(kube: KubeAccess, name: string, spec: ExperimentInput): Promise<Ran> {
+  await kube.apply({
+    apiVersion: "timecoin.dev/v1alpha1",
+    kind: "TimeCoinChaos",
+    metadata: { name },
+    spec,
+  });
+  await until(kube, `tcx/${name}`, "Complete", VERDICT_MS);
+  const { reportRef, conditions = [] }: Status = (await kube.find("tcx", name))?.status ?? {};
+  const stored = reportRef && (await kube.find("configmap", reportRef.configMap))?.["binaryData"];
+  const packed = (stored as Record<string, string> | undefined)?.["report.json.gz"];
+  if (packed !== undefined)
+    return JSON.parse(String(gunzipSync(Buffer.from(packed, "base64")))) as Report;
+  const why = conditions.find(({ type }) => type === "Passed")?.message;
+  return { outcome: "Inconclusive", reasons: [`there is no report: ${why}`], steps: [] };
+}
