@@ -147,6 +147,8 @@ export interface LastingSigner extends Signer {
    * the next start, and nothing is signed at or below that height. Durable when it returns. A disk error throws.
    */
   forget(height: Height): void;
+  /** A lost memory becomes a new one: the key is known to have signed nothing. Durable as `forget` is. */
+  beginAsNew(): void;
 }
 
 /** The node key. It signs no vote, so it has no guard. */

@@ -24,6 +24,7 @@ export const tracedSigner = (signer: LastingSigner, trace: SignerTrace): Lasting
     signer.forget(height);
     trace.point();
   },
+  beginAsNew: () => signer.beginAsNew(),
   sign(request) {
     trace.point();
     const result = signer.sign(request);

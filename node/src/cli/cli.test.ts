@@ -2,22 +2,24 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { FakeNode, RICH } from "../../test/fake-node-facts.ts";
+import { FakeNode, RICH, VALIDATOR } from "../../test/fake-node-facts.ts";
+import { HEADER } from "../../test/sample-messages.ts";
 import { readKeyFile } from "../adapters/local-files.ts";
 import { decodeTransaction } from "../codec/chain.ts";
 import { fromHex, toHex } from "../codec/hex.ts";
-import { txSignBytes } from "../codec/sign-bytes.ts";
+import { encodeLightBlock } from "../codec/light-block.ts";
+import { txSignBytes, voteSignBytes } from "../codec/sign-bytes.ts";
 import { addressOf } from "../crypto/address.ts";
-import { payoutIdOf, txidOf } from "../crypto/ids.ts";
+import { blockHashOf, payoutIdOf, txidOf, validatorsHashOf } from "../crypto/ids.ts";
 import { formatSeed } from "../crypto/key-file.ts";
-import { generateKeyPair, keyHashOf, verifyPure } from "../crypto/pure-keys.ts";
-import { formatGenesis } from "../genesis.ts";
+import { generateKeyPair, keyHashOf, signWithSeed, verifyPure } from "../crypto/pure-keys.ts";
+import { formatGenesis, validatorSetOf } from "../genesis.ts";
 import { isProved, requestIn } from "../ledger/member-proofs.ts";
 import { ANSWER_LIMITS, AnswerRoom } from "../rpc/answer-room.ts";
 import { dispatch } from "../rpc/dispatch.ts";
 import { methodNamed, RPC_METHODS } from "../rpc/method-table.ts";
 import { Turns } from "../rpc/turns.ts";
-import type { Transaction } from "../types/chain.ts";
+import { PRECOMMIT, type Transaction } from "../types/chain.ts";
 import { fail } from "../types/errors.ts";
 import { QUERIES } from "./commands/query-commands.ts";
 import { runCli } from "./program.ts";
@@ -761,4 +763,31 @@ it("verify blames the node, and not the trusted block, for a height that it cann
     method === "getblockcount" ? '{"jsonrpc":"2.0","id":1,"result":999999999}' : undefined;
   const { err } = await run(`verify --genesis ${path("genesis.json")}`);
   expect(err).toMatch(/CHAIN_UNPROVEN.*claims block 999999999/);
+});
+
+it("verify refuses what only the keys of long ago prove, unless it is told to take that risk", async () => {
+  writeFileSync(path("genesis.json"), formatGenesis(node.genesis));
+  const validators = validatorSetOf(node.genesis);
+  const timestampMs = node.genesis.timeMs + 1;
+  const verifyAt = (height: number, flag = "") => {
+    const header = { ...HEADER, height, timestampMs, validatorsHash: validatorsHashOf(validators) };
+    const vote = { type: PRECOMMIT, height, round: 0, blockHash: blockHashOf(header) } as const;
+    const signatures = [signWithSeed(VALIDATOR.seed, voteSignBytes(node.genesisHash, vote))];
+    const certificate = { ...vote, signers: [true], signatures };
+    const hex = toHex(encodeLightBlock({ header, certificate, validators }));
+    intercept = (method) =>
+      JSON.stringify({
+        jsonrpc: "2.0",
+        id: 1,
+        result: method === "getblockcount" ? height : { hex },
+      });
+    return run(`verify --genesis ${path("genesis.json")}${flag}`);
+  };
+  // Two thirds of maxEvidenceAgeBlocks.
+  expect((await verifyAt(80_640)).code).toBe(0);
+  expect((await verifyAt(80_641)).err).toContain("TRUST_OLD");
+  expect((await verifyAt(80_641, " --old-trust")).code).toBe(0);
+  // A short chain with old stamps is refused by the clock of this machine.
+  monotonicMs = -80_641_000;
+  expect((await verifyAt(5)).err).toContain("TRUST_OLD");
 });

@@ -173,12 +173,12 @@ export class Driver {
 
   /** A peer has said where it is, or the head has moved. */
   #compare(): void {
-    const { chain, hold } = this.#options;
+    const { chain, hold, signer } = this.#options;
     const height = chain.head.height + 1;
     const waited = !hold.mayBegin(height);
     const powerUpTo = this.#watches.reports.powerUpTo(chain.head.height);
     hold.compared(powerUpTo);
-    if (!chain.mayHaveVoted) hold.neverVoted(powerUpTo);
+    if (!chain.mayHaveVoted && hold.neverVoted(powerUpTo)) signer?.beginAsNew();
     if (waited && hold.mayBegin(height)) this.#begin();
     this.#effects.releaseSigns();
   }

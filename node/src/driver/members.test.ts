@@ -3,9 +3,9 @@
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type DriverNetworkOptions, nodeSeed } from "../../test/driver-network.ts";
 import type { TestNode } from "../../test/driver-node.ts";
-import { walletOf } from "../../test/ledger-fixtures.ts";
-import { txSignBytes } from "../codec/sign-bytes.ts";
-import { txidOf } from "../crypto/ids.ts";
+import { doubleSigned, walletOf } from "../../test/ledger-fixtures.ts";
+import { txSignBytes, voteSignBytes } from "../codec/sign-bytes.ts";
+import { blockHashOf, txidOf } from "../crypto/ids.ts";
 import { openSigningKey, type SigningKey } from "../crypto/keys.ts";
 import {
   exitPayload,
@@ -13,11 +13,12 @@ import {
   registerPayload,
   rotatePayload,
 } from "../crypto/member-request.ts";
-import type { Height, OutPoint } from "../types/chain.ts";
+import { type CertifiedBlock, type Height, type OutPoint, PRECOMMIT } from "../types/chain.ts";
 import { NEVER } from "../types/validator-state.ts";
 
 const BOND = 1_000_000n;
 const FEE = 20_000n;
+const OTHER = new Uint8Array(32).fill(0xee);
 
 /** A running chain of four, and a fifth node with a validator key of its own and no sign state. */
 function networkWithJoiner(options: DriverNetworkOptions = {}) {
@@ -66,8 +67,8 @@ const ready = ({ network, key }: World) =>
     return readyPayload(key, { genesisHash: network.genesisHash, firstInput, blockHash });
   });
 
-const exit = ({ network }: Pick<World, "network">, key: SigningKey) =>
-  send({ network }, 2, (firstInput) => exitPayload(key, network.genesisHash, firstInput));
+const exit = ({ network }: Pick<World, "network">, key: SigningKey, wallet = 2) =>
+  send({ network }, wallet, (firstInput) => exitPayload(key, network.genesisHash, firstInput));
 
 const intervalOf = (node: TestNode, key: SigningKey) =>
   node.store
@@ -90,6 +91,24 @@ function joined(world: World): Height {
   expect(ready(world)).toMatchObject({ ok: true });
   network.until("it is ready", () => intervalOf(network.at(0), key)?.from !== NEVER);
   return intervalOf(network.at(0), key)?.from ?? NEVER;
+}
+
+/** A chain whose first validator has asked for another key. `successor` is its node with that key, not started. */
+function rotated() {
+  const network = new DriverNetwork();
+  const next = openSigningKey(new Uint8Array(32).fill(80));
+  const successor = network.addWithKey("successor", next, 0);
+  network.start(...network.nodes.filter((node) => node !== successor));
+  network.untilHeight(3);
+  const old = network.keyOf(0);
+  const { genesisHash } = network;
+  const sent = send({ network }, 0, (firstInput) =>
+    rotatePayload(old, next, { genesisHash, firstInput }),
+  );
+  expect(sent).toMatchObject({ ok: true });
+  network.until("the new key is known", () => intervalOf(network.at(1), next) !== undefined);
+  const from = intervalOf(network.at(1), next)?.former?.until ?? NEVER;
+  return { network, old, next, successor, from };
 }
 
 describe("a validator that joins", () => {
@@ -128,6 +147,23 @@ describe("a validator that joins", () => {
     network.checkSafety();
   });
 
+  it("stops the chain where it dies after `ready` beside a silent one, until it is back", () => {
+    const world = networkWithJoiner();
+    const { network, joiner } = world;
+    network.start();
+    network.untilHeight(3);
+    network.at(3).crash();
+    const from = joined(world);
+    network.untilHeight(from - 2, joiner);
+    joiner.crash();
+    network.run(20_000);
+    expect(network.at(0).height).toBe(from - 1);
+    expect(heightsOf(network, "joiner")).toEqual([]);
+    joiner.start();
+    network.untilHeight(from + 5);
+    network.checkSafety();
+  });
+
   it("does not sign its first height again after it has lost its disk in it", () => {
     const world = networkWithJoiner();
     const { network, joiner } = world;
@@ -158,19 +194,7 @@ describe("a validator that joins", () => {
   });
 
   it("changes its key: the old one signs up to the height before the new one begins", () => {
-    const network = new DriverNetwork();
-    const next = openSigningKey(new Uint8Array(32).fill(80));
-    const successor = network.addWithKey("successor", next, 0);
-    network.start(...network.nodes.filter((node) => node !== successor));
-    network.untilHeight(3);
-    const old = network.keyOf(0);
-    const { genesisHash } = network;
-    const sent = send({ network }, 0, (firstInput) =>
-      rotatePayload(old, next, { genesisHash, firstInput }),
-    );
-    expect(sent).toMatchObject({ ok: true });
-    network.until("the new key is known", () => intervalOf(network.at(1), next) !== undefined);
-    const from = intervalOf(network.at(1), next)?.former?.until ?? NEVER;
+    const { network, successor, from } = rotated();
     network.untilHeight(from + 1);
     expect(Math.max(...heightsOf(network, "v0"))).toBe(from - 1);
     // The node starts again with the new key, and an empty memory of it.
@@ -200,5 +224,89 @@ describe("a validator that joins", () => {
     // Both keys have had their time.
     expect(register(world)).toMatchObject({ ok: false, code: "TX_MEMBERSHIP" });
     network.checkSafety();
+  });
+});
+
+describe("a twin with the old key", () => {
+  it("has no vote from the new key's first height on", () => {
+    const { network, old, next, successor, from } = rotated();
+    network.at(3).crash();
+    network.run(20_000);
+    // The node with the old key runs, and two others are no quorum with it.
+    expect(network.at(1).height).toBe(from - 1);
+    network.at(0).crash();
+    const twin = network.loosePeer(0);
+    network.until("the twin is linked", () => twin.links.length === 2);
+    const validatorIndex = network
+      .at(1)
+      .node.chain.validators.findIndex(
+        ({ publicKey }) => publicKey.join() === next.publicKey.join(),
+      );
+    const body = { type: PRECOMMIT, height: from, round: 0, blockHash: OTHER } as const;
+    const signature = old.sign(voteSignBytes(network.genesisHash, body));
+    twin.send(network.at(1), { type: "vote", vote: { ...body, validatorIndex, signature } });
+    network.run(10);
+    expect(twin.links.map(({ id }) => id)).toEqual([network.at(2).options.id]);
+    twin.stop();
+    // The twin had the validator's node key, which is banned for a minute.
+    network.run(60_000);
+    successor.start();
+    network.untilHeight(from + 3);
+    network.checkSafety();
+  });
+
+  it("convicts the validator by its last height, and not by a later one", () => {
+    const { network, old, next, from } = rotated();
+    network.untilHeight(from + 1);
+    const twin = network.loosePeer();
+    network.until("the twin is linked", () => twin.links.length === 4);
+    const convictedBy = (height: Height): number | undefined => {
+      const place = { kind: "doublePrevote", height, round: 0 } as const;
+      const evidence = doubleSigned(old, place, network.genesisHash);
+      twin.send(network.at(1), { type: "evidence", evidence });
+      network.untilHeight(network.at(1).height + 8, network.at(1));
+      return intervalOf(network.at(1), next)?.convictedAt;
+    };
+    expect(convictedBy(from)).toBe(0);
+    expect(convictedBy(from - 1)).toBeGreaterThan(from);
+    expect(network.at(1).node.chain.validators).toHaveLength(3);
+    network.checkSafety();
+  });
+});
+
+describe("a quorum of keys that have left, and now sign another block 2", () => {
+  const AGE = 30;
+
+  it.each([
+    ["stops a node while evidence can still convict them", AGE, 1],
+    ["stops nobody after that", AGE + 2, 0],
+  ])("%s", (_case, head, forks) => {
+    const network = new DriverNetwork({
+      parameters: { minValidators: 1, setChangesPerEpoch: 3, maxEvidenceAgeBlocks: AGE },
+    });
+    const node = network.at(0);
+    network.start();
+    network.untilHeight(3);
+    const gone = [1, 2, 3].toSorted((a, b) => network.setIndexOf(a) - network.setIndexOf(b));
+    for (const index of gone)
+      expect(exit({ network }, network.keyOf(index), index)).toMatchObject({ ok: true });
+    const peer = network.loosePeer();
+    network.untilHeight(head);
+    expect(node.node.chain.validators).toHaveLength(1);
+    const { block } = node.store.block(2) as CertifiedBlock;
+    const header = { ...block.header, timestampMs: block.header.timestampMs + 1 };
+    const body = { type: PRECOMMIT, height: 2, round: 0, blockHash: blockHashOf(header) } as const;
+    const signers = network.set.map((_, place) => place !== network.setIndexOf(0));
+    const signatures = gone.map((index) => network.voteOf(index, body).signature);
+    const blocks = [{ block: { ...block, header }, certificate: { ...body, signers, signatures } }];
+    peer.send(node, { type: "status", status: { ...body, baseHeight: 1 } });
+    network.run(10);
+    for (const message of peer.heard) {
+      if (message.type !== "getBlocks") continue;
+      peer.send(node, { type: "blocks", requestId: message.request.requestId, blocks });
+    }
+    network.run(2_000);
+    expect(node.forks).toHaveLength(forks);
+    expect(node.height > head + 2).toBe(forks === 0);
   });
 });

@@ -50,6 +50,10 @@ export class MemorySigner implements LastingSigner {
     this.#isUnknown = true;
   }
 
+  beginAsNew(): void {
+    this.#isUnknown = false;
+  }
+
   /** The next signature that would be new fails at this moment; the signer then lives on, as if reopened. */
   crashNext(moment: SignCrash): void {
     this.#nextCrash = moment;

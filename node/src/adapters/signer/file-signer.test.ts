@@ -217,16 +217,40 @@ describe("file signer", () => {
     expect(open(disk, { minHeight: 9 }).sign(request(10, 0, 1)).ok).toBe(true);
   });
 
-  it("begins a state that knows nothing for the key that the chain has put in the place of the old one", () => {
+  it("begins a new state for the key that the chain has put in the place of the old one", () => {
     const disk = diskWithKey();
     open(disk).sign(request(9, 0, 2));
     const formerKey = () => publicKeyOf(seed());
     disk.place(keyPath, new TextEncoder().encode(formatSeed(new Uint8Array(32).fill(8))));
     const next = open(disk, { formerKey });
-    expect(next.isLost).toBe(true);
+    expect(next.isLost).toBe(false);
     expect(next.sign(request(12, 0, 2)).ok).toBe(true);
     expect(codeOf(() => open(disk, { formerKey, seenHeight: () => 13 }))).toBe("SIGN_STATE_OLD");
     disk.place(keyPath, new TextEncoder().encode(formatSeed(seed())));
+    expect(open(disk).last).toMatchObject({ height: 9 });
+  });
+
+  it.each([
+    ["the old key's state was lost", 9, {}],
+    ["the chain data shows a signature of it", undefined, { seenHeight: () => 12, minHeight: 12 }],
+  ])("knows nothing of a new key where %s", (_case, forgotten, options) => {
+    const disk = diskWithKey();
+    const old = open(disk);
+    old.sign(request(9, 0, 2));
+    if (forgotten !== undefined) old.forget(forgotten);
+    disk.place(keyPath, new TextEncoder().encode(formatSeed(new Uint8Array(32).fill(8))));
+    expect(open(disk, { formerKey: () => old.publicKey, ...options }).isLost).toBe(true);
+  });
+
+  it("remembers that a key is new, and forgets no signature for it", () => {
+    const disk = diskWithKey();
+    const signer = open(disk);
+    expect(signer.isLost).toBe(true);
+    signer.beginAsNew();
+    const again = open(disk);
+    expect(again.isLost).toBe(false);
+    again.sign(request(9, 0, 2));
+    again.beginAsNew();
     expect(open(disk).last).toMatchObject({ height: 9 });
   });
 

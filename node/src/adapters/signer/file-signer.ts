@@ -118,6 +118,11 @@ class StateGuardedSigner implements FileSigner {
     this.#keep({ ...this.#state, minHeight, last: "unknown" });
   }
 
+  beginAsNew(): void {
+    if (this.#failure !== undefined) throw this.#failure;
+    if (this.isLost) this.#keep({ ...this.#state, last: "none" });
+  }
+
   close(): void {
     this.#key.destroy();
   }
@@ -164,6 +169,9 @@ function openState(options: SignStateOptions, publicKey: Uint8Array, disk: Disk)
   }
   if (stored !== undefined) keepAside(statePath, stored, disk);
   if (isBack) return begin({ ...earlier, minHeight: Math.max(minHeight, earlier.minHeight) });
+  // The whole state of the key before it is still here. So nothing was lost, and the new key has not signed here.
+  const isNext = stored !== undefined && isFormer(stored) && stored.last !== "unknown";
+  if (isNext && seenHeight === 0) return begin({ ...own, minHeight, last: "none" });
   return begin({ ...own, minHeight, last: "unknown" });
 
   /** Each start writes the file anew: from there on both copies in it are whole. */

@@ -72,10 +72,14 @@ export class SignHold {
     if (powerUpTo >= this.#comparedNeeded()) this.#isCompared = true;
   }
 
-  /** No block up to the head gives this node's key a vote. A node that is behind cannot tell: `powerUpTo` as above. */
-  neverVoted(powerUpTo: number): void {
-    if (this.#elsewhereHeight === 0 && powerUpTo >= Math.max(1, this.#othersNeeded()))
-      this.#isLost = false;
+  /**
+   * No block up to the head gives this node's key a vote. A node that is behind cannot tell: `powerUpTo` as above.
+   * True where the key is known to be new.
+   */
+  neverVoted(powerUpTo: number): boolean {
+    const isNew = this.#elsewhereHeight === 0 && powerUpTo >= Math.max(1, this.#othersNeeded());
+    if (isNew) this.#isLost = false;
+    return isNew;
   }
 
   /** The log does not hold what was signed last, at `height`: it is not signed again. */

@@ -7,6 +7,7 @@ import { addressNetworkOf } from "../../genesis.ts";
 import { bondsOf } from "../../ledger/block-members.ts";
 import { orThrow } from "../../types/errors.ts";
 import type { Evidence, SignedStatement } from "../../types/evidence.ts";
+import { keysOf } from "../../types/member-sets.ts";
 import { TIERS, tierOfBond } from "../../types/tiers.ts";
 import { NEVER } from "../../types/validator-state.ts";
 import { amountFields, defineMethod, hash, height } from "../method.ts";
@@ -68,9 +69,14 @@ const statementView = ({ blockHash, validRound, signature }: SignedStatement) =>
   signature: toHex(signature),
 });
 
-function proofIn(facts: NodeFacts, key: string, convictedAt: number): Evidence | undefined {
+/** `keys`: the validator's key and the one before it. Either may have signed twice. */
+function proofIn(
+  facts: NodeFacts,
+  keys: readonly string[],
+  convictedAt: number,
+): Evidence | undefined {
   const evidence = facts.store.block(convictedAt)?.block.evidence ?? [];
-  return evidence.find(({ publicKey }) => toHex(publicKey) === key);
+  return evidence.find(({ publicKey }) => keys.includes(toHex(publicKey)));
 }
 
 const getEvidence = defineMethod({
@@ -99,10 +105,12 @@ const getEvidence = defineMethod({
     const convicted = facts
       .head()
       .validatorState.members.filter(({ convictedAt }) => convictedAt > 0);
-    return convicted.flatMap(({ validator, convictedAt }) => {
-      const publicKey = toHex(validator.publicKey);
-      if (wanted !== undefined && wanted !== publicKey) return [];
-      const found = proofIn(facts, publicKey, convictedAt);
+    return convicted.flatMap((member) => {
+      const { validator, convictedAt } = member;
+      const keys = keysOf(member).map(toHex);
+      if (wanted !== undefined && !keys.includes(wanted)) return [];
+      const found = proofIn(facts, keys, convictedAt);
+      const publicKey = toHex(found?.publicKey ?? validator.publicKey);
       if (found === undefined) return [{ publicKey, convictedAt }];
       const { kind, height: at, round } = found;
       const [first, second] = [found.first, found.second].map(statementView) as [

@@ -120,4 +120,9 @@ it("getevidence shows the proof as long as its block is kept", async () => {
   const first = { publicKey: keyAt(0), convictedAt: 5, proof };
   expect(await answer({})).toMatchObject([first, { publicKey: keyAt(2), convictedAt: 6 }]);
   expect(await answer({ publicKey: keyAt(1) })).toEqual([]);
+  // The key that signed twice was replaced before the conviction.
+  const former = { publicKey: key.publicKey, until: 4 };
+  const rotated = { ...factsWith(50, [{}, { convictedAt: 5, former }]), store };
+  for (const publicKey of [keyAt(0), keyAt(1)])
+    expect(await ask(rotated, "getevidence", { publicKey })).toMatchObject([first]);
 });
