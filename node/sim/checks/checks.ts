@@ -4,7 +4,7 @@
 
 import { equalBytes } from "../../src/codec/bytes.ts";
 import { decodeFrame, type Message } from "../../src/codec/frames.ts";
-import { toHex } from "../../src/codec/hex.ts";
+import { fromHex, toHex } from "../../src/codec/hex.ts";
 import { DAEMON_EXITS, exitFor } from "../../src/daemon/exit-codes.ts";
 import { EPOCH_BLOCKS } from "../../src/ledger/epochs.ts";
 import type { SignRequest } from "../../src/ports.ts";
@@ -13,6 +13,7 @@ import type { Vote } from "../../src/types/consensus.ts";
 import { CodedError, type ErrorCode, InvariantError } from "../../src/types/errors.ts";
 import type { Conflict, ForkFound } from "../../src/types/fork.ts";
 import type { ChainHead } from "../../src/types/ledger.ts";
+import { indexOfKey } from "../world/chain.ts";
 import type { Machine } from "../world/machine.ts";
 import { type Counts, Coverage } from "./coverage.ts";
 import { type ChecksOptions, coinsIn, Decisions } from "./decisions.ts";
@@ -319,7 +320,7 @@ export class Checks {
   /** Nobody honest is accused. */
   #accuses(machine: Machine, { validator, kind, height }: Accusation): void {
     const { chain, culprits } = this.#options;
-    const accused = chain.set.findIndex(({ publicKey }) => toHex(publicKey) === validator);
+    const accused = indexOfKey(chain, fromHex(validator));
     if (!culprits.has(accused)) {
       this.report(`evidence: honest validator ${accused} is accused of ${kind}`);
       return;

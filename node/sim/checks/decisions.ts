@@ -5,10 +5,10 @@ import { equalBytes } from "../../src/codec/bytes.ts";
 import { toHex } from "../../src/codec/hex.ts";
 import type { CertifiedBlock, Height, ValidatorSet } from "../../src/types/chain.ts";
 import type { BlockCommit, ChainHead } from "../../src/types/ledger.ts";
-import { wishIn } from "../../test/naive/naive-wishes.ts";
-import type { Chain } from "../world/chain.ts";
+import { type Chain, indexOfKey } from "../world/chain.ts";
 import { commitFault } from "./commit-proof.ts";
 import { SecondLedger } from "./second-ledger.ts";
+import { Sets } from "./sets.ts";
 
 export interface ChecksOptions {
   readonly chain: Chain;
@@ -40,11 +40,7 @@ export class Decisions {
   readonly #decided: (Decision | undefined)[];
   /** Height of the block that convicted a validator, by its index in the chain's set. */
   readonly #convictions = new Map<number, Height>();
-  /** The heights at which each votes, by the same index; its own reading of the blocks. */
-  readonly #times: { from: Height; until: Height }[];
-  /** Before anybody came or went. */
-  readonly #founders: ValidatorSet;
-  #isMoved = false;
+  readonly #sets: Sets;
   /** Coins that decided blocks have spent. */
   readonly #spent = new Set<string>();
   #checked: CertifiedBlock["certificate"] | undefined;
@@ -55,11 +51,7 @@ export class Decisions {
     const { chain, history = [], second = false } = options;
     this.#second = second ? new SecondLedger(chain, history) : undefined;
     this.#decided = [chain.state.head, ...history.map(({ head }) => head)];
-    this.#founders = chain.set.slice(0, chain.founders);
-    this.#times = chain.set.map((_, index) => ({
-      from: index < chain.founders ? 0 : Infinity,
-      until: Infinity,
-    }));
+    this.#sets = new Sets(chain);
   }
 
   get isForked(): boolean {
@@ -73,36 +65,12 @@ export class Decisions {
 
   /** What block h changes holds from h + 2 on. */
   setAt(height: Height): ValidatorSet {
-    if (!this.#isMoved) return this.#founders;
-    return this.#options.chain.set.filter((_, index) => this.#votes(index, height));
+    return this.#sets.at(height).validators;
   }
 
   /** The same set, as indices in the chain's. */
   votersAt(height: Height): readonly number[] {
-    const indices = [...this.#options.chain.set.keys()];
-    return indices.filter((index) => this.#votes(index, height));
-  }
-
-  #votes(index: number, height: Height): boolean {
-    const { from, until } = this.#times[index] ?? { from: Infinity, until: 0 };
-    return from <= height && height < until;
-  }
-
-  /** Who begins and who ends by this block. */
-  #move({ header, evidence, transactions }: CertifiedBlock["block"]): void {
-    const at = header.height + 2;
-    const timeOf = (key: string) =>
-      this.#times[this.#options.chain.set.findIndex(({ publicKey }) => toHex(publicKey) === key)];
-    const wishes = transactions.flatMap(({ body }) => wishIn(body.payload) ?? []);
-    for (const { kind, key } of wishes) {
-      const time = timeOf(key);
-      if (time !== undefined && kind !== "register") time[kind === "ready" ? "from" : "until"] = at;
-    }
-    for (const { publicKey } of evidence) {
-      const time = timeOf(toHex(publicKey));
-      if (time !== undefined) time.until = Math.min(time.until, at);
-    }
-    this.#isMoved ||= wishes.length + evidence.length > 0;
+    return this.#sets.at(height).indices;
   }
 
   /** An honest validator has made a block durable; whether nobody honest had one of that height before. */
@@ -119,7 +87,7 @@ export class Decisions {
       // On the other side of a fork it stands on another parent.
       if (!this.isForked) this.#judge(place, certified, head);
       this.#convict(block);
-      this.#move(block);
+      this.#sets.move(block);
     } else if (!equalBytes(known.blockHash, head.blockHash)) {
       this.forkedAt ??= height;
       if (this.#options.mayFork !== true) {
@@ -177,7 +145,7 @@ export class Decisions {
     for (const { publicKey, height } of evidence) {
       const age = header.height - height;
       if (age < 1 || age > maxEvidenceAgeBlocks) this.#report(`evidence: convicts after ${age}`);
-      const index = chain.set.findIndex((v) => equalBytes(v.publicKey, publicKey));
+      const index = indexOfKey(chain, publicKey);
       if (!culprits.has(index)) this.#report(`evidence: convicts honest validator ${index}`);
       if (this.#convictions.has(index)) this.#report(`evidence: convicts ${index} once more`);
       this.#convictions.set(index, header.height);

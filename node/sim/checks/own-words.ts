@@ -9,7 +9,7 @@ import { equalBytes } from "../../src/codec/bytes.ts";
 import { toHex } from "../../src/codec/hex.ts";
 import type { SignRequest } from "../../src/ports.ts";
 import type { Block, Height, Round } from "../../src/types/chain.ts";
-import type { Chain } from "../world/chain.ts";
+import { type Chain, indexOfKey } from "../world/chain.ts";
 
 /**
  * A key without a past waits ten heights from the last block that it had to learn. That is the one before the height
@@ -151,7 +151,7 @@ export class OwnWords {
   decided(block: Block, hash: Uint8Array): void {
     const { header, evidence } = block;
     const { chain, culprits, report } = this.#options;
-    const proposer = chain.set.findIndex(({ publicKey }) => equalBytes(publicKey, header.proposer));
+    const proposer = indexOfKey(chain, header.proposer);
     const place = placeOf(header.height, header.round);
     const known = this.#proposed.get(place);
     if (!culprits.has(proposer) && (known === undefined || !equalBytes(known, hash)))

@@ -1,6 +1,6 @@
 // What all runs share: the virtual clock, the network, machines that tell the checks what they do, and the one loop
 // that runs the clock. A kind of run says how long a frame takes, what happens to its machines and when it is over.
-// Extended by simulation.ts, twins.ts, members.ts and crash-scenario.ts.
+// Extended by simulation.ts, twins.ts, members-run.ts and crash-scenario.ts.
 
 import type { SignRequest } from "../../src/ports.ts";
 import type { CertifiedBlock } from "../../src/types/chain.ts";

@@ -17,6 +17,12 @@ describe("a crash at a boundary of log, sign state or store", () => {
     expect(report.points.store).toBe(64);
   });
 
+  it("is recovered from across a join and a change of key, where the node is needed", () => {
+    const report = crashPoints({ members: true, stride: 301 });
+    expect(report.failures).toEqual([]);
+    expect(report.recovered).toBeGreaterThan(20);
+  });
+
   it("is found out where a disk lies about what is durable", () => {
     const { failures } = crashPoints({ stride: 997, lyingDisks: true });
     expect(failures.length).toBeGreaterThan(0);

@@ -8,8 +8,11 @@ import { ALL_CRASHES, type CrashKeeps } from "../../test/memory/memory-disk.ts";
 import type { BatchKeeps } from "../../test/memory/memory-store.ts";
 import type { PointKind } from "../world/process-gate.ts";
 import { type PlannedDeath, playCrash } from "./crash-scenario.ts";
+import { playMemberCrash } from "./member-crashes.ts";
 
 export interface CrashPointsOptions {
+  /** The script in which a validator joins and another changes its key. */
+  readonly members?: boolean;
   /** Visit each `stride`-th death only; the first is `offset`. Default 1 and 0: all. */
   readonly stride?: number;
   readonly offset?: number;
@@ -47,7 +50,9 @@ export function crashPoints(options: CrashPointsOptions = {}): CrashPointsReport
   const { stride = 1, offset = 0, forgetful = false, lyingDisks = false } = options;
   const points = { disk: 0, send: 0, store: 0 };
   const deaths: Death[] = [];
-  const { traces, failure } = playCrash(0);
+  const play = (death?: PlannedDeath) =>
+    options.members === true ? playMemberCrash(death) : playCrash(death?.node ?? 0, death);
+  const { traces, failure } = play();
   if (failure !== undefined) throw new Error(`the script fails without a death: ${failure}`);
   for (const [node, trace] of traces.entries()) {
     for (const kind of trace) points[kind === "sync" ? "disk" : kind]++;
@@ -58,7 +63,7 @@ export function crashPoints(options: CrashPointsOptions = {}): CrashPointsReport
   for (let i = offset; i < deaths.length; i += stride) {
     const death = deaths[i];
     if (death === undefined) break;
-    const outcome = playCrash(death.node, { ...death, forgetful, lyingDisks });
+    const outcome = play({ ...death, forgetful, lyingDisks });
     tried++;
     doubleSigns += outcome.doubleSigns;
     if (outcome.failure === undefined) recovered++;

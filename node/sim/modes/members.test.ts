@@ -1,18 +1,29 @@
-// A bounded sample; more of them: `npm run sim -- --members --runs 1000`.
+// A bounded sample; the bar chain.membership has 50,000 runs and a whole hour.
 
 import { describe, expect, it } from "vitest";
+import { simulateChurn } from "./churn.ts";
 import { simulateMembers } from "./members.ts";
 
 describe("validators that come and go", () => {
   it("break no rule, and every set decides", () => {
-    const reports = Array.from({ length: 8 }, (_, seed) => simulateMembers({ seed }));
+    const reports = Array.from({ length: 16 }, (_, seed) => simulateMembers({ seed }));
     expect(reports.filter(({ outcome }) => outcome !== "ok")).toEqual([]);
-    for (const { byzantine } of reports) expect(byzantine).toContain("sets of 4, 5, 6, 5, 4");
+    for (const { byzantine } of reports) {
+      expect(byzantine).toContain("new key");
+      expect(byzantine.replaceAll(", new key", "")).toContain("sets of 4, 5, 6, 5, 4");
+    }
     expect(reports.some(({ deaths }) => deaths > 1)).toBe(true);
+    expect(reports.some(({ convicted }) => convicted > 0)).toBe(true);
     expect(reports.some(({ coverage }) => coverage.epochs > 0)).toBe(true);
   });
 
   it("is the same run for the same seed", () => {
     expect(simulateMembers({ seed: 3 })).toEqual(simulateMembers({ seed: 3 }));
+  });
+
+  it("change once in every epoch where more is asked for, and those that left are forgotten", () => {
+    // Seven have been members.
+    const changes = [1, 1, 1, 1, 1, 1];
+    expect(simulateChurn(6)).toMatchObject({ outcome: "ok", changes, mostMembers: 6 });
   });
 });

@@ -3,7 +3,7 @@
 // simulator's (keyring.ts): everything else about keys, hashes and ids is the production code's.
 
 import { inspect } from "node:util";
-import { compareBytes } from "../../src/codec/bytes.ts";
+import { compareBytes, equalBytes } from "../../src/codec/bytes.ts";
 import { txSignBytes } from "../../src/codec/sign-bytes.ts";
 import { txidOf } from "../../src/crypto/ids.ts";
 import type { SigningKey } from "../../src/crypto/keys.ts";
@@ -45,12 +45,16 @@ export interface Chain {
   readonly genesis: Genesis;
   readonly genesisHash: Uint8Array;
   readonly state: GenesisState;
-  /** Everybody who votes at some height, sorted by key: those of the genesis, then those that may join. */
+  /** Everybody who votes at some height, by index: those of the genesis, then those that may join. */
   readonly set: ValidatorSet;
   /** How many of them are of the genesis. */
   readonly founders: number;
   /** By validator index. */
   readonly keys: readonly SigningKey[];
+  /** By validator index: the key that it may change to. Empty in a chain that nobody may join. */
+  readonly spareKeys: readonly SigningKey[];
+  /** By validator index, of those that may join. */
+  readonly joiners: ReadonlyMap<number, Joiner>;
   /** Node ids, by validator index. */
   readonly nodeIds: readonly string[];
   /** Supply and fee pot of every state of this chain. */
@@ -62,6 +66,12 @@ export function keyOf({ keys }: Chain, index: number): SigningKey {
   const key = keys[index];
   invariant(key !== undefined, `there is a validator ${index}`);
   return key;
+}
+
+/** The validator that has this key, or may change to it; -1 for none. */
+export function indexOfKey({ keys, spareKeys }: Chain, publicKey: Uint8Array): number {
+  const isIt = (key: SigningKey): boolean => equalBytes(key.publicKey, publicKey);
+  return Math.max(keys.findIndex(isIt), spareKeys.findIndex(isIt));
 }
 
 /** The node key of a validator. */
@@ -148,20 +158,21 @@ const walletKey = (index: number): SigningKey => fakeKey(keyBytes(3, index));
 const nodeKey = (index: number): Uint8Array => keyBytes(2, index);
 
 /** What a validator that may join signs with: real keys, since the ledger looks whether they are. */
-export interface Joiner {
+interface Joiner {
   readonly vote: SigningKey;
   readonly node: SigningKey;
 }
 
-function newJoiner(index: number): Joiner {
-  const [vote, node] = [1, 2].map((kind) =>
-    fakeKey(publicKeyOf(new Uint8Array(32).fill(16 * index + kind))),
-  ) as [SigningKey, SigningKey];
-  return { vote, node };
-}
+const soundKey = (kind: number, index: number): SigningKey =>
+  fakeKey(publicKeyOf(keyBytes(kind, index)));
 
-/** Those that may join the chain of so many: sorted by key, and after all fake keys. */
-export const joinersOf = (count: number): readonly Joiner[] =>
+const newJoiner = (index: number): Joiner => ({
+  vote: soundKey(4, index),
+  node: soundKey(5, index),
+});
+
+/** Those that may join the chain of so many: sorted by key. */
+const joinersOf = (count: number): readonly Joiner[] =>
   Array.from({ length: count }, (_, index) => newJoiner(index)).sort((a, b) =>
     compareBytes(a.vote.publicKey, b.vote.publicKey),
   );
@@ -227,6 +238,8 @@ function newChain(validators: number, options: ChainOptions): Chain {
     set,
     founders: validators,
     keys: [...keys, ...joining.map(({ vote }) => vote)],
+    spareKeys: joiners === 0 ? [] : set.map((_, index) => soundKey(6, index)),
+    joiners: new Map(joining.map((joiner, i) => [validators + i, joiner])),
     nodeIds: set.map((validator) => nodeIdOf(validator.nodeKey)),
     coins,
   };

@@ -35,6 +35,8 @@ export interface Disks {
    * @param seen the highest height at which the chain data beside them shows a signature of the key.
    */
   open(gate: ProcessGate, seen: (wal: Wal) => Height): OpenDisks;
+  /** From the next process on the validator has this key. The disks hold the sign state of the key before it. */
+  changeKey(key: SigningKey): void;
   /** Power off: what was not durable is lost, or kept as told. */
   crash(keeps: CrashKeeps): void;
   /** All of it is gone: a sign state that is missing was lost, and its key waits. */

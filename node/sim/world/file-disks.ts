@@ -21,9 +21,10 @@ export class FileDisks implements Disks {
   lies = false;
   readonly #memory = new MemoryDisk();
   readonly #log = new KeptLog();
-  readonly #key: SigningKey;
   readonly #genesisHash: Uint8Array;
   readonly #first: SignedPlace | undefined;
+  #key: SigningKey;
+  #formerKey: Uint8Array | undefined;
   #trouble: DiskTrouble;
   #forgot = false;
 
@@ -51,8 +52,14 @@ export class FileDisks implements Disks {
     const wal = this.lies ? file : this.#log.opened(file);
     // The daemon's own check would refuse a key that was wrongly vouched for; here it starts all the same.
     const seenHeight = (): Height => (this.#forgot ? 0 : seen(wal));
-    const signer = guardKey(this.#key, { statePath: STATE_PATH, genesisHash, seenHeight, disk });
-    return { wal, signer };
+    const formerKey = () => this.#formerKey;
+    const state = { statePath: STATE_PATH, genesisHash, seenHeight, formerKey, disk };
+    return { wal, signer: guardKey(this.#key, state) };
+  }
+
+  changeKey(key: SigningKey): void {
+    this.#formerKey = this.#key.publicKey;
+    this.#key = key;
   }
 
   crash(keeps: CrashKeeps): void {

@@ -16,7 +16,7 @@ import { seenSigning } from "../../src/daemon/seen-signing.ts";
 import { SignHold } from "../../src/driver/watches/sign-hold.ts";
 import { around } from "../../src/faults/around.ts";
 import type { LastingSigner, Log, Metrics, SignRequest, Transport } from "../../src/ports.ts";
-import type { CertifiedBlock, Height } from "../../src/types/chain.ts";
+import type { CertifiedBlock, Height, Transaction } from "../../src/types/chain.ts";
 import type { ForkFound } from "../../src/types/fork.ts";
 import type { BlockCommit, ChainHead } from "../../src/types/ledger.ts";
 import { ALL_CRASHES, type CrashKeeps } from "../../test/memory/memory-disk.ts";
@@ -117,7 +117,7 @@ export class Machine {
   nextDiesAt = Infinity;
   /** Where set, later processes write their points down. */
   trace: PointKind[] | undefined;
-  readonly #key: SigningKey;
+  #key: SigningKey;
   #running: Running | undefined;
   #starts = 0n;
 
@@ -157,9 +157,26 @@ export class Machine {
     }
   }
 
+  /** Gives the node a transaction. The process may die while it passes that on. */
+  submit(tx: Transaction): void {
+    try {
+      this.#running?.driver.submit(tx);
+    } catch (error) {
+      this.#stop(error);
+    }
+  }
+
   /** Power off. */
   crash(): void {
     if (this.#running !== undefined) this.#stop(undefined);
+  }
+
+  /** The process ends, and the next one has this validator key. Nothing happens where it has the key already. */
+  changeKey(key: SigningKey): void {
+    if (key === this.#key) return;
+    this.#key = key;
+    this.disks.changeKey(key);
+    this.crash();
   }
 
   /** Breaks the link to a peer, where there is one. */
@@ -300,6 +317,7 @@ const forgetful = (key: SigningKey): LastingSigner => ({
   last: undefined,
   isLost: false,
   forget: () => undefined,
+  beginAsNew: () => undefined,
   sign: ({ signBytes }) => ({ ok: true, signature: key.sign(signBytes) }),
 });
 

@@ -22,8 +22,8 @@ const emptyLog = (height: Height): HeightLog => ({ height, records: [] });
 export class QuickDisks implements Disks {
   trouble: DiskTrouble;
   lies = false;
-  readonly #key: SigningKey;
   readonly #first: SignedPlace | undefined;
+  #key: SigningKey;
   #log = emptyLog(0);
   #durable = this.#log;
   #durableCount = 0;
@@ -40,6 +40,12 @@ export class QuickDisks implements Disks {
 
   open(gate: ProcessGate): OpenDisks {
     return { wal: this.#openLog(gate), signer: this.#openSigner(gate) };
+  }
+
+  changeKey(key: SigningKey): void {
+    this.#key = key;
+    this.#isLost &&= this.#last === undefined;
+    this.#last = undefined;
   }
 
   crash(keeps: CrashKeeps): void {
@@ -130,6 +136,11 @@ export class QuickDisks implements Disks {
         this.#last = undefined;
         this.#isLost = true;
         gate.pass("disk");
+      },
+      beginAsNew: () => {
+        if (!isLost()) return;
+        this.#change(gate, "SIGN");
+        this.#isLost = false;
       },
       sign: (request: SignRequest): SignResult => {
         const verdict = guardSigning(this.#last, this.#minHeight, request);

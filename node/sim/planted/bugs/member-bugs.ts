@@ -41,6 +41,50 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
     ),
   ),
   bug(
+    "a certificate is judged by the set of the height before",
+    edit(
+      "driver/chain/chain-state.ts",
+      "return this.#verifyContext(this.validatorsAt(height));",
+      "return this.#verifyContext(this.validatorsAt(Math.max(0, height - 1)));",
+    ),
+  ),
+  bug(
+    "leaders are ordered by the set of the height before",
+    edit(
+      "ledger/validator-state.ts",
+      "leaderOrder(validators, seed, sha256);",
+      "leaderOrder(state.lastValidators, seed, sha256).filter((at) => at < validators.length);",
+    ),
+  ),
+  bug(
+    "evidence convicts only who is in the next set",
+    edit(
+      "ledger/evidence.ts",
+      "isMemberAt(member, evidence.height)",
+      "isMemberAt(member, height + 1)",
+    ),
+  ),
+  bug(
+    "a replaced key convicts nobody",
+    edit("ledger/evidence.ts", "keyAt(member, evidence.height)", "member.validator.publicKey"),
+  ),
+  bug(
+    "a replaced key signs a height longer",
+    edit(
+      "ledger/block-members.ts",
+      "former: { publicKey, until: this.#height + 2 }",
+      "former: { publicKey, until: this.#height + 3 }",
+    ),
+  ),
+  bug(
+    "a key that replaces another waits as a lost one",
+    edit("adapters/signer/file-signer.ts", "isNext && seenHeight === 0", "false"),
+  ),
+  bug(
+    "a joiner forgets at a restart that its key is new",
+    edit("driver/driver.ts", "signer?.beginAsNew();", "void signer;"),
+  ),
+  bug(
     "the frames of a joiner are dropped",
     edit("driver/intake/voter-links.ts", "[...last, ...validators, ...next].map(", "last.map("),
   ),

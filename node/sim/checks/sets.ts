@@ -1,0 +1,67 @@
+// Who votes at a height, and with which key: the checks' own reading of the decided blocks. What block h changes holds
+// from h + 2 on. Shares no rule with the product. Called by decisions.ts.
+
+import type { Block, Height, ValidatorSet } from "../../src/types/chain.ts";
+import { wishIn } from "../../test/naive/naive-wishes.ts";
+import { type Chain, indexOfKey } from "../world/chain.ts";
+
+/** The first height of each: with a vote, with the spare key, without a vote. */
+type Times = Record<"ready" | "rotate" | "exit", Height>;
+
+interface Voters {
+  /** Sorted by key. */
+  readonly validators: ValidatorSet;
+  /** The same validators, as indices in the chain's set. */
+  readonly indices: readonly number[];
+}
+
+export class Sets {
+  readonly #chain: Chain;
+  /** By index. */
+  readonly #times: readonly Times[];
+  /** Answers since the last change, by height. */
+  readonly #known = new Map<Height, Voters>();
+
+  constructor(chain: Chain) {
+    this.#chain = chain;
+    this.#times = chain.set.map((_, index) => ({
+      ready: index < chain.founders ? 0 : Infinity,
+      rotate: Infinity,
+      exit: Infinity,
+    }));
+  }
+
+  at(height: Height): Voters {
+    const voters = this.#known.get(height) ?? this.#read(height);
+    this.#known.set(height, voters);
+    return voters;
+  }
+
+  /** A block is decided. */
+  move({ header, evidence, transactions }: Block): void {
+    const change = (key: Uint8Array, what: keyof Times): void => {
+      const times = this.#times[indexOfKey(this.#chain, key)];
+      if (times !== undefined) times[what] = Math.min(times[what], header.height + 2);
+      this.#known.clear();
+    };
+    for (const { kind, key } of transactions.flatMap(({ body }) => wishIn(body.payload) ?? []))
+      if (kind !== "register") change(Buffer.from(key, "hex"), kind);
+    for (const { publicKey } of evidence) change(publicKey, "exit");
+  }
+
+  #read(height: Height): Voters {
+    const { set, spareKeys } = this.#chain;
+    const voters = set
+      .flatMap((first, index) => {
+        const times = this.#times[index];
+        if (times === undefined || height < times.ready || height >= times.exit) return [];
+        const spare = height < times.rotate ? undefined : spareKeys[index];
+        return [{ index, validator: { ...first, publicKey: (spare ?? first).publicKey } }];
+      })
+      .sort((a, b) => Buffer.compare(a.validator.publicKey, b.validator.publicKey));
+    return {
+      validators: voters.map(({ validator }) => validator),
+      indices: voters.map(({ index }) => index),
+    };
+  }
+}

@@ -1,0 +1,123 @@
+// What is asked of the members of a chain in a run, as steps: each says what to send, and how the chain shows that it is
+// done. Each request spends a wallet of its own, so a step that is sent again is done once. Played by members-run.ts.
+
+import type { SigningKey } from "../../src/crypto/keys.ts";
+import {
+  exitPayload,
+  readyPayload,
+  registerPayload,
+  rotatePayload,
+} from "../../src/crypto/member-request.ts";
+import { keyHashOf } from "../../src/crypto/pure-keys.ts";
+import type { Height, OutPoint, Transaction } from "../../src/types/chain.ts";
+import { invariant } from "../../src/types/errors.ts";
+import type { Evidence } from "../../src/types/evidence.ts";
+import type { ChainHead } from "../../src/types/ledger.ts";
+import { bondOfTier, type Tier } from "../../src/types/tiers.ts";
+import { type Member, NEVER } from "../../src/types/validator-state.ts";
+import { doubleSigned } from "../../test/ledger-fixtures.ts";
+import { type Chain, keyOf, REQUESTS, requesting, WALLETS } from "../world/chain.ts";
+
+export type Step = {
+  /** Whom it is about. */
+  readonly index: number;
+  /** `member`: undefined where the chain does not know it. */
+  readonly isDone: (member: Member | undefined) => boolean;
+} & (
+  | {
+      readonly kind: "register" | "ready" | "rotate" | "exit";
+      readonly tx: (head: ChainHead) => Transaction;
+    }
+  | { readonly kind: "convict"; readonly evidence: (member: Member) => Evidence }
+);
+
+/** What the chain knows of validator `index`. */
+export function memberAt(chain: Chain, head: ChainHead, index: number): Member | undefined {
+  const nodeKey = chain.set[index]?.nodeKey ?? new Uint8Array();
+  const { members } = head.validatorState;
+  return members.find(({ validator }) => Buffer.compare(validator.nodeKey, nodeKey) === 0);
+}
+
+/** The key with which validator `index` signs at `height`. */
+export function signingKeyAt(
+  chain: Chain,
+  { index, member }: { readonly index: number; readonly member: Member | undefined },
+  height: Height,
+): SigningKey {
+  const spare = chain.spareKeys[index];
+  const isSpare = member?.former !== undefined && member.former.until <= height;
+  return isSpare && spare !== undefined ? spare : keyOf(chain, index);
+}
+
+/** The first of the wallets of joiner `index`. */
+const walletOf = (chain: Chain, index: number): number =>
+  WALLETS + REQUESTS * (index - chain.founders);
+
+/** `register` and `ready` of a validator that may join. */
+export function joinSteps(chain: Chain, index: number, tier: Tier): Step[] {
+  const { genesisHash, genesis } = chain;
+  const joiner = chain.joiners.get(index);
+  invariant(joiner !== undefined, `validator ${index} may join`);
+  const { vote, node } = joiner;
+  const wallet = walletOf(chain, index);
+  const owner = keyHashOf(vote.publicKey);
+  const register = (firstInput: OutPoint) =>
+    registerPayload(vote, node, { genesisHash, firstInput, owner, tier });
+  const bond = bondOfTier(tier, genesis.parameters.validatorBond);
+  return [
+    {
+      kind: "register",
+      index,
+      isDone: (member) => member !== undefined,
+      tx: () => requesting(chain, wallet, register, bond),
+    },
+    {
+      kind: "ready",
+      index,
+      isDone: (member) => member?.from !== NEVER,
+      tx: ({ blockHash }) =>
+        requesting(chain, wallet + 1, (firstInput) =>
+          readyPayload(vote, { genesisHash, firstInput, blockHash }),
+        ),
+    },
+  ];
+}
+
+/** The last wallet of joiner `paidBy` pays for it. */
+export const exitStep = (chain: Chain, index: number, paidBy: number): Step => ({
+  kind: "exit",
+  index,
+  isDone: (member) => member?.until !== NEVER,
+  tx: (head) => {
+    const key = signingKeyAt(chain, { index, member: memberAt(chain, head, index) }, NEVER);
+    const payload = (input: OutPoint) => exitPayload(key, chain.genesisHash, input);
+    return requesting(chain, walletOf(chain, paidBy) + 2, payload);
+  },
+});
+
+/** To the spare key. Wallet `index` pays for it. */
+export function rotateStep(chain: Chain, index: number): Step {
+  const { genesisHash, spareKeys } = chain;
+  const spare = spareKeys[index];
+  invariant(spare !== undefined && index < WALLETS, `validator ${index} may change its key`);
+  const payload = (firstInput: OutPoint) =>
+    rotatePayload(keyOf(chain, index), spare, { genesisHash, firstInput });
+  return {
+    kind: "rotate",
+    index,
+    isDone: (member) => member?.former !== undefined,
+    tx: () => requesting(chain, index, payload),
+  };
+}
+
+/** A validator that has left is shown to have signed twice with its first key, at the last height of that key. */
+export const convictStep = (chain: Chain, index: number): Step => ({
+  kind: "convict",
+  index,
+  isDone: (member) => member?.convictedAt !== 0,
+  evidence: ({ former, until }) => {
+    const height = Math.min(former?.until ?? NEVER, until) - 1;
+    const place = { kind: "doublePrevote", height, round: 0 } as const;
+    return doubleSigned(keyOf(chain, index), place, chain.genesisHash);
+  },
+});

@@ -1,0 +1,161 @@
+// A run in which the validators change while the chain goes on. Every node is the production one. The run does what a
+// person would do. It sends the steps one after the other, each again with every block until the chain shows it done. It
+// starts a joiner's node, without a sign state, before `register`, and sends `ready` once that node may sign. It starts
+// a node again that has died, or whose key has changed. One founder is silent for good, so all others are needed.
+// A run ends well where the last set has decided some blocks. The checks are those of every other run.
+// Extended by members.ts, member-crashes.ts and churn.ts.
+
+import { encodeFrame } from "../../src/codec/frames.ts";
+import type { CertifiedBlock, Height } from "../../src/types/chain.ts";
+import type { Evidence } from "../../src/types/evidence.ts";
+import type { ChainHead } from "../../src/types/ledger.ts";
+import type { MemoryTransport } from "../../test/memory/memory-transport.ts";
+import type { RunReport } from "../command/run-report.ts";
+import { type Machine, newTransport } from "../world/machine.ts";
+import { newRng, type Rng } from "../world/rng.ts";
+import { CheckedRun, type CheckedRunOptions, type End, OK } from "./checked-run.ts";
+import { memberAt, type Step, signingKeyAt } from "./member-steps.ts";
+import { type DisksMode, newDisksFor } from "./node-config.ts";
+
+/** Blocks of the last set. */
+const LAST_BLOCKS = 3;
+/** A joiner is ready where it is no further behind. */
+const CAUGHT_UP_BLOCKS = 2;
+
+export interface MembersRunOptions extends Omit<CheckedRunOptions, "culprits"> {
+  readonly steps: readonly Step[];
+  /** The founder that never starts, or is not started again. Only it may be convicted. */
+  readonly silent: number;
+  readonly disks: DisksMode;
+  /** A frame takes between this and twice as long. */
+  readonly delayMs: number;
+  /** Virtual time after which the run is stuck. */
+  readonly deadlineMs: number;
+}
+
+export abstract class MembersRun extends CheckedRun {
+  protected readonly rng: Rng;
+  /** The machines that are kept running. */
+  protected readonly live = new Set<Machine>();
+  /** The sizes that the set has had, and "new key" for each rotation. */
+  protected readonly story: (number | string)[];
+  readonly #options: MembersRunOptions;
+  readonly #steps: Step[];
+  /** The highest block that anybody has. */
+  #height: Height = 0;
+  #target = Infinity;
+  /** The links of the silent one, once it shows evidence. */
+  #traitor: MemoryTransport | undefined;
+
+  constructor(options: MembersRunOptions) {
+    const { chain, steps, silent, disks } = options;
+    const guilty = steps.filter(({ kind }) => kind === "convict").map(({ index }) => index);
+    super({ ...options, culprits: new Set(guilty) });
+    this.#options = options;
+    this.#steps = [...steps];
+    this.rng = newRng(options.seed, "members run");
+    this.story = [chain.founders];
+    for (const index of chain.set.keys()) this.addMachine(index, { newDisks: newDisksFor(disks) });
+    for (const [index, machine] of this.machines.entries()) {
+      if (index >= chain.founders) machine.disks.wipe();
+      else if (index !== silent) this.live.add(machine);
+    }
+  }
+
+  run(): RunReport {
+    for (const machine of this.live) this.start(machine);
+    const end = this.play();
+    return this.report(end, `silent at ${this.#options.silent}; sets of ${this.story.join(", ")}`);
+  }
+
+  /** How long a machine stays down. */
+  protected abstract downMs(): number;
+
+  protected delayMs(): number {
+    return this.#options.delayMs + this.rng.int(this.#options.delayMs + 1);
+  }
+
+  protected end(): End | undefined {
+    if (this.time.monotonicMs() > this.#options.deadlineMs) {
+      const reason = `${this.#steps.length} steps are left at ${this.standing}`;
+      return { outcome: "stuck", reason };
+    }
+    if (this.#height < this.#target) return undefined;
+    return [...this.live].every(({ height }) => height >= this.#target) ? OK : undefined;
+  }
+
+  protected override start(machine: Machine, dieAt?: number): void {
+    if (!machine.isUp) this.#giveKey(machine);
+    super.start(machine, dieAt);
+  }
+
+  override committed(machine: Machine, certified: CertifiedBlock, head: ChainHead): void {
+    super.committed(machine, certified, head);
+    // Not inside the commit: what a person does comes from outside.
+    if (memberAt(this.chain, head, machine.options.index)?.former !== undefined)
+      this.time.startTimer(1, () => this.#giveKey(machine));
+    if (head.height <= this.#height) return;
+    this.#height = head.height;
+    this.counts.transactions += certified.block.transactions.length;
+    const { validators, lastValidators, members } = head.validatorState;
+    if (validators.length !== lastValidators.length) this.story.push(validators.length);
+    if (members.some(({ former }) => former?.until === head.height + 1)) this.story.push("new key");
+    this.time.startTimer(1, () => this.goOn(head));
+  }
+
+  override stopped(machine: Machine, error: unknown): void {
+    super.stopped(machine, error);
+    if (!this.live.has(machine)) return;
+    // The chain must go on after the last death, too.
+    this.#target = Math.max(this.#target, this.#height + 2);
+    this.time.startTimer(this.downMs(), () => this.start(machine));
+  }
+
+  /** Called once for each height, after the first machine has its block. */
+  protected goOn(head: ChainHead): void {
+    this.#takeStep(head);
+  }
+
+  #takeStep(head: ChainHead): void {
+    const [step] = this.#steps;
+    const machine = this.machines[step?.index ?? -1];
+    if (step === undefined || machine === undefined) return;
+    const member = memberAt(this.chain, head, step.index);
+    if (step.isDone(member)) {
+      this.#steps.shift();
+      if (this.#steps.length === 0) this.#target = head.height + 1 + LAST_BLOCKS;
+      return this.#takeStep(head);
+    }
+    if (step.kind === "convict") return member && this.#show(machine, step.evidence(member));
+    if (step.kind === "register" && !this.live.has(machine)) {
+      this.live.add(machine);
+      this.start(machine);
+    }
+    const isCaughtUp = machine.height >= head.height - CAUGHT_UP_BLOCKS;
+    const maySign = machine.node?.driver.signing.fromHeight === 1;
+    if (step.kind === "ready" && !(isCaughtUp && maySign)) return;
+    const senders = [...this.live].filter(({ isUp }) => isUp);
+    senders[this.rng.int(senders.length)]?.submit(step.tx(head));
+  }
+
+  /** The key of the height after its last block. A process with another key ends. */
+  #giveKey(machine: Machine): void {
+    const { index } = machine.options;
+    const head = machine.store.head() ?? this.chain.state.head;
+    const member = memberAt(this.chain, head, index);
+    machine.changeKey(signingKeyAt(this.chain, { index, member }, head.height + 1));
+  }
+
+  /** Sends evidence to everybody, over the links of the silent one. */
+  #show(silent: Machine, evidence: Evidence): void {
+    if (this.#traitor === undefined) {
+      silent.crash();
+      this.#traitor = newTransport(silent.options);
+      this.#traitor.start({ connected: nothing, disconnected: nothing, frame: nothing });
+    }
+    const frame = encodeFrame({ type: "evidence", evidence });
+    for (const { id } of this.#traitor.peers()) this.#traitor.send(id, frame);
+  }
+}
+
+const nothing = (): void => undefined;
