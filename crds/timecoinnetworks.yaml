@@ -428,6 +428,13 @@ spec:
                         minimum: 0
                         maximum: 50
                         description: Number of full nodes. They follow the chain and serve RPC, and do not vote
+                      startFrom:
+                        description: "Where a new member of the group begins. Snapshot: with the newest state of its peers,
+                          and without old blocks. Without it: Genesis"
+                        type: string
+                        enum:
+                          - Genesis
+                          - Snapshot
                       template:
                         description: Where this group differs. Each part that is given takes the place of the whole part in
                           spec.template
@@ -2646,6 +2653,16 @@ spec:
                       type: string
                       maxLength: 40
                       format: date-time
+                    decidedHeight:
+                      type: integer
+                      minimum: 0
+                      description: Highest height that more than a third of the validators have reported at any time. It
+                        never falls
+                    trustedBlock:
+                      description: HEIGHT:HASH of a recent block that more than a third of the validators have. A member
+                        that starts from a snapshot trusts it
+                      type: string
+                      maxLength: 90
                 endpoints:
                   description: Where clients call. Ready says whether somebody answers
                   type: object
@@ -3002,6 +3019,57 @@ spec:
                     - down
                   description: The permit of the experiment that runs. Rollouts and scaling that are not its own wait
                     for it, and so do drains
+                task:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      maxLength: 253
+                      description: Name of the TimeCoinTask
+                    uid:
+                      type: string
+                      maxLength: 64
+                      description: Its UID
+                    action:
+                      type: string
+                      enum:
+                        - RotateKey
+                        - Snapshot
+                        - Restore
+                        - RecoverQuorum
+                      description: What it does
+                    members:
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 32
+                      description: The members that it works on
+                    held:
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 32
+                      description: Of these, the ones that have no pod now
+                    bySnapshot:
+                      description: Its member starts from a snapshot of its peers
+                      type: boolean
+                    isRotating:
+                      description: The change of a key may be on its way to the chain
+                      type: boolean
+                    endsAt:
+                      description: When the permit ends, where its task was deleted in that time
+                      type: string
+                      maxLength: 40
+                      format: date-time
+                  required:
+                    - name
+                    - uid
+                    - action
+                    - members
+                    - held
+                  description: The permit of the task that runs. Rollouts, scaling, experiments and drains wait for it
                 conditions:
                   description: "Ready: Is the network as its spec wants it, and does it decide blocks? True while all
                     is well. Accepted: Can the spec be acted on, with what there is? True while all

@@ -226,11 +226,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/src/crypto/address.ts",
     GENESIS,
   ],
-  "operator/src/status": [
-    "operator/src/api",
-    "operator/src/desired/access/endpoints.ts",
-    "operator/src/plan",
-  ],
+  "operator/src/status": ["operator/src/api", "operator/src/desired", "operator/src/plan"],
   "operator/src/kube": ["node/src/types"],
   "operator/src/reconcile": [
     "node/src/chaos/plan",
@@ -255,8 +251,10 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/src/chaos/plan",
     ...OPERATOR,
   ],
+  "operator/src/tasks": ["node/src/cli/rpc-client.ts", ...OPERATOR],
   "operator/src": [
     "operator/src/chaos",
+    "operator/src/tasks",
     "operator/src/plan",
     "operator/src/reconcile",
     "operator/src/kube",

@@ -74,7 +74,8 @@ describe("a network that loses parts of itself", () => {
   });
 
   it("gives a backup of genesis and treasury", async () => {
-    await expect(follow("A backup", "val-0")).resolves.toBe("");
+    const run = { page: "backup", member: "val-0", timeoutMs: WAIT_MS };
+    await expect(followGuide(fixture().kube, "Genesis and treasury", run)).resolves.toBe("");
   });
 
   it("stops no member whose claim is being deleted, whatever the spec says, and its volume is saved", async () => {

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The entry of the daemon: `timed run`, `init`, `config`, `halt`, `devnet`. Prints what was refused as code,
+// The entry of the daemon: `timed run`, `init`, `config`, `halt`, `chain`, `devnet`. Prints what was refused as code,
 // reason and next step; everything else is in daemon/ and devnet/. What a command does not need is not
 // loaded: most of the time until a devnet's first block is spent loading code.
 
@@ -14,7 +14,7 @@ import { compileCacheDirectory } from "./devnet/compile-cache.ts";
 import { closest } from "./types/errors/closest.ts";
 import { CodedError, ERRORS } from "./types/errors.ts";
 
-const COMMANDS = ["run", "init", "config", "halt", "devnet", "help"];
+const COMMANDS = ["run", "init", "config", "halt", "chain", "devnet", "help"];
 
 const program = new Command("timed")
   .description("TimeCoin node: a Byzantine-fault-tolerant blockchain daemon")

@@ -3,6 +3,7 @@
  * them. Tests build the same operator on the fake API server. Order of start: caches and the standby's reads, then
  * leadership, then workers. Order of the end: workers, then the Lease, so that the next leader finds nobody at work.
  */
+
 import { randomBytes, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import type { Logger } from "pino";
@@ -24,6 +25,7 @@ import { networkReconcile } from "./reconcile/network.ts";
 import { type ReconcileOptions, reconcileOptionsOf } from "./reconcile/options.ts";
 import { standbyReconcile } from "./reconcile/standby.ts";
 import { makeReflectors, type Reflectors, sourcesOf } from "./reconcile/stores.ts";
+import { taskReconcile, taskSources } from "./tasks/task.ts";
 
 export interface OperatorOptions {
   readonly config: OperatorConfig;
@@ -89,7 +91,11 @@ export function buildOperator(options: OperatorOptions): Operator {
     reflectors,
     collector,
     events,
-    controllers: [controller, ...chaosControllers(reconcileOptions, shared)],
+    controllers: [
+      controller,
+      ...chaosControllers(reconcileOptions, shared),
+      taskController(reconcileOptions, shared),
+    ],
     standby: standbyController(reconcileOptions, shared, standbyEnd.signal),
     standbyEnd,
     elector,
@@ -122,6 +128,14 @@ const chaosControllers = (reconcileOptions: ReconcileOptions, shared: Shared): C
     reconcile: latencyReconcile(reconcileOptions),
   }),
 ];
+
+const taskController = (reconcileOptions: ReconcileOptions, shared: Shared): Controller =>
+  new Controller({
+    ...shared,
+    name: "task",
+    sources: taskSources(reconcileOptions.reflectors),
+    reconcile: taskReconcile(reconcileOptions),
+  });
 
 const networkController = (reconcileOptions: ReconcileOptions, shared: Shared): Controller =>
   new Controller({

@@ -159,6 +159,8 @@ export function healthyFacts(fields: NetworkFields = {}): Facts {
     checks: [],
     leftovers: [],
     experiments: [],
+    tasks: [],
+    workers: [],
   };
 }
 

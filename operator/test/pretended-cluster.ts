@@ -9,7 +9,13 @@ import { fromHex, toHex } from "@timecoin/node/codec/hex";
 import { keyHashOf } from "@timecoin/node/keys";
 import type { RpcClient } from "@timecoin/node/rpc-client";
 import { intentHash } from "../src/desired/intent-hash.ts";
-import { CHECK_LABEL, KEY_LABEL, NETWORK_LABEL, RUNNER_LABEL } from "../src/desired/labels.ts";
+import {
+  CHECK_LABEL,
+  KEY_LABEL,
+  NETWORK_LABEL,
+  RUNNER_LABEL,
+  TASK_LABEL,
+} from "../src/desired/labels.ts";
 import { isJsonObject } from "../src/kube/errors.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
@@ -27,6 +33,8 @@ export class PretendedCluster implements NodeProbe {
   readonly crashingTags = new Set<string>();
   /** Pods that answer nothing. */
   readonly mute = new Set<string>();
+  /** Pods whose sign state is lost: they answer and sign nothing. */
+  readonly lostStates = new Set<string>();
   /** Pods of members evicted so far, in order. */
   readonly evicted: string[] = [];
   /** Beats in which too few voting members ran for a block, by network. */
@@ -102,6 +110,7 @@ export class PretendedCluster implements NodeProbe {
       .all(KINDS.Pod)
       .filter((pod) => pod.metadata.labels?.[NETWORK_LABEL] === network)
       .filter((pod) => pod.status?.["podIP"] !== undefined)
+      .filter((pod) => !this.lostStates.has(pod.metadata.name ?? ""))
       .map((pod) => pod.metadata.labels?.[KEY_LABEL] ?? "");
   }
 
@@ -120,12 +129,15 @@ export class PretendedCluster implements NodeProbe {
     const { height } = chain.head;
     const own = pod.metadata.labels?.[KEY_LABEL];
     const votes = chain.voters.some((key) => toHex(keyHashOf(fromHex(key))) === own);
+    const isStateLost = this.lostStates.has(pod.metadata.name ?? "");
+    const stands = this.lostStates.size >= chain.voters.length / 3;
     return {
       genesisHash: chain.genesisHash,
       height,
-      lastCommitAtMs: height === 0 ? undefined : Date.now(),
-      lastSignedHeight: votes && height > 0 ? height : undefined,
-      isStateLost: false,
+      blockHash: toHex(chain.head.blockHash),
+      lastCommitAtMs: height === 0 || stands ? undefined : Date.now(),
+      lastSignedHeight: votes && height > 0 && !isStateLost ? height : undefined,
+      isStateLost,
       membersHash: await chain.membersHash(),
       signedRecently: chain.voters,
     };
@@ -213,7 +225,9 @@ export class PretendedCluster implements NodeProbe {
   readonly #chains = new Map<string, PretendedChain>();
 }
 
-const isCheck = ({ metadata }: KubeObject) => metadata.labels?.[CHECK_LABEL] !== undefined;
+/** It runs one command and ends: the check of an image, or the worker of a task. */
+const isCheck = ({ metadata: { labels = {} } }: KubeObject) =>
+  CHECK_LABEL in labels || TASK_LABEL in labels;
 
 const REVISION_LABEL = "controller-revision-hash";
 

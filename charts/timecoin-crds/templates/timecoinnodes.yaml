@@ -90,6 +90,10 @@ spec:
                   description: Public key of the votes. Full nodes have none
                   type: string
                   maxLength: 64
+                keySecret:
+                  description: The Secret with the keys that it uses
+                  type: string
+                  maxLength: 253
                 nodeID:
                   description: Id in the network of peers
                   type: string

@@ -32,7 +32,10 @@ app.kubernetes.io/instance: {{ .Release.Name }}
   resources: [timecoinchaos]
   verbs: [get, list, watch, create, delete]
 - apiGroups: [timecoin.dev]
-  resources: [timecoinchaos/status]
+  resources: [timecointasks]
+  verbs: [get, list, watch]
+- apiGroups: [timecoin.dev]
+  resources: [timecoinchaos/status, timecointasks/status]
   verbs: [patch]
 - apiGroups: [batch]
   resources: [jobs]
@@ -46,7 +49,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 - apiGroups: [""]
   resources: [services, serviceaccounts]
   verbs: [get, list, watch, create, patch]
-# Pods are created to check a new image, and in dry runs. They are patched to put their labels back.
+# Pods are created to check a new image, to work on a claim for a task, and in dry runs. They are patched to put their labels back.
 - apiGroups: [""]
   resources: [pods]
   verbs: [get, list, watch, create, patch]

@@ -19,13 +19,13 @@ spec:
         resources: [secrets, persistentvolumeclaims]
   matchConditions:
     - name: of-a-validator-or-the-treasury
-      expression: "oldObject.metadata.name.matches('-(val-[0-9]+-(keys|data)|treasury)$')"
+      expression: "oldObject.metadata.name.matches('-(val-[0-9]+-(keys(-[0-9]+)?|data)|treasury)$')"
     - name: not-confirmed
       expression: "oldObject.metadata.?annotations[?'timecoin.dev/confirm-deletion'].orValue('') != 'true'"
   variables:
     - name: isOfThisNetwork
       expression: >-
-        oldObject.metadata.name.matches('^' + params.metadata.name + '-(val-[0-9]+-(keys|data)|treasury)$') &&
+        oldObject.metadata.name.matches('^' + params.metadata.name + '-(val-[0-9]+-(keys(-[0-9]+)?|data)|treasury)$') &&
         oldObject.metadata.?ownerReferences.orValue([]).all(o,
         o.kind != 'TimeCoinNetwork' || o.name != params.metadata.name || o.uid == params.metadata.uid)
     - name: isGoing

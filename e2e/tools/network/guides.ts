@@ -8,13 +8,13 @@ import { run } from "../run-command.ts";
 import type { KubeAccess } from "./kube-access.ts";
 import { fromRoot } from "./product-images.ts";
 
-/** The commands below a heading of the guide. */
-function commandsOf(page: string, heading: string): string {
+/** The commands below a heading of the guide: those of its first block, or of as many as `blocks` says. */
+function commandsOf(page: string, heading: string, blocks: number): string {
   const guide = readFileSync(fromRoot("docs", "operations", `${page}.md`), "utf8");
   const section = guide.split(/^## /m).find((text) => text.startsWith(`${heading}\n`));
-  const commands = /^```sh\n(.*?)^```$/ms.exec(section ?? "")?.[1];
-  if (commands === undefined) throw new Error(`no commands below ${heading}`);
-  return commands;
+  const found = [...(section ?? "").matchAll(/^```sh\n(.*?)^```$/gms)].slice(0, blocks);
+  if (found.length < blocks) throw new Error(`no commands below ${heading}`);
+  return found.map(([, commands]) => commands).join("");
 }
 
 export interface GuideRun {
@@ -22,6 +22,10 @@ export interface GuideRun {
   readonly page?: string;
   readonly member: string;
   readonly tag?: string;
+  /** The name of a TimeCoinTask. */
+  readonly task?: string;
+  /** How many blocks of commands are run; one if absent. */
+  readonly blocks?: number;
   readonly timeoutMs: number;
 }
 
@@ -29,7 +33,7 @@ export interface GuideRun {
 export async function followGuide(
   { cluster, namespace }: KubeAccess,
   heading: string,
-  { page = "recovery", member, tag = "", timeoutMs }: GuideRun,
+  { page = "recovery", member, tag = "", task = "", blocks = 1, timeoutMs }: GuideRun,
 ): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "timecoin-guide-"));
   try {
@@ -46,7 +50,7 @@ export async function followGuide(
     ];
     writeFileSync(script, `${lines.join("\n")}\n`);
     chmodSync(script, 0o755);
-    const commands = `set -eu\nNETWORK=demo MEMBER=${member} TAG=${tag}\n${commandsOf(page, heading)}`;
+    const commands = `set -eu\nNETWORK=demo MEMBER=${member} TAG=${tag} TASK=${task}\n${commandsOf(page, heading, blocks)}`;
     const env = { PATH: `${folder}:${process.env["PATH"]}` };
     return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs })).stdout;
   } finally {

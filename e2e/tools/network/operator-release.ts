@@ -73,7 +73,7 @@ export async function ensureOperator(
 const KEY = "timecoin-release-key";
 const CHARTS = ["timecoin-crds", "timecoin-operator"];
 const RECORDS = `owner=helm,name in (${CHARTS.join(",")})`;
-const CRDS = ["timecoinnetworks", "timecoinnodes", "timecoinchaos"];
+const CRDS = ["timecoinnetworks", "timecoinnodes", "timecoinchaos", "timecointasks"];
 
 function releaseKey(): string {
   const files = inputFiles(

@@ -53,6 +53,7 @@ export function sayWhatIsDamaged({ store, wal }: OpenChain, log: Pick<Log, "erro
   }
 }
 
+/** @throws CodedError GENESIS_INVALID. */
 export function readGenesis(path: string): Genesis {
   let text: string;
   try {

@@ -12,12 +12,13 @@ import { wholeNumber } from "../config/whole-number.ts";
 import type { NodeConfig } from "../config.ts";
 import { onParentGone } from "../devnet/node-process.ts";
 import { CodedError, ok, orThrow, type Result } from "../types/errors.ts";
+import { addChainCommands } from "./backup/chain-command.ts";
 import { type Daemon, startDaemon } from "./daemon.ts";
 import { DAEMON_EXITS, exitFor } from "./exit-codes.ts";
 import { addHaltCommands } from "./halt-command.ts";
 import { initValidator } from "./init-command.ts";
 
-/** Adds `run`, `init`, `config` and `halt`; errors are CodedErrors for the caller to print. */
+/** Adds `run`, `init`, `config`, `halt` and `chain`; errors are CodedErrors for the caller to print. */
 export function addRunCommands(program: Command): void {
   const run = program
     .command("run", { isDefault: true })
@@ -51,6 +52,7 @@ export function addRunCommands(program: Command): void {
     process.stdout.write(describeConfig(orThrow(loadConfig(requestOf(config)))));
   });
   addHaltCommands(program, (text) => process.stdout.write(text));
+  addChainCommands(program);
 }
 
 function requestOf(command: Command): ConfigRequest {

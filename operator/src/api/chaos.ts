@@ -10,23 +10,17 @@ import { CHAOS_CONDITIONS } from "./chaos-conditions.ts";
 import { ConditionsSchema } from "./condition.ts";
 import { conditionsHelp } from "./conditions.ts";
 import { readStatus } from "./read-status.ts";
-import { dateTime, rules } from "./schema-parts.ts";
+import { dateTime, rules, unchanged } from "./schema-parts.ts";
 
 export const CHAOS_KIND = "TimeCoinChaos";
 /** Leaves room for the suffixes of its Job and of that Job's pod. */
 export const MAX_CHAOS_NAME = 48;
 
-const unchanged = (field: string) => ({
-  rule: `has(self.${field}) == has(oldSelf.${field}) && (!has(self.${field}) || self.${field} == oldSelf.${field})`,
-  message: "only abort can be changed: delete the experiment and apply it again",
-  fieldPath: `.${field}`,
-});
-
 export const ChaosSpecSchema = ExperimentSpec.meta(
   rules(
     ...Object.keys(ExperimentSpec.shape)
       .filter((field) => field !== "abort")
-      .map(unchanged),
+      .map(unchanged("only abort can be changed: delete the experiment and apply it again")),
   ),
 );
 

@@ -4,7 +4,9 @@
  * list. All conditions of a kind are always there. Where a question does not arise, the status is Unknown
  * and the reason NotApplicable.
  */
+
 import { CHAOS_CONDITIONS } from "./chaos-conditions.ts";
+import { TASK_CONDITIONS } from "./task/task-conditions.ts";
 
 interface ConditionLaw {
   readonly question: string;
@@ -102,6 +104,7 @@ export const NETWORK_CONDITIONS = {
       Creating: "Members start for the first time.",
       Preparing: "A new image is pulled and checked on the members' workers.",
       RollingOut: "Members are replaced, one at a time.",
+      RunningTask: "A TimeCoinTask holds the permit. Its own status says how far it is.",
       Held: "spec.upgrade.hold keeps the new image from further members.",
       ...UPGRADE_FAULTS,
       ...SUSPENSION,
@@ -120,6 +123,7 @@ export const NETWORK_CONDITIONS = {
       ProbeUnanswered: "A member did not answer in time.",
       ...PAUSED,
       ExperimentRunning: "An experiment holds the permit. Wait for its verdict, or abort it.",
+      TaskRunning: "A task holds the permit. Wait for its end, or delete it.",
       DataAtRisk:
         "A claim, key, genesis or TimeCoinNode was deleted under its pod. Save it first: docs/operations/recovery.md.",
       FinalityDegraded: "No blocks are decided.",
@@ -142,6 +146,7 @@ export const NETWORK_CONDITIONS = {
       TreasuryEmpty: "The treasury cannot pay. The message says how much to pay to which address.",
       ChainRefused: "The chain refused the request. The message has its words.",
       ExperimentRunning: "An experiment holds the permit. Wait for its verdict, or abort it.",
+      TaskRunning: "A task holds the permit. Wait for its end, or delete it.",
       DataAtRisk:
         "The data of the validator whose turn it is would go with its pod. Save it first: docs/operations/recovery.md.",
       RolloutOpen: "A member that was stopped for a rollout is not back yet.",
@@ -189,6 +194,7 @@ export type ConditionType = keyof typeof NETWORK_CONDITIONS;
 export type Reason =
   | ReasonsOf<typeof NETWORK_CONDITIONS>
   | ReasonsOf<typeof NODE_CONDITIONS>
+  | ReasonsOf<typeof TASK_CONDITIONS>
   | ReasonsOf<typeof CHAOS_CONDITIONS>;
 
 /** What `kubectl explain` says of the conditions of a kind: the question of each, and its good answer. */
@@ -211,6 +217,7 @@ export function conditionsReference(): string {
     ...sectionsOf("TimeCoinNetwork", NETWORK_CONDITIONS),
     ...sectionsOf("TimeCoinNode", NODE_CONDITIONS),
     ...sectionsOf("TimeCoinChaos", CHAOS_CONDITIONS),
+    ...sectionsOf("TimeCoinTask", TASK_CONDITIONS),
   ].join("\n");
 }
 

@@ -2,6 +2,7 @@
  * The CustomResourceDefinitions, generated from the schemas of this folder. crds/*.yaml are checked
  * in and drift-tested; nobody edits them by hand. Called by operator/generate.ts and by tests.
  */
+
 import { stringify } from "yaml";
 import { CHAOS_KIND, ChaosSpecSchema, ChaosStatusSchema, MAX_CHAOS_NAME } from "./chaos.ts";
 import { FENCES_LEAVE_A_QUORUM, NO_TTL_ON_MAINNET } from "./lifecycle-spec.ts";
@@ -10,6 +11,7 @@ import { NetworkStatusSchema } from "./network-status.ts";
 import { NodeSpecSchema, NodeStatusSchema } from "./node.ts";
 import type { Rule } from "./schema-parts.ts";
 import { type Schema, structuralFaults, structuralSchemaOf } from "./structural-schema.ts";
+import { MAX_TASK_NAME, TASK_KIND, TaskSpecSchema, TaskStatusSchema } from "./task/task.ts";
 
 interface Column {
   readonly name: string;
@@ -45,6 +47,12 @@ const fixedWithGenesis = (field: string, why: string) => ({
   rule: `self.spec.${field} == oldSelf.spec.${field} || !has(oldSelf.status) || !has(oldSelf.status.chain)`,
   message: `spec.${field} must stay as it is once the network has its genesis: ${why}`,
   fieldPath: `.spec.${field}`,
+});
+
+const nameOfAtMost = (characters: number) => ({
+  rule: `self.metadata.name.size() <= ${characters}`,
+  message: `the name must have at most ${characters} characters`,
+  fieldPath: ".metadata.name",
 });
 
 export const DEFINITIONS: readonly Definition[] = [
@@ -115,19 +123,30 @@ export const DEFINITIONS: readonly Definition[] = [
     description: "One run of an experiment on a TimeCoinNetwork: faults, a load, and a verdict.",
     spec: structuralSchemaOf(ChaosSpecSchema),
     status: structuralSchemaOf(ChaosStatusSchema),
-    rules: [
-      {
-        rule: `self.metadata.name.size() <= ${MAX_CHAOS_NAME}`,
-        message: `the name must have at most ${MAX_CHAOS_NAME} characters`,
-        fieldPath: ".metadata.name",
-      },
-    ],
+    rules: [nameOfAtMost(MAX_CHAOS_NAME)],
     columns: [
       { name: "Network", type: "string", jsonPath: ".status.network" },
       { name: "State", type: "string", jsonPath: conditionPath("Complete", "reason") },
       { name: "Step", type: "string", jsonPath: ".status.step.name" },
       { name: "Verdict", type: "string", jsonPath: ".status.verdict" },
       { name: "Why", type: "string", jsonPath: conditionPath("Passed", "message"), priority: 1 },
+      age,
+    ],
+  },
+  {
+    kind: TASK_KIND,
+    plural: "timecointasks",
+    shortNames: ["tct"],
+    description: "One guarded operation on a TimeCoinNetwork, done once.",
+    spec: structuralSchemaOf(TaskSpecSchema),
+    status: structuralSchemaOf(TaskStatusSchema),
+    rules: [nameOfAtMost(MAX_TASK_NAME)],
+    columns: [
+      { name: "Network", type: "string", jsonPath: ".spec.networkRef.name" },
+      { name: "Action", type: "string", jsonPath: ".spec.action" },
+      { name: "Member", type: "string", jsonPath: ".spec.member" },
+      { name: "State", type: "string", jsonPath: conditionPath("Complete", "reason") },
+      { name: "Why", type: "string", jsonPath: conditionPath("Complete", "message"), priority: 1 },
       age,
     ],
   },

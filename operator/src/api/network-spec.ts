@@ -205,6 +205,12 @@ const FullNodeGroupSchema = z
       .min(0)
       .max(50)
       .describe("Number of full nodes. They follow the chain and serve RPC, and do not vote"),
+    startFrom: z
+      .enum(["Genesis", "Snapshot"])
+      .optional()
+      .describe(
+        "Where a new member of the group begins. Snapshot: with the newest state of its peers, and without old blocks. Without it: Genesis",
+      ),
     template: GroupTemplateSchema.optional().describe(
       "Where this group differs. Each part that is given takes the place of the whole part in spec.template",
     ),

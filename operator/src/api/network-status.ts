@@ -2,11 +2,13 @@
  * The status of a TimeCoinNetwork: only what the operator observes itself. Also the one durable record
  * of permits: a disruption is written here before the act, and a new leader resumes from it.
  */
+
 import { z } from "zod";
 import { ConditionsSchema } from "./condition.ts";
 import { conditionsHelp, NETWORK_CONDITIONS } from "./conditions.ts";
 import { ExperimentPermitSchema } from "./network-chaos.ts";
 import { dateTime } from "./schema-parts.ts";
+import { TaskPermitSchema } from "./task/task-permit.ts";
 import { UpgradeStatusSchema } from "./upgrade-status.ts";
 
 export const MAX_DISRUPTIONS = 32;
@@ -44,6 +46,16 @@ export const NetworkStatusSchema = z.object({
         .describe("Hash of the genesis: the identity of the chain. Absent while it is made"),
       height: count("Highest height that a member reported").optional(),
       observedAt: dateTime.optional().describe("When height was read"),
+      decidedHeight: count(
+        "Highest height that more than a third of the validators have reported at any time. It never falls",
+      ).optional(),
+      trustedBlock: z
+        .string()
+        .max(90)
+        .optional()
+        .describe(
+          "HEIGHT:HASH of a recent block that more than a third of the validators have. A member that starts from a snapshot trusts it",
+        ),
     })
     .optional()
     .describe(
@@ -114,6 +126,7 @@ export const NetworkStatusSchema = z.object({
     )
     .meta({ "x-kubernetes-list-type": "atomic" }),
   experiment: ExperimentPermitSchema.optional(),
+  task: TaskPermitSchema.optional(),
   conditions: ConditionsSchema.optional().describe(conditionsHelp(NETWORK_CONDITIONS)),
 });
 

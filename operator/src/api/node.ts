@@ -28,6 +28,7 @@ export const NodeStatusSchema = z.object({
     .max(64)
     .optional()
     .describe("Public key of the votes. Full nodes have none"),
+  keySecret: z.string().max(253).optional().describe("The Secret with the keys that it uses"),
   nodeID: z.string().max(40).optional().describe("Id in the network of peers"),
   claimUID: z
     .string()

@@ -13,6 +13,15 @@ export interface Rule {
 
 export const rules = (...list: readonly Rule[]) => ({ "x-kubernetes-validations": list });
 
+/** The rule that a field of an object stays as it was made, there or absent. */
+export const unchanged =
+  (message: string) =>
+  (field: string): Rule => ({
+    rule: `has(self.${field}) == has(oldSelf.${field}) && (!has(self.${field}) || self.${field} == oldSelf.${field})`,
+    message,
+    fieldPath: `.${field}`,
+  });
+
 const listMapBy = (key: string) => ({
   "x-kubernetes-list-type": "map",
   "x-kubernetes-list-map-keys": [key],

@@ -19,6 +19,8 @@ export interface GenesisValidatorFacts {
   readonly name: string;
   readonly publicKey: string;
   readonly nodeID: string;
+  /** In the roster, after a rotation: the number of the Secret that holds this key. */
+  readonly keyNumber?: number | undefined;
 }
 
 /** The validators that are members now: those of the genesis, plus those that joined, minus those that left. */

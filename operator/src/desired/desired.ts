@@ -61,7 +61,7 @@ export function workloadOf(context: BuildContext, input: PodInput): Workload {
   return { ...rest, statefulSet: sealed(statefulSet(context, input.member, template)) };
 }
 
-/** The workload of a member that an experiment holds down. */
+/** The workload of a member that an experiment or a task holds down. */
 export function withoutPod(workload: Workload): Workload {
   const { statefulSet: set } = workload;
   return { ...workload, statefulSet: sealed({ ...set, spec: { ...set.spec, replicas: 0 } }) };

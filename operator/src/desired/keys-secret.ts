@@ -29,7 +29,7 @@ export function keysSecret(
     apiVersion: "v1",
     kind: "Secret",
     metadata: {
-      name: keysName(network.name, member.name),
+      name: keysName(network.name, member),
       namespace: network.namespace,
       labels: { ...memberLabels(network.name, member), [KEY_LABEL]: identity.keyHash },
       ...ownedUnless(retained, context),

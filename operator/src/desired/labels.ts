@@ -12,6 +12,8 @@ export const MEMBER_LABEL = "timecoin.dev/member";
 export const ROLE_LABEL = "timecoin.dev/role";
 /** On a pod that checks a new image, and is no member. */
 export const CHECK_LABEL = "timecoin.dev/check";
+/** On a pod that works on a member's claim, and is no member: the UID of its task. */
+export const TASK_LABEL = "timecoin.dev/task";
 /** The key hash (40 hex digits) of the key that identifies the member. */
 export const KEY_LABEL = "timecoin.dev/public-key";
 /** On what an experiment owns: its name. */
@@ -28,6 +30,8 @@ export const INTENT_ANNOTATION = "timecoin.dev/intent";
 export const TEMPLATE_ANNOTATION = "timecoin.dev/template";
 /** On the pod: its member's configuration file, which the pod mounts from here. */
 export const CONFIG_ANNOTATION = "timecoin.dev/config";
+/** On the pod of a validator whose key was rotated: the number of its key. */
+export const KEY_NUMBER_ANNOTATION = "timecoin.dev/key-number";
 export const GENESIS_HASH_ANNOTATION = "timecoin.dev/genesis-hash";
 /** On the pod: the spec.restartedAt that it was started for. */
 export const RESTARTED_ANNOTATION = "timecoin.dev/restarted-at";

@@ -12,7 +12,16 @@ it("the chart's deletion guard knows keys, claims and the treasury by name, and 
   const [anyNetwork, ofNetwork] = [...policy.matchAll(/'(-\(.*?\$)'/g)].map(([, end]) => end);
   expect(ofNetwork).toBe(anyNetwork);
   const isGuarded = (name: string) => new RegExp(`^demo${ofNetwork}`).test(name);
-  const guarded = [keysName("demo", "val-0"), claimName("demo", "val-12"), treasuryName("demo")];
-  const others = [keysName("demo", "rpc-0"), claimName("demo-2", "val-0"), chaosSecretName("demo")];
+  const guarded = [
+    keysName("demo", { name: "val-0" }),
+    keysName("demo", { name: "val-0", keyNumber: 2 }),
+    claimName("demo", "val-12"),
+    treasuryName("demo"),
+  ];
+  const others = [
+    keysName("demo", { name: "rpc-0" }),
+    claimName("demo-2", "val-0"),
+    chaosSecretName("demo"),
+  ];
   expect([...guarded, ...others].filter(isGuarded)).toEqual(guarded);
 });

@@ -11,6 +11,8 @@ export interface Member {
   readonly group: string;
   readonly index: number;
   readonly role: NodeRole;
+  /** Which of its keys a validator uses: 2 after one rotation. Absent for the first. */
+  readonly keyNumber?: number | undefined;
 }
 
 /** The member `index` of a group. */
@@ -38,7 +40,17 @@ export const policyName = (network: string) => `${network}-node`;
 /** The StatefulSet and the TimeCoinNode of a member. */
 export const workloadName = (network: string, member: string) => `${network}-${member}`;
 export const podName = (network: string, member: string) => `${network}-${member}-0`;
-export const keysName = (network: string, member: string) => `${network}-${member}-keys`;
+/** Each rotation has a Secret of its own: demo-val-2-keys, then demo-val-2-keys-2. */
+export const keysName = (
+  network: string,
+  { name, keyNumber }: Pick<Member, "name" | "keyNumber">,
+) => `${network}-${name}-keys${keyNumber === undefined ? "" : `-${keyNumber}`}`;
+
+/** The member with the key that its next rotation gives it. */
+export const withNextKey = (member: Member) => ({
+  ...member,
+  keyNumber: (member.keyNumber ?? 1) + 1,
+});
 export const claimName = (network: string, member: string) => `${network}-${member}-data`;
 /** The Secret of the treasury, unless the spec names another. */
 export const treasuryName = (network: string) => `${network}-treasury`;

@@ -19,6 +19,7 @@ import {
   CONFIG_ANNOTATION,
   GENESIS_HASH_ANNOTATION,
   KEY_LABEL,
+  KEY_NUMBER_ANNOTATION,
   memberLabels,
   TEMPLATE_ANNOTATION,
 } from "./labels.ts";
@@ -51,6 +52,8 @@ export interface PodInput {
   readonly genesis: GenesisFacts;
   /** Its key has signed nothing, and its claim is the first: the node begins its sign state. */
   readonly isFirstStart: boolean;
+  /** HEIGHT:HASH of the block that it trusts, where it is to start from a snapshot. */
+  readonly trust?: string | undefined;
   /** The restarts that the member's StatefulSet asks for already (restarts.ts). */
   readonly restarts: Restarts;
 }
@@ -64,12 +67,12 @@ export interface PodTemplate {
 }
 
 /**
- * The template, with its own hash as an annotation. The hash leaves `--init` out: what it does is done when
- * it is taken away, and no pod has to be replaced for that.
+ * The template, with its own hash as an annotation. The hash leaves `--init` and `--trust` out: what they do is done
+ * when they are taken away, and no pod has to be replaced for that.
  */
 export function podTemplate(context: BuildContext, input: PodInput): PodTemplate {
   const { network } = context;
-  const { member, identity, genesis, restarts } = input;
+  const { member, identity, genesis, restarts, trust } = input;
   const config = configTextOf(context, member, genesis);
   const template = templateOf(network.spec, member);
   const annotations = {
@@ -77,14 +80,18 @@ export function podTemplate(context: BuildContext, input: PodInput): PodTemplate
     ...restartAnnotations(network, restarts),
     [CONFIG_ANNOTATION]: config,
     [GENESIS_HASH_ANNOTATION]: genesis.hash,
+    ...(member.keyNumber === undefined ? {} : { [KEY_NUMBER_ANNOTATION]: `${member.keyNumber}` }),
   };
   const labels = {
     ...template.metadata.labels,
     ...memberLabels(network.name, member),
     [KEY_LABEL]: identity.keyHash,
   };
-  const spec = podSpec(context, input);
-  const later = podSpec(context, { ...input, isFirstStart: false });
+  const spec = podSpec(context, input, [
+    ...(input.isFirstStart ? ["--init"] : []),
+    ...(trust === undefined ? [] : ["--trust", trust]),
+  ]);
+  const later = podSpec(context, input, []);
   const templateHash = intentHash({ labels, annotations, spec: later });
   const sealed = { ...annotations, [TEMPLATE_ANNOTATION]: templateHash };
   return { template: { metadata: { labels, annotations: sealed }, spec }, templateHash, config };
@@ -121,7 +128,7 @@ export const CONFIG_SOURCE = {
   downwardAPI: { items: [{ path: CONFIG_NAME, fieldRef: CONFIG_FIELD }] },
 };
 
-function podSpec(context: BuildContext, input: PodInput): JsonMap {
+function podSpec(context: BuildContext, input: PodInput, flags: readonly string[]): JsonMap {
   const { member } = input;
   const { network } = context;
   const template = templateOf(network.spec, member);
@@ -129,13 +136,13 @@ function podSpec(context: BuildContext, input: PodInput): JsonMap {
     ...podBasics(context),
     ...(isFenced(network.spec, member) ? FENCE : {}),
     ...schedulingOf(network.name, member, template),
-    containers: [container(context, input)],
+    containers: [container(context, input, flags)],
     volumes: volumes(network.name, member, hasFaultInjection(network)),
   };
 }
 
-function container({ network }: BuildContext, input: PodInput): JsonMap {
-  const { member, genesis, isFirstStart } = input;
+function container({ network }: BuildContext, input: PodInput, flags: readonly string[]): JsonMap {
+  const { member, genesis } = input;
   const pace = genesis.validators.length > FAST_VALIDATORS ? PATIENT : QUICK;
   const { image, chain } = network.spec;
   const { requests, limits } = templateOf(network.spec, member).resources;
@@ -145,7 +152,7 @@ function container({ network }: BuildContext, input: PodInput): JsonMap {
     name: "timed",
     image: imageOf(network, member.name),
     imagePullPolicy: image.pullPolicy,
-    args: ["run", "--config", CONFIG_FILE, ...(isFirstStart ? ["--init"] : [])],
+    args: ["run", "--config", CONFIG_FILE, ...flags],
     env: [{ name: "NODE_OPTIONS", value: `--max-old-space-size=${heapMib}` }],
     ports: Object.entries(ports).map(([name, containerPort]) => ({ name, containerPort })),
     resources: { requests, limits },
@@ -191,7 +198,7 @@ function volumes(network: string, member: Member, hasToken: boolean): readonly J
     { configMap: { name: genesisName(network), items: [{ key: GENESIS_KEY, path: GENESIS_KEY }] } },
     {
       secret: {
-        name: keysName(network, member.name),
+        name: keysName(network, member),
         items: keyFiles.map((file) => ({ key: file, path: `keys/${file}` })),
       },
     },

@@ -14,6 +14,7 @@ const RosterSchema = z.object({
         name: z.string().regex(/^[a-z][a-z0-9]*-\d{1,6}$/),
         publicKey: z.string().regex(/^[0-9a-f]{64}$/),
         nodeID: z.string().regex(/^[0-9a-f]{40}$/),
+        keyNumber: z.int().min(2).optional(),
       }),
     )
     .min(1),
@@ -43,6 +44,12 @@ export const formatRoster = (roster: Roster): string => JSON.stringify(roster);
 export const withJoined = (roster: Roster, validator: GenesisValidatorFacts): Roster => ({
   nextNumber: Math.max(roster.nextNumber, validatorNamed(validator.name).index + 1),
   validators: [...roster.validators, validator],
+});
+
+/** With another key for the validator of this name. */
+export const withKey = (roster: Roster, validator: GenesisValidatorFacts): Roster => ({
+  ...roster,
+  validators: roster.validators.map((each) => (each.name === validator.name ? validator : each)),
 });
 
 export const withoutMember = ({ nextNumber, validators }: Roster, name: string): Roster => ({

@@ -29,6 +29,7 @@ export const KINDS = Object.freeze({
   TimeCoinNetwork: kindOf("timecoin.dev", "v1alpha1", "timecoinnetworks", "TimeCoinNetwork"),
   TimeCoinNode: kindOf("timecoin.dev", "v1alpha1", "timecoinnodes", "TimeCoinNode"),
   TimeCoinChaos: kindOf("timecoin.dev", "v1alpha1", "timecoinchaos", "TimeCoinChaos"),
+  TimeCoinTask: kindOf("timecoin.dev", "v1alpha1", "timecointasks", "TimeCoinTask"),
 });
 
 /** A question to the API server, which every account may ask. It is answered and not stored. */

@@ -27,6 +27,8 @@ export const RIGHTS: readonly Right[] = [
   { kind: KINDS.TimeCoinNode, subresource: "status", verbs: ["get", "patch"] },
   { kind: KINDS.TimeCoinChaos, verbs: [...WATCH, "create", "delete"] },
   { kind: KINDS.TimeCoinChaos, subresource: "status", verbs: ["patch"] },
+  { kind: KINDS.TimeCoinTask, verbs: WATCH },
+  { kind: KINDS.TimeCoinTask, subresource: "status", verbs: ["patch"] },
   { kind: KINDS.Job, verbs: ["get", "create", "delete"] },
   { kind: KINDS.Secret, verbs: ["get", "create"] },
   { kind: KINDS.ConfigMap, verbs: OWN },

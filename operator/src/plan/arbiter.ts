@@ -3,7 +3,9 @@
  * here, on answers at most two seconds old. No answer means no. Not running is not stopping: a pod
  * that waits for an image, a claim or its next crash may be replaced without asking.
  */
+
 import type { Verdict } from "../api/condition.ts";
+import { taskInTheWay } from "../api/task/task-permit.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
 import { experimentInTheWay, heldDown, wantedReserve } from "./experiments.ts";
 import { type Facts, FRESH_MS, isStopped, isVoter, type MemberFacts } from "./facts.ts";
@@ -26,6 +28,8 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   if (risk !== undefined) return { allowed: false, verdict: risk };
   const experiment = experimentInTheWay(facts, "Rollout");
   if (experiment !== undefined) return blocked("ExperimentRunning", experiment);
+  const task = taskInTheWay(facts.network);
+  if (task !== undefined) return blocked("TaskRunning", task);
   if (!isVoter(subject)) return { allowed: true };
   const validators = facts.members.filter(isVoter);
   const others = votersBeside(facts, subject);

@@ -41,7 +41,7 @@ function keyRisk(
   { genesis, network }: Facts,
   { member, identity }: MemberFacts,
 ): readonly string[] {
-  const text = `Secret ${keysName(network.name, member.name)}`;
+  const text = `Secret ${keysName(network.name, member)}`;
   if (identity.state === "Missing") return [`${text} is gone`];
   if (identity.state === "Damaged") return [`${text} ${identity.reason}`];
   if (identity.state !== "Present") return [];

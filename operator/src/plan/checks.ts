@@ -82,7 +82,7 @@ function keysThere(facts: Facts): Verdict | undefined {
   const { network, genesis, members } = facts;
   // A newcomer that has lost its key is replaced by another (scaling.ts).
   for (const { member, identity } of members.filter(({ standing }) => standing !== "New")) {
-    const secret = keysName(network.name, member.name);
+    const secret = keysName(network.name, member);
     if (identity.state === "Damaged") {
       return refused("KeyMissing", `Secret ${secret}: ${identity.reason}; restore it`);
     }
@@ -104,7 +104,7 @@ function keysOfGenesis({ genesis, members, network }: Facts): Verdict | undefine
     if (entry?.publicKey === identity.identity.publicKey) continue;
     return refused(
       "GenesisMismatch",
-      `${member.name} holds another key than the genesis names: restore Secret ${keysName(network.name, member.name)}, as docs/operations/recovery.md says`,
+      `${member.name} holds another key than the genesis names: restore Secret ${keysName(network.name, member)}, as docs/operations/recovery.md says`,
     );
   }
   return undefined;
@@ -145,7 +145,7 @@ function nothingLingers(facts: Facts): Verdict | undefined {
       if (claim?.deleting === true)
         return [`PersistentVolumeClaim ${claimName(name, member.name)}`];
       const isKeyGoing = isNew && identity.state === "Present" && identity.deleting === true;
-      return isKeyGoing ? [`Secret ${keysName(name, member.name)}`] : [];
+      return isKeyGoing ? [`Secret ${keysName(name, member)}`] : [];
     });
   if (first === undefined) return undefined;
   const message = `${first} is being deleted, and its member begins once it is gone. Where it stays, look at its finalizers`;

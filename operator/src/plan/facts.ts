@@ -8,6 +8,7 @@ import type { TimeCoinChaos } from "../api/chaos.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import type { NodeStatus } from "../api/node.ts";
+import type { TimeCoinTask } from "../api/task/task.ts";
 import type { GenesisFacts, Identity } from "../desired/context.ts";
 import type { Member } from "../desired/names.ts";
 
@@ -73,6 +74,17 @@ export interface CheckFacts {
   readonly failure: string;
 }
 
+/** A pod that works on a member's claim for a task. */
+export interface WorkerFacts extends Omit<CheckFacts, "failure"> {
+  /** UID of its task. */
+  readonly task: string;
+  readonly deleting: boolean;
+  /** It has ended, and not well. */
+  readonly hasFailed: boolean;
+  /** What it has reported, or what it waits for; "" while it runs. */
+  readonly words: string;
+}
+
 /** A node's counters since its start. */
 export interface FinalityFacts {
   readonly transactions: number;
@@ -85,6 +97,7 @@ export interface AnswerFacts {
   readonly ageMs: number;
   readonly genesisHash: string;
   readonly height: number;
+  readonly blockHash?: string | undefined;
   /** Age of its newest block when it answered; undefined before the first. */
   readonly commitAgeMs: number | undefined;
   /** Height that it signed last; undefined where it never did. */
@@ -182,6 +195,9 @@ export interface Facts {
   readonly leftovers: readonly string[];
   /** The experiments on this network that have no verdict yet. */
   readonly experiments: readonly TimeCoinChaos[];
+  /** The tasks on this network that are not over, and the pods of all its tasks. */
+  readonly tasks: readonly TimeCoinTask[];
+  readonly workers: readonly WorkerFacts[];
 }
 
 /** Answers older than this decide nothing about a disruption. */

@@ -3,6 +3,7 @@
  * reported.
  * The network is not Ready beside one of these. Called by plan.ts.
  */
+import { isHeldByTask } from "../api/task/task-permit.ts";
 import { isAtRisk } from "./at-risk.ts";
 import {
   type Facts,
@@ -109,6 +110,9 @@ export const isStuck = ({ pod }: MemberFacts): boolean =>
 
 /** What is wrong with the member, and whose edit may be the cause. */
 export function whatFails(facts: Facts, subject: MemberFacts): string {
+  const { name } = subject.member;
+  if (isHeldByTask(facts.network, name))
+    return `${name} is stopped for task ${facts.network.status.task?.name}`;
   const additions = subject.workload?.additions;
   // Its pod would go with the StatefulSet, and with the pod the data that is at risk.
   if (additions === undefined || isAtRisk(facts, subject)) return symptomOf(subject);

@@ -184,7 +184,7 @@ function whoWaits(facts: Facts): string {
   const rest = total - lost.length;
   const wait = `; the sign states of ${names} are lost, so they wait for blocks`;
   if (rest >= quorumOf(total)) return wait;
-  return `${wait}, and the other ${rest} cannot make any: put back the claims that hold their sign states, or end this chain by deleting the network and then its claims`;
+  return `${wait}, and the other ${rest} cannot make any: put back the claims that hold their sign states, or run a TimeCoinTask RecoverQuorum, or end this chain by deleting the network and then its claims`;
 }
 
 /** What keeps the pods of validators from running, where one says so. */

@@ -16,7 +16,10 @@ export function membersOf(
   const { validators, fullNodes } = network.spec;
   const voting =
     genesis.state === "Present"
-      ? genesis.genesis.roster.validators.map(({ name }) => validatorNamed(name))
+      ? genesis.genesis.roster.validators.map(({ name, keyNumber }) => ({
+          ...validatorNamed(name),
+          ...(keyNumber === undefined ? {} : { keyNumber }),
+        }))
       : Array.from({ length: validators.replicas }, (_, i) =>
           memberOf(VALIDATOR_GROUP, i, "Validator"),
         );

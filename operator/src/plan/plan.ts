@@ -3,11 +3,13 @@
  * conditions say; nothing else is done. Deciding again on the result of a finished decision changes
  * nothing: network.test.ts in reconcile/ looks at every write.
  */
+
 import type { Verdict } from "../api/condition.ts";
 import { type ConditionType, UPGRADE_FAULTS } from "../api/conditions.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { ExperimentPermit } from "../api/network-chaos.ts";
 import type { Disruption } from "../api/network-status.ts";
+import type { TaskPermit } from "../api/task/task-permit.ts";
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import { imageName } from "../desired/member-image.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
@@ -35,6 +37,7 @@ import { canEverStopOne } from "./quorum.ts";
 import { type Eviction, outdatedMembers, planRollout, type RolloutDecision } from "./rollout.ts";
 import { planScaling, type ScaleStep, type ScalingDecision } from "./scaling.ts";
 import { isUnbegun, membersToWrite, specFault } from "./spec-checks.ts";
+import { withTask } from "./tasks/task-permit.ts";
 import { planUpgrade, type UpgradeDecision } from "./upgrade.ts";
 
 export interface Decision {
@@ -56,6 +59,7 @@ export interface Decision {
   readonly disruptions: readonly Disruption[];
   readonly upgrade: UpgradeDecision;
   readonly experiment: ExperimentPermit | undefined;
+  readonly task?: TaskPermit | undefined;
   readonly health: Health;
   readonly budget: ValidatorBudgetInput;
   readonly verdicts: Readonly<Record<ConditionType, Verdict>>;
@@ -69,7 +73,8 @@ const BUSY_MS = 1_000;
 /** Nothing is made for a spec that is refused. A corrected one comes at once, and a mended quota is seen by then. */
 const HELD_MS = 30_000;
 
-export const plan = (facts: Facts): Decision => withLifecycle(facts, planRunning(facts));
+export const plan = (facts: Facts): Decision =>
+  withTask(facts, withLifecycle(facts, planRunning(facts)));
 
 function planRunning(all: Facts): Decision {
   const health = healthOf(all);

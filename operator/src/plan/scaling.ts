@@ -3,7 +3,9 @@
  * follows from the members and from where the chain says that each of them stands, so the next pass goes on from
  * whatever came of the last one (docs/adr/0038). Called by plan.ts, done by reconcile/scaling/scale.ts.
  */
+
 import type { Verdict } from "../api/condition.ts";
+import { taskInTheWay } from "../api/task/task-permit.ts";
 import { freshSignersBeside } from "./arbiter.ts";
 import { risksOf } from "./at-risk.ts";
 import { experimentInTheWay, wantedReserve, wantedValidators } from "./experiments.ts";
@@ -119,6 +121,8 @@ function nextPlan(
   if (validators.length === wanted && newcomer === undefined) return undefined;
   const experiment = experimentInTheWay(facts, "Join", "Leave");
   if (experiment !== undefined) return waits(experiment, "ExperimentRunning");
+  const task = taskInTheWay(network);
+  if (task !== undefined) return waits(task, "TaskRunning");
   const [open] = network.status.disruptions ?? [];
   if (open !== undefined) {
     const text = `it waits until ${open.member} is back, which was stopped for a rollout`;

@@ -26,7 +26,8 @@ export async function exportKey(
   { file, isNodeKey }: { readonly file: string; readonly isNodeKey: boolean },
 ): Promise<Output> {
   if (member === undefined) throw new PluginError("PLUGIN_USAGE", "--export needs a member");
-  const name = keysName(view.network.name, memberNamed(view, member).name);
+  const subject = memberNamed(view, member);
+  const name = subject.keySecret ?? keysName(view.network.name, subject);
   const secret = await view.kubectl.run(["get", "secrets", name, "--output=json"]);
   const key = isNodeKey ? NODE_KEY_FILE : VALIDATOR_KEY_FILE;
   const encoded = (JSON.parse(secret) as KubeObject).data?.[key];

@@ -20,6 +20,11 @@ export function showStatus({ network, members }: View): Output {
     ["height", chain?.height && `${chain.height} at ${chain.observedAt}`],
     ["rpc", endpoints?.rpc],
     ["experiment", status.experiment?.name],
+    [
+      "task",
+      status.task &&
+        `${status.task.name} (${status.task.action} of ${status.task.members.join(", ")})`,
+    ],
     ["expires", expiresAt],
   ].filter(([, value]) => value !== undefined);
   const tree = groups.flatMap((group, i) => {

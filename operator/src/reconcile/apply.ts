@@ -9,6 +9,7 @@
 import { z } from "zod";
 import type { Manifest } from "../api/manifest.ts";
 import { quantityBytes } from "../api/quantity.ts";
+import { isHeldByTask } from "../api/task/task-permit.ts";
 import { memberManifests, networkManifests } from "../desired/desired.ts";
 import { intentOf, sealed } from "../desired/intent-hash.ts";
 import { MEMBER_LABEL, NETWORK_LABEL, SIGNS_FOR_ANNOTATION } from "../desired/labels.ts";
@@ -33,7 +34,7 @@ import {
 } from "./drift/drift.ts";
 import { withoutRivals } from "./drift/rival-fields.ts";
 import { eachLimited } from "./each-limited.ts";
-import { wouldComeBack } from "./evict.ts";
+import { refuseOldRuling, wouldComeBack } from "./evict.ts";
 import { isRefusal } from "./failures/attempts.ts";
 import type { Refusals } from "./failures/refusals.ts";
 import { contextOf, type Gathered } from "./gather/gather.ts";
@@ -99,11 +100,11 @@ export async function applyMembers(
   const due = decision.applyWorkloads.filter((name) => !unwritten.has(name));
   const workloads = eachLimited(due, PARALLEL_WRITES, async (name) => {
     unwritten.add(name);
-    const hasPod = facts.members.some(
-      ({ member, pod }) => member.name === name && pod !== undefined,
-    );
-    const stopsPod = facts.network.spec.suspend && hasPod;
+    const pod = facts.members.find(({ member }) => member.name === name)?.pod;
+    const isForTask = isHeldByTask(facts.network, name) && pod?.running === true;
+    const stopsPod = isForTask || (facts.network.spec.suspend && pod !== undefined);
     if (stopsPod && !(await wouldComeBack(options, gathered, name))) return;
+    if (isForTask) refuseOldRuling(options, gathered, name);
     const workload = gathered.workloads.get(name);
     if (workload !== undefined) await apply(workload.statefulSet);
     unwritten.delete(name);

@@ -82,13 +82,15 @@ export async function wouldComeBack(
   member: string,
 ): Promise<boolean> {
   const { name: network, namespace } = facts.network;
+  const subject = facts.members.find((each) => each.member.name === member)?.member;
+  const keys = keysName(network, subject ?? { name: member });
   const needed = await Promise.all([
     readIfThere(options.http, {
       kind: KINDS.PersistentVolumeClaim,
       namespace,
       name: claimName(network, member),
     }),
-    readIfThere(options.http, { kind: KINDS.Secret, namespace, name: keysName(network, member) }),
+    readIfThere(options.http, { kind: KINDS.Secret, namespace, name: keys }),
     readIfThere(options.http, { kind: KINDS.ConfigMap, namespace, name: genesisName(network) }),
   ]);
   return needed.every(

@@ -46,6 +46,7 @@ export class Journal {
 function placeOf({ kind, metadata }: KubeObject, related: KubeObject | undefined) {
   const { namespace = "", name = "", labels } = metadata;
   if (kind === "TimeCoinChaos") return { experiment: `${namespace}/${name}` };
+  if (kind === "TimeCoinTask") return { task: `${namespace}/${name}` };
   const member = labels?.[MEMBER_LABEL] ?? related?.metadata.labels?.[MEMBER_LABEL];
   const network = `${namespace}/${labels?.[NETWORK_LABEL] ?? name}`;
   return { network, ...(member === undefined ? {} : { member }) };

@@ -3,6 +3,7 @@
  * read, so it may be ended at any line and the next one goes on from what is there. Another pass over
  * an unchanged world writes nothing. Called by the controller's workers.
  */
+
 import { type NetworkHead, parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
 import type { Reconcile, ReconcileResult } from "../kube/controller/controller.ts";
 import { heldDown } from "../plan/experiments.ts";
@@ -13,6 +14,7 @@ import { applyMembers, applyShared, type Work } from "./apply.ts";
 import { keepCheckPods } from "./check-pods.ts";
 import { createKeys, settleGenesis } from "./custody/create-once.ts";
 import { keepOwners } from "./custody/owners.ts";
+import { followRotations } from "./custody/rotated-keys.ts";
 import { keepPodLabels } from "./drift/pod-labels.ts";
 import { evictAsDecided } from "./evict.ts";
 import { keepChaosSecret, letGo, takeDown } from "./experiments.ts";
@@ -136,6 +138,7 @@ async function act(options: ReconcileOptions, gathered: Gathered, work: Work): P
   if (isChainFixed(gathered, decision)) {
     await attempt("make the genesis", () => settleGenesis(options, gathered, work));
   }
+  await attempt("note a rotated key", () => followRotations(options, gathered, object));
   const hasToken = await attempt("make the admin token", () => keepChaosSecret(options, gathered));
   const mayStop = (await applyShared(options, gathered, work)) && hasToken;
   // A member that an experiment could not evict keeps its replica.

@@ -1,9 +1,11 @@
 /**
- * What the operator watches: networks, experiments, and of every other kind only what carries its label. Secrets
+ * What the operator watches: networks, experiments, tasks, and of every other kind only what carries its label. Secrets
  * are not among them: a watch would need the right to list every Secret. Built by main.ts and by tests.
  */
+
 import type { Logger } from "pino";
 import { parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
+import { parseTask, type TimeCoinTask } from "../api/task/task.ts";
 import { MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL, RUNNER_LABEL } from "../desired/labels.ts";
 import type { Clock, Random } from "../kube/clock.ts";
 import type { Source } from "../kube/controller/controller.ts";
@@ -12,10 +14,12 @@ import { ObjectStore } from "../kube/controller/store.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
+import { objectIn, textIn } from "./gather/read.ts";
 
 export const WATCHED = [
   "TimeCoinNetwork",
   "TimeCoinChaos",
+  "TimeCoinTask",
   "TimeCoinNode",
   "ConfigMap",
   "Service",
@@ -29,10 +33,10 @@ export const WATCHED = [
 ] as const satisfies readonly (keyof typeof KINDS)[];
 
 export type WatchedKind = (typeof WATCHED)[number];
-export type ChildKind = Exclude<WatchedKind, "TimeCoinNetwork" | "TimeCoinChaos">;
+export type ChildKind = Exclude<WatchedKind, "TimeCoinNetwork" | "TimeCoinChaos" | "TimeCoinTask">;
 /** The operator makes objects of these kinds; users make the others. */
 export const isChildKind = (kind: WatchedKind): kind is ChildKind =>
-  kind !== "TimeCoinNetwork" && kind !== "TimeCoinChaos";
+  kind !== "TimeCoinNetwork" && kind !== "TimeCoinChaos" && kind !== "TimeCoinTask";
 /** What a network is made of. */
 export const CHILD_KINDS = WATCHED.filter(isChildKind);
 export type Reflectors = Readonly<Record<WatchedKind, Reflector>>;
@@ -67,7 +71,7 @@ export function sourcesOf(reflectors: Reflectors): Source[] {
     reflector: reflectors[name],
     keysOf: isChildKind(name)
       ? networkKey
-      : { TimeCoinNetwork: ownKey, TimeCoinChaos: targetKey }[name],
+      : { TimeCoinNetwork: ownKey, TimeCoinChaos: targetKey, TimeCoinTask: taskKey }[name],
   }));
 }
 
@@ -92,6 +96,19 @@ export const experimentsOn = (reflectors: Reflectors, key: string): readonly Tim
     .all()
     .filter((object) => targetKey(object).includes(key))
     .flatMap((object) => parseChaos(object) ?? []);
+
+function taskKey({ metadata, spec }: KubeObject): readonly string[] {
+  const name = textIn(objectIn(spec, "networkRef"), "name");
+  return name === "" ? [] : [`${metadata.namespace}/${name}`];
+}
+
+/** The tasks on the network of this key that can be read and are not over. */
+export const tasksOn = (reflectors: Reflectors, key: string): readonly TimeCoinTask[] =>
+  reflectors.TimeCoinTask.store
+    .all()
+    .filter((object) => taskKey(object).includes(key))
+    .flatMap((object) => parseTask(object) ?? [])
+    .filter((task) => "spec" in task);
 
 /** The objects of one kind that belong to a network, by name. */
 export function childrenOf(

@@ -2,6 +2,7 @@
  * The status of a network from facts and decision: only what was observed. Called on every pass; the
  * rule of when it is worth a write is in worth-writing.ts.
  */
+
 import { conditionOf, type Verdict } from "../api/condition.ts";
 import type { ConditionType } from "../api/conditions.ts";
 import type { NetworkHead } from "../api/network.ts";
@@ -15,6 +16,7 @@ import { takesPart } from "../plan/failing.ts";
 import { quorumFigures } from "../plan/health.ts";
 import { expiryMsOf } from "../plan/lifecycle.ts";
 import type { Decision } from "../plan/plan.ts";
+import { provenOf } from "../plan/tasks/trusted-block.ts";
 import { isUpdated } from "../plan/upgrade.ts";
 
 const CONDITION_ORDER: readonly ConditionType[] = [
@@ -53,6 +55,7 @@ export function networkStatus(facts: Facts, decision: Decision): NetworkStatus {
     ...(decision.upgrade.status === undefined ? {} : { upgrade: decision.upgrade.status }),
     disruptions: [...decision.disruptions],
     ...(decision.experiment === undefined ? {} : { experiment: decision.experiment }),
+    ...(decision.task === undefined ? {} : { task: decision.task }),
     conditions: CONDITION_ORDER.map((type) => conditionOf(type, decision.verdicts[type], context)),
   };
 }
@@ -94,7 +97,8 @@ function chainStatus(facts: Facts, { health, genesis }: Decision): Pick<NetworkS
   if (health.height === undefined) {
     return { chain: before?.genesisHash === genesisHash ? before : { genesisHash } };
   }
-  return { chain: { genesisHash, height: health.height, observedAt: rfc3339(facts.nowMs) } };
+  const observedAt = rfc3339(facts.nowMs);
+  return { chain: { genesisHash, height: health.height, observedAt, ...provenOf(facts) } };
 }
 
 function quorumStatus({ health, verdicts }: Decision): NonNullable<NetworkStatus["quorum"]> {

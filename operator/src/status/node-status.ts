@@ -1,7 +1,9 @@
 /** The status of a TimeCoinNode: its keys, its claim and pod, whether it serves and signs. */
+
 import { conditionOf, type Verdict } from "../api/condition.ts";
 import type { NodeStatus } from "../api/node.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
+import { keysName } from "../desired/names.ts";
 import {
   type Facts,
   isStopped,
@@ -29,6 +31,7 @@ export function nodeStatus(facts: Facts, subject: MemberFacts, health: Health): 
   return {
     observedGeneration: generation,
     ...(known?.publicKey === undefined ? {} : { publicKey: known.publicKey }),
+    keySecret: keysName(facts.network.name, subject.member),
     ...(known === undefined ? {} : { nodeID: known.nodeID }),
     ...(claim === undefined ? {} : { claimUID: claim.uid }),
     ...(pod === undefined ? {} : { podUID: pod.uid, image: pod.image }),

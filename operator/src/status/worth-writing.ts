@@ -33,6 +33,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   upgrade: rest.upgrade,
   disruptions: rest.disruptions,
   experiment: rest.experiment,
+  task: rest.task,
   expiresAt: rest.expiresAt,
   endpoints: rest.endpoints,
   isChainFixed: chain !== undefined,

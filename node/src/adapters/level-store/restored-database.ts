@@ -22,7 +22,7 @@ export function removeUnfinished(directory: string): void {
     rmSync(name, { recursive: true, force: true });
 }
 
-const restoringName = (directory: string): string => `${directory}.restoring`;
+export const restoringName = (directory: string): string => `${directory}.restoring`;
 /** The database without a block that was here before. */
 const emptyName = (directory: string): string => `${directory}.replaced`;
 
@@ -108,7 +108,7 @@ export class RestoredDatabase {
 }
 
 /**
- * The finished database takes the place of the one in `directory`, which holds no block. Each step is one rename; a
+ * The finished database takes the place of the one in `directory`, which is given up. Each step is one rename; a
  * crash in between leaves no database there, and what is left beside it is removed at the next start.
  * @throws CodedError STORE_*.
  */

@@ -175,6 +175,10 @@ export const LINK_ERRORS = {
     "The lock folder in the data directory cannot be read.",
     "It holds no data. Make sure that no node uses this data directory, remove its folder `lock`, and start again. Check the disk.",
   ),
+  BACKUP_REFUSED: entry(
+    "The chain was not copied or read. A chain or a backup that was there is kept.",
+    "The message says why. A directory holds one backup: give each backup its own, with room for the chain.",
+  ),
   DATA_DIR_MISSING: entry(
     "The directory does not exist, or no node has ever used it.",
     "Check the path: it is the dataDir of the node's configuration.",

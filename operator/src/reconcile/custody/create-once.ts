@@ -17,7 +17,7 @@ import {
   isTreasuryFunded,
 } from "../../desired/genesis-config-map.ts";
 import { MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL } from "../../desired/labels.ts";
-import { claimName, genesisName, podName, workloadName } from "../../desired/names.ts";
+import { claimName, genesisName, type Member, podName, workloadName } from "../../desired/names.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { isAlreadyExists, isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
@@ -32,6 +32,7 @@ import { readIfThere } from "../read-if-there.ts";
 import { makeTreasury, openTreasury } from "../scaling/treasury.ts";
 import { keepGenesisMetadata, restoreGenesis } from "./genesis-care.ts";
 import { wipe } from "./key-custody.ts";
+import { newestKeys, rosterTextOf } from "./rotated-keys.ts";
 
 const PARALLEL = 8;
 
@@ -79,7 +80,8 @@ async function createGenesis(
   object: NetworkObject,
 ): Promise<void> {
   const context = contextOf(options, gathered);
-  const validators = await genesisValidators(options, gathered);
+  const members = await newestKeys(options, gathered);
+  const validators = await genesisValidators(options, gathered, members);
   if (validators === undefined) return;
   await makeTreasury(options, context);
   const file = genesisFileOf(context, {
@@ -95,7 +97,8 @@ async function createGenesis(
   const text = `${JSON.stringify(file, null, 2)}\n`;
   try {
     const firstClaims = claimUidsOf(gathered.facts);
-    const configMap = genesisConfigMap(context, { text, hash, firstClaims });
+    const rosterText = rosterTextOf(parsed.value, members);
+    const configMap = genesisConfigMap(context, { text, hash, firstClaims, rosterText });
     await options.http.create(KINDS.ConfigMap, configMap);
   } catch (error) {
     if (isAlreadyExists(error)) return; // another leader was first: its genesis counts
@@ -131,9 +134,10 @@ function claimUidsOf({ members }: Facts): GenesisFacts["firstClaims"] {
 async function genesisValidators(
   { custody }: ReconcileOptions,
   { facts }: Gathered,
+  members: readonly Member[],
 ): Promise<GenesisFile["validators"] | undefined> {
   const entries: GenesisFile["validators"] = [];
-  for (const { member } of facts.members.filter(isValidator)) {
+  for (const member of members) {
     const seeds = await custody.seedsOf(facts.network, member);
     if (seeds?.validatorSeed === undefined) return undefined;
     const { validatorSeed, nodeSeed } = seeds;

@@ -68,7 +68,7 @@ export class KeyCustody {
     member: Member,
     maxAgeMs = YOUNG_KEY_MS,
   ): Promise<IdentityFacts> {
-    const key = `${network.uid}/${member.name}`;
+    const key = `${network.uid}/${keysName(network.name, member)}`;
     const known = this.#remembered.get(key);
     const nowMs = this.#options.clock.monotonicMs();
     if (known !== undefined && nowMs - known.readMs < maxAgeMs) {
@@ -99,12 +99,15 @@ export class KeyCustody {
     return facts;
   }
 
-  /** Makes the member's keys, unless its Secret is there already. True where it made them. */
-  async create(context: BuildContext, member: Member): Promise<boolean> {
+  /**
+   * Makes the member's keys, unless its Secret is there already. True where it made them. A rotation gives the
+   * `nodeSeed` that stays; it is wiped.
+   */
+  async create(context: BuildContext, member: Member, nodeSeed?: Uint8Array): Promise<boolean> {
     const { randomBytes, http } = this.#options;
     const seeds = {
       validatorSeed: member.role === "Validator" ? randomBytes(32) : undefined,
-      nodeSeed: randomBytes(32),
+      nodeSeed: nodeSeed ?? randomBytes(32),
     };
     const secret = keysSecret(context, member, {
       files: filesOf(seeds),
@@ -129,7 +132,7 @@ export class KeyCustody {
   }
 
   async #read(network: Place, member: Member) {
-    const name = keysName(network.name, member.name);
+    const name = keysName(network.name, member);
     const ref = { kind: KINDS.Secret, namespace: network.namespace, name };
     return await readIfThere(this.#options.http, ref);
   }

@@ -232,7 +232,8 @@ function managerOf(path: Path, others: readonly JsonObject[]): string | undefine
 /**
  * Whether the pod was made from another template than its StatefulSet has now: one that somebody changed and
  * the operator put back meanwhile. Its annotations would not show it. The first pod of a validator is made
- * with `--init`, which is taken out of the template while it runs.
+ * with `--init`, which is taken out of the template while it runs. So is `--trust` of a member that starts from a
+ * snapshot.
  */
 export function isStray(pod: KubeObject, statefulSet: KubeObject): boolean {
   const { updateRevision, observedGeneration } = statefulSet.status ?? {};
@@ -243,7 +244,7 @@ export function isStray(pod: KubeObject, statefulSet: KubeObject): boolean {
 }
 
 /**
- * Whether the pod runs what the template says, with `--init`. Only here are values compared. That cannot loop: the
+ * Whether the pod runs what the template says, with `--init` or `--trust`. Only here are values compared. That cannot loop: the
  * next pod is no first one. A webhook may have changed the registry, pinned a digest and added variables.
  */
 function isFirstPodOf(pod: KubeObject, { spec }: KubeObject): boolean {
@@ -253,11 +254,16 @@ function isFirstPodOf(pod: KubeObject, { spec }: KubeObject): boolean {
   const programOf = (container: JsonObject, ...more: readonly string[]) =>
     JSON.stringify([
       textIn(container, "image").replaceAll(/^.*\/|@.*$/g, ""),
-      [container["command"], container["args"], more].flat(),
+      [container["command"], withoutTrust(container["args"]), more].flat(),
       listIn(container, "env").filter(({ name }) => variables.includes(name)),
     ]);
-  return programOf(actual) === programOf(wanted, "--init");
+  const more = hasTrust(actual["args"]) ? [] : ["--init"];
+  return programOf(actual) === programOf(wanted, ...more);
 }
+
+const hasTrust = (args: unknown): args is unknown[] =>
+  Array.isArray(args) && args.at(-2) === "--trust";
+const withoutTrust = (args: unknown) => (hasTrust(args) ? args.slice(0, -2) : args);
 
 /**
  * Whether somebody has set the node's image in the pod itself. Whoever made the pod owns the arguments, too. What a

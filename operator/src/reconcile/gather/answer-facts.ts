@@ -17,6 +17,7 @@ export function answerFactsOf(
             ageMs,
             genesisHash: status.genesisHash,
             height: status.height,
+            blockHash: status.blockHash,
             commitAgeMs:
               status.lastCommitAtMs === undefined
                 ? undefined

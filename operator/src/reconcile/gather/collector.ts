@@ -201,6 +201,12 @@ export class NodeCollector {
     return teller === undefined ? undefined : this.#options.probe.rpc(teller.target);
   }
 
+  /** A client for each member that runs, by its name. */
+  clientsOf(networkKey: string): ReadonlyMap<string, RpcClient> {
+    const { targets = [] } = this.#networks.get(networkKey) ?? {};
+    return new Map(targets.map((target) => [target.member, this.#options.probe.rpc(target)]));
+  }
+
   /** Asks until `signal` aborts. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;

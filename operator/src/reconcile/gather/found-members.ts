@@ -1,15 +1,29 @@
 /** Members that neither the spec nor the roster names, and that are known by their StatefulSets. Called by gather.ts. */
+
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
 import type { NodeRole } from "../../api/node.ts";
 import type { GenesisFacts, Roster } from "../../desired/context.ts";
-import { MEMBER_LABEL, ROLE_LABEL, SIGNS_FOR_ANNOTATION } from "../../desired/labels.ts";
-import { claimName, type Member, memberOf, podName } from "../../desired/names.ts";
-import { withJoined } from "../../desired/roster.ts";
+import {
+  KEY_NUMBER_ANNOTATION,
+  MEMBER_LABEL,
+  ROLE_LABEL,
+  SIGNS_FOR_ANNOTATION,
+} from "../../desired/labels.ts";
+import {
+  claimName,
+  type Member,
+  memberOf,
+  podName,
+  validatorNamed,
+  workloadName,
+} from "../../desired/names.ts";
+import { withJoined, withKey } from "../../desired/roster.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import type { GenesisState } from "../../plan/facts.ts";
 import { membersOf } from "../../plan/membership.ts";
 import type { KeyCustody } from "../custody/key-custody.ts";
+import { objectIn, textIn } from "./read.ts";
 
 type Live = Readonly<Record<"statefulSets" | "claims" | "pods", ReadonlyMap<string, KubeObject>>>;
 
@@ -29,26 +43,36 @@ export function membersNow(
 }
 
 /**
- * The roster for a genesis that was restored without one; undefined where nobody has joined. It cannot be made while
+ * The roster for a genesis that was restored without one; undefined where nobody has joined or changed its key. It cannot be made while
  * the key of one who has is missing. Validators of the genesis that have left are on it, and scaling takes them off again.
  */
 export async function foundRoster(
   custody: KeyCustody,
   network: TimeCoinNetwork,
   { genesis, live }: { readonly genesis: GenesisFacts; readonly live: Live },
-): Promise<Roster | { readonly keyless: string } | undefined> {
+): Promise<Roster | { readonly keyless: Member } | undefined> {
   const joined = foundBeside(genesis.validators, live, "Validator").filter(({ name }) => {
     const claim = live.claims.get(claimName(network.name, name));
     return claim?.metadata.annotations?.[SIGNS_FOR_ANNOTATION] === genesis.hash;
   });
-  if (joined.length === 0) return undefined;
+  const changed = [...genesis.validators.map(({ name }) => validatorNamed(name)), ...joined]
+    .map((member) => ({
+      ...member,
+      keyNumber: keyNumberIn(live.statefulSets.get(workloadName(network.name, member.name))),
+    }))
+    .filter(
+      ({ name, keyNumber }) => keyNumber !== undefined || joined.some((each) => each.name === name),
+    );
+  if (changed.length === 0) return undefined;
   let { roster } = genesis;
-  for (const member of joined) {
+  for (const member of changed) {
     const known = await custody.identityOf(network, member);
     if (known.state !== "Present" || known.identity.publicKey === undefined)
-      return { keyless: member.name };
+      return { keyless: member };
     const { publicKey, nodeID } = known.identity;
-    roster = withJoined(roster, { name: member.name, publicKey, nodeID });
+    const entry = { name: member.name, publicKey, nodeID, keyNumber: member.keyNumber };
+    const isNew = joined.some(({ name }) => name === member.name);
+    roster = isNew ? withJoined(roster, entry) : withKey(roster, entry);
   }
   // Keys stay when their validators leave, so they show which numbers were used.
   for (let { nextNumber } = roster; ; nextNumber++) {
@@ -58,6 +82,12 @@ export async function foundRoster(
     );
     if (next.state === "Missing") return { ...roster, nextNumber };
   }
+}
+
+function keyNumberIn(statefulSet: KubeObject | undefined): number | undefined {
+  const metadata = objectIn(objectIn(statefulSet?.spec, "template"), "metadata");
+  const number = Number(textIn(objectIn(metadata, "annotations"), KEY_NUMBER_ANNOTATION));
+  return Number.isInteger(number) && number >= 2 ? number : undefined;
 }
 
 function foundBeside(

@@ -6,6 +6,7 @@
 
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { parseNode } from "../../api/node.ts";
+import { isHeldByTask } from "../../api/task/task-permit.ts";
 import type { BuildContext, OperatorSettings } from "../../desired/context.ts";
 import { type Workload, withoutPod, workloadOf } from "../../desired/desired.ts";
 import { intentOf } from "../../desired/intent-hash.ts";
@@ -35,10 +36,11 @@ import type {
   Standing,
   WorkloadFacts,
 } from "../../plan/facts.ts";
+import { trustFor } from "../../plan/tasks/trusted-block.ts";
 import type { KeyCustody } from "../custody/key-custody.ts";
 import { additionsTo, driftOf, hasEditedImage, isStray } from "../drift/drift.ts";
 import { eachLimited } from "../each-limited.ts";
-import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors } from "../stores.ts";
+import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors, tasksOn } from "../stores.ts";
 import { answerFactsOf } from "./answer-facts.ts";
 import { claimsOf, genesisObjectOf } from "./by-name.ts";
 import { chainFactsOf, standingsOf } from "./chain-facts.ts";
@@ -53,6 +55,7 @@ import {
   podAddressOf,
   podFactsOf,
   restartsOf,
+  workerFactsOf,
   workloadFactsOf,
 } from "./read.ts";
 
@@ -109,11 +112,13 @@ export async function gather(
       ? new Map<string, IdentityFacts>()
       : await identitiesOf(options, network, members);
   const leftovers = leftoversOf(options.reflectors, network);
-  const experiments = experimentsOn(options.reflectors, `${network.namespace}/${network.name}`);
-  return {
-    genesisObject,
-    ...factsFrom(options, { network, genesis, live, identities, leftovers, experiments }),
+  const key = `${network.namespace}/${network.name}`;
+  const runs = {
+    experiments: experimentsOn(options.reflectors, key),
+    tasks: tasksOn(options.reflectors, key),
   };
+  const found = { network, genesis, live, identities, leftovers, ...runs };
+  return { genesisObject, ...factsFrom(options, found) };
 }
 
 async function readGenesis(
@@ -130,7 +135,7 @@ async function readGenesis(
   if (!("keyless" in roster))
     return genesisReader.read(network, { ...found, foundRoster: formatRoster(roster) });
   // With the first roster, scaling would give this member a new key and replace the pod that has the old one.
-  const reason = `it has no roster, and Secret ${keysName(network.name, roster.keyless)} of a validator that has joined is gone or damaged. Restore that Secret`;
+  const reason = `it has no roster, and Secret ${keysName(network.name, roster.keyless)} of a validator that has joined or changed its key is gone or damaged. Restore that Secret`;
   return { state: "Invalid", uid: state.genesis.uid, reason };
 }
 
@@ -139,12 +144,12 @@ interface FactSources extends Pick<GatherOptions, "clock" | "operator"> {
 }
 
 type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
-  Partial<Pick<Facts, "experiments">> &
+  Partial<Pick<Facts, "experiments" | "tasks">> &
   Pick<ReadContext, "live" | "identities">;
 
 /** What follows from the objects that were read. The plugin calls it, too. */
 export function factsFrom(options: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
-  const { network, genesis, live, identities, leftovers, experiments = [] } = found;
+  const { network, genesis, live, identities, leftovers, experiments = [], tasks = [] } = found;
   const key = `${network.namespace}/${network.name}`;
   const members = membersNow(network, genesis, live);
   const workloads = wantedWorkloads(
@@ -152,7 +157,8 @@ export function factsFrom(options: FactSources, found: Found): Omit<Gathered, "g
     { members, identities, genesis, live },
   );
   for (const [name, wanted] of workloads)
-    if (heldDown(network).includes(name)) workloads.set(name, withoutPod(wanted));
+    if (heldDown(network).includes(name) || isHeldByTask(network, name))
+      workloads.set(name, withoutPod(wanted));
   const list = options.collector.listOf(key);
   const standings = standingsOf(genesis, list);
   const read = { options, network, key, live, identities, workloads, standings };
@@ -166,6 +172,8 @@ export function factsFrom(options: FactSources, found: Found): Omit<Gathered, "g
     checks: checkFactsOf(live.pods.values()),
     leftovers,
     experiments,
+    tasks,
+    workers: workerFactsOf(live.pods.values()),
   };
   return { key, readAtMs: options.clock.monotonicMs(), facts, live, workloads };
 }
@@ -225,17 +233,15 @@ function wantedWorkloads(
     if (known?.state !== "Present") continue;
     const entry = genesis.roster.validators.find(({ name }) => name === member.name);
     if (member.role === "Validator" && entry?.publicKey !== known.identity.publicKey) continue;
-    const isFirstStart = isFirstClaim(
-      genesis,
-      member,
-      claimOf(context.network, member, input.live),
-    );
+    const claim = claimOf(context.network, member, input.live);
+    const isFirstStart = isFirstClaim(genesis, member, claim);
+    const trust = trustFor(context.network, member, { genesis, claim });
     const { identity } = known;
     const statefulSet = input.live.statefulSets.get(
       workloadName(context.network.name, member.name),
     );
     const restarts = restartsOf(statefulSet);
-    const workload = { member, identity, genesis, isFirstStart, restarts };
+    const workload = { member, identity, genesis, isFirstStart, trust, restarts };
     workloads.set(member.name, workloadOf(context, workload));
   }
   return workloads;

@@ -53,6 +53,7 @@ describe("/status", () => {
     expect(await askStatus(await answering(200, STATUS), options)).toEqual({
       genesisHash: STATUS.genesisHash,
       height: 41,
+      blockHash: STATUS.blockHash,
       lastCommitAtMs: 1_700_000_000_000,
       lastSignedHeight: 40,
       isStateLost: false,

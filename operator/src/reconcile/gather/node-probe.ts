@@ -10,6 +10,8 @@ import { type FinalityFacts } from "../../plan/facts.ts";
 export interface NodeAnswer {
   readonly genesisHash: string;
   readonly height: number;
+  /** Of the block at that height. */
+  readonly blockHash?: string | undefined;
   /** Epoch milliseconds by the node's clock; undefined before the first block. */
   readonly lastCommitAtMs: number | undefined;
   readonly lastSignedHeight: number | undefined;
@@ -42,6 +44,11 @@ const MAX_ANSWER_BYTES = 256 * 1024;
 const StatusSchema = z.object({
   genesisHash: z.string(),
   height: z.int().min(0),
+  blockHash: z
+    .string()
+    .regex(/^[0-9a-f]{64}$/)
+    .optional()
+    .catch(undefined),
   lastCommitAtMs: z.number().nullish(),
   validators: z
     .object({
@@ -64,10 +71,11 @@ export async function askStatus(
   if (answer?.status !== 200) return undefined;
   const parsed = StatusSchema.safeParse(parseJson(answer.body));
   if (!parsed.success) return undefined;
-  const { genesisHash, height, lastCommitAtMs, self, validators } = parsed.data;
+  const { genesisHash, height, blockHash, lastCommitAtMs, self, validators } = parsed.data;
   return {
     genesisHash,
     height,
+    blockHash,
     lastCommitAtMs: lastCommitAtMs ?? undefined,
     // 0 is how a node says that it knows of none.
     lastSignedHeight: self.lastSignedHeight || undefined,

@@ -82,7 +82,7 @@ function quotaIn(object: KubeObject): Quota[] {
 function secretNamesOf({ network, members }: Facts): readonly string[] {
   const { name, spec } = network;
   return [
-    ...members.map(({ member }) => keysName(name, member.name)),
+    ...members.map(({ member }) => keysName(name, member)),
     ...(spec.validators.membership.treasurySecretRef === undefined ? [treasuryName(name)] : []),
     ...(hasFaultInjection(network) ? [chaosSecretName(name)] : []),
   ];

@@ -5,11 +5,22 @@
 import { DAEMON_EXITS } from "@timecoin/node/exit-codes";
 import { NETWORK_KIND } from "../../api/network.ts";
 import { intentOf } from "../../desired/intent-hash.ts";
-import { CHECK_LABEL, SIGNS_FOR_ANNOTATION, TEMPLATE_ANNOTATION } from "../../desired/labels.ts";
+import {
+  CHECK_LABEL,
+  SIGNS_FOR_ANNOTATION,
+  TASK_LABEL,
+  TEMPLATE_ANNOTATION,
+} from "../../desired/labels.ts";
 import { type Restarts, restartsIn } from "../../desired/restarts.ts";
 import { isJsonObject } from "../../kube/errors.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";
-import type { CheckFacts, ClaimFacts, PodFacts, WorkloadFacts } from "../../plan/facts.ts";
+import type {
+  CheckFacts,
+  ClaimFacts,
+  PodFacts,
+  WorkerFacts,
+  WorkloadFacts,
+} from "../../plan/facts.ts";
 import { STARTING } from "../../plan/rollout.ts";
 
 export const objectIn = (parent: JsonObject | undefined, field: string): JsonObject => {
@@ -84,6 +95,22 @@ export const checkFactsOf = (pods: Iterable<KubeObject>): readonly CheckFacts[] 
       const hasPassed = objectIn(state, "terminated")["exitCode"] === 0;
       return { name, uid, hasPassed, failure: hasPassed ? "" : checkFailure(pod, state) };
     });
+
+/** The pods among these that work for a task. */
+export const workerFactsOf = (pods: Iterable<KubeObject>): readonly WorkerFacts[] =>
+  [...pods].flatMap((pod) => {
+    const task = pod.metadata.labels?.[TASK_LABEL];
+    if (task === undefined) return [];
+    const { name, uid, deleting, noNode, waiting } = podFactsOf(pod);
+    const state = objectIn(nodeContainerOf(pod), "state");
+    const end = objectIn(state, "terminated");
+    const hasPassed = end["exitCode"] === 0;
+    const hasFailed = !hasPassed && ("terminated" in state || pod.status?.["phase"] === "Failed");
+    const words = hasPassed
+      ? textIn(end, "message").trim().slice(0, MAX_WORDS)
+      : noNode || checkFailure(pod, state) || waiting;
+    return [{ name, uid, task, deleting, hasPassed, hasFailed, words }];
+  });
 
 const MAX_WORDS = 400;
 

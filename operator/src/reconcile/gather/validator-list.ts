@@ -19,6 +19,7 @@ export const ListSchema = z.object({
     z.object({
       publicKey: z.string(),
       formerKey: z.string().optional(),
+      signsFrom: height.optional(),
       from: height.optional(),
       until: height.optional(),
       convictedAt: height.optional(),

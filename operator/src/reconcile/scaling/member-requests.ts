@@ -1,10 +1,15 @@
 /**
- * Sends what a validator asks the chain for: `register`, `ready` or `exit`. The treasury pays. A request is sent
+ * Sends what a validator asks the chain for: `register`, `ready`, `exit` or `rotate`. The treasury pays. A request is sent
  * once, whatever ends the operator in between: the node is asked first whether the chain has done it already, and
  * whether an earlier payment of the treasury still waits. The chain itself takes no request of a key twice.
  */
 import { keyHashOf, publicKeyOf, signWithSeed } from "@timecoin/node/keys";
-import { exitPayload, readyPayload, registerPayload } from "@timecoin/node/member-request";
+import {
+  exitPayload,
+  readyPayload,
+  registerPayload,
+  rotatePayload,
+} from "@timecoin/node/member-request";
 import { ask, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
 import { type Asking, backOf, prepareTransfer } from "@timecoin/node/send-transfer";
 import { CodedError, type ErrorCode } from "@timecoin/node/types/errors";
@@ -23,7 +28,9 @@ const MAX_COINS = 1_000;
 const Coins = z.array(z.object({ spentByPending: z.boolean() }));
 
 export interface MemberRequest {
-  readonly kind: RequestKind;
+  readonly kind: RequestKind | "Rotate";
+  /** For Rotate: the seed of the new key. */
+  readonly newSeed?: Uint8Array;
   /** 64 hex digits. */
   readonly publicKey: string;
   readonly seeds: MemberSeeds & { readonly validatorSeed: Uint8Array };
@@ -32,10 +39,11 @@ export interface MemberRequest {
 }
 
 /** Where a validator stands that the request is for. */
-const BEFORE: Readonly<Record<RequestKind, readonly Standing[]>> = {
+const BEFORE: Readonly<Record<MemberRequest["kind"], readonly Standing[]>> = {
   Register: ["New"],
   Begin: ["Registered"],
   Exit: ["Registered", "Voting"],
+  Rotate: ["Voting"],
 };
 
 /**
@@ -88,6 +96,8 @@ async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<str
   const { kind, publicKey, treasury, genesis } = request;
   const list = await ask(client, "getvalidators", { publicKey }, ListSchema);
   if (!BEFORE[kind].includes(standingOf(list, publicKey, genesis))) return undefined;
+  if (kind === "Rotate" && list.members.some(({ formerKey }) => formerKey === publicKey))
+    return undefined;
   const { address, key } = treasury;
   if (await hasPending(client, address)) return undefined;
   const asking = askingFor(request, BigInt(list.validatorBond.satoshi));
@@ -108,7 +118,7 @@ async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<str
   return txid;
 }
 
-function askingFor({ kind, seeds, treasury }: MemberRequest, bond: bigint): Asking {
+function askingFor({ kind, seeds, newSeed, treasury }: MemberRequest, bond: bigint): Asking {
   const validator = signerOf(seeds.validatorSeed);
   if (kind === "Register") {
     const node = signerOf(seeds.nodeSeed);
@@ -118,6 +128,11 @@ function askingFor({ kind, seeds, treasury }: MemberRequest, bond: bigint): Aski
       payloadFor: (place) => registerPayload(validator, node, { ...place, owner }),
     };
   }
+  if (newSeed !== undefined)
+    return {
+      locked: 0n,
+      payloadFor: (place) => rotatePayload(validator, signerOf(newSeed), place),
+    };
   if (kind === "Begin") {
     return {
       locked: 0n,

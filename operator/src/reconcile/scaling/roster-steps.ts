@@ -36,7 +36,7 @@ export async function addValidator(
   const known = await options.custody.identityOf(network, member);
   if (known.state !== "Present" || known.identity.publicKey === undefined) {
     const reason = known.state === "Damaged" ? known.reason : "cannot be read";
-    throw new TerminalError(`Secret ${keysName(network.name, member.name)} ${reason}; delete it`);
+    throw new TerminalError(`Secret ${keysName(network.name, member)} ${reason}; delete it`);
   }
   const { publicKey, nodeID } = known.identity;
   const entry = { name: member.name, publicKey, nodeID };
@@ -69,21 +69,23 @@ export async function removeValidator(
   return "Removed";
 }
 
-async function deleteClaim(
+/** With `uid` only that very claim. */
+export async function deleteClaim(
   { http }: ReconcileOptions,
-  place: { readonly namespace: string; readonly name: string },
+  { uid, ...place }: { readonly namespace: string; readonly name: string; readonly uid?: string },
 ): Promise<void> {
   const ref = { kind: KINDS.PersistentVolumeClaim, ...place };
   const claim = await readIfThere(http, ref);
-  if (claim === undefined) return;
+  if (claim === undefined || (uid !== undefined && claim.metadata.uid !== uid)) return;
   // The chart's admission policy asks for this word before it lets a validator's claim go.
   const metadata = { annotations: { [CONFIRMED_ANNOTATION]: "true" } };
-  await http.mergePatch(ref, { metadata });
+  if (claim.metadata.annotations?.[CONFIRMED_ANNOTATION] !== "true")
+    await http.mergePatch(ref, { metadata });
   await unlessGone(http.delete(ref, { uid: claim.metadata.uid ?? "", propagation: "Background" }));
 }
 
 /** Guarded by the version that was read: of two operators one writes. */
-async function writeRoster(
+export async function writeRoster(
   { http }: ReconcileOptions,
   { facts: { network }, genesisObject }: Gathered,
   roster: Roster,

@@ -67,7 +67,12 @@ async function isStillWanted({ http }: ReconcileOptions, { facts }: Gathered): P
   const permits = live?.status?.["disruptions"];
   const isFree = !Array.isArray(permits) || permits.length === 0;
   const isSame = sameJson(live?.status?.["experiment"], status.experiment);
-  return live?.metadata.generation === generation && isFree && isSame;
+  return (
+    live?.metadata.generation === generation &&
+    isFree &&
+    isSame &&
+    live.status?.["task"] === undefined
+  );
 }
 
 async function mayRemove(

@@ -1,0 +1,298 @@
+# Generated from operator/src/api; do not edit.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    helm.sh/resource-policy: keep
+  name: timecointasks.timecoin.dev
+spec:
+  group: timecoin.dev
+  scope: Namespaced
+  names:
+    kind: TimeCoinTask
+    listKind: TimeCoinTaskList
+    plural: timecointasks
+    singular: timecointask
+    shortNames:
+      - tct
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Network
+          type: string
+          jsonPath: .spec.networkRef.name
+        - name: Action
+          type: string
+          jsonPath: .spec.action
+        - name: Member
+          type: string
+          jsonPath: .spec.member
+        - name: State
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Complete")].reason
+        - name: Why
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Complete")].message
+          priority: 1
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: One guarded operation on a TimeCoinNetwork, done once.
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+            spec:
+              type: object
+              properties:
+                networkRef:
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      minLength: 1
+                      maxLength: 24
+                      description: Name of the network
+                  required:
+                    - name
+                  description: The network, in the same namespace
+                action:
+                  type: string
+                  enum:
+                    - RotateKey
+                    - Snapshot
+                    - Restore
+                    - RecoverQuorum
+                  description: RotateKey gives a validator a new key. Snapshot copies a member's chain into a backup.
+                    Restore replaces a member's chain. RecoverQuorum lets validators sign again that
+                    have lost their sign states, where the chain stands
+                member:
+                  description: The member, e.g. val-2
+                  type: string
+                  minLength: 1
+                  maxLength: 32
+                backup:
+                  description: Where a Snapshot writes, and where a Restore from Backup reads
+                  type: object
+                  properties:
+                    claimName:
+                      type: string
+                      maxLength: 253
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$')
+                          message: must be the name of an object, e.g. demo-backup-1
+                      description: The claim. It holds one backup. A Snapshot makes it where it is missing, and nothing
+                        deletes it
+                    storageClassName:
+                      description: "Class of a claim that a Snapshot makes. Without it: that of the member's claim"
+                      type: string
+                      maxLength: 253
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$')
+                          message: must be the name of an object, e.g. standard
+                  required:
+                    - claimName
+                source:
+                  description: "Where a Restore takes the chain from. Peers: every block from the other members.
+                    PeerSnapshot: their newest state, without the old blocks"
+                  type: string
+                  enum:
+                    - Backup
+                    - Peers
+                    - PeerSnapshot
+                newClaim:
+                  description: A Restore deletes the member's claim and makes a new one, which may lie on another
+                    worker. A validator loses its sign state with it
+                  type: boolean
+                approvedPlan:
+                  description: status.planHash of the plan that you approve. Restore and RecoverQuorum need it
+                  type: string
+                  maxLength: 64
+              required:
+                - networkRef
+                - action
+              x-kubernetes-validations:
+                - rule: has(self.member) == (self.action != 'RecoverQuorum')
+                  message: RecoverQuorum takes no member, and every other action needs one
+                  fieldPath: .member
+                - rule: has(self.source) == (self.action == 'Restore')
+                  message: Restore needs a source, and no other action takes one
+                  fieldPath: .source
+                - rule: has(self.backup) == (self.action == 'Snapshot' || (has(self.source) && self.source ==
+                    'Backup'))
+                  message: Snapshot and a Restore from Backup need backup, and nothing else takes it
+                  fieldPath: .backup
+                - rule: "!has(self.newClaim) || self.action == 'Restore'"
+                  message: only Restore takes newClaim
+                  fieldPath: .newClaim
+                - rule: has(self.networkRef) == has(oldSelf.networkRef) && (!has(self.networkRef) || self.networkRef
+                    == oldSelf.networkRef)
+                  message: "only approvedPlan can be changed: delete the task and apply it again"
+                  fieldPath: .networkRef
+                - rule: has(self.action) == has(oldSelf.action) && (!has(self.action) || self.action ==
+                    oldSelf.action)
+                  message: "only approvedPlan can be changed: delete the task and apply it again"
+                  fieldPath: .action
+                - rule: has(self.member) == has(oldSelf.member) && (!has(self.member) || self.member ==
+                    oldSelf.member)
+                  message: "only approvedPlan can be changed: delete the task and apply it again"
+                  fieldPath: .member
+                - rule: has(self.backup) == has(oldSelf.backup) && (!has(self.backup) || self.backup ==
+                    oldSelf.backup)
+                  message: "only approvedPlan can be changed: delete the task and apply it again"
+                  fieldPath: .backup
+                - rule: has(self.source) == has(oldSelf.source) && (!has(self.source) || self.source ==
+                    oldSelf.source)
+                  message: "only approvedPlan can be changed: delete the task and apply it again"
+                  fieldPath: .source
+                - rule: has(self.newClaim) == has(oldSelf.newClaim) && (!has(self.newClaim) || self.newClaim ==
+                    oldSelf.newClaim)
+                  message: "only approvedPlan can be changed: delete the task and apply it again"
+                  fieldPath: .newClaim
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  minimum: 0
+                  description: Generation of the spec that this status is about
+                plan:
+                  type: object
+                  properties:
+                    genesisHash:
+                      type: string
+                      maxLength: 64
+                      description: The chain that the plan is for
+                    members:
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 32
+                      description: The members that are stopped
+                    steps:
+                      maxItems: 8
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 2048
+                      description: What is done, in this order
+                    risks:
+                      maxItems: 8
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 2048
+                      description: What is lost or may go wrong
+                    keyNumber:
+                      description: Number of the new key, and of its Secret
+                      type: integer
+                      minimum: 2
+                    deletesClaim:
+                      description: UID of the one claim that is deleted
+                      type: string
+                      maxLength: 64
+                    isEmpty:
+                      description: The member has no block, so a Restore replaces nothing
+                      type: boolean
+                    signedUpTo:
+                      description: The members sign again above this height
+                      type: integer
+                      minimum: 0
+                  required:
+                    - genesisHash
+                    - members
+                    - steps
+                    - risks
+                  description: What the task will do. From startTime on it does not change
+                planHash:
+                  type: string
+                  maxLength: 64
+                  description: Hash of this task's UID and its plan
+                startTime:
+                  type: string
+                  maxLength: 40
+                  format: date-time
+                  description: When it began. Nothing was changed before
+                step:
+                  type: string
+                  enum:
+                    - Rotating
+                    - Stopping
+                    - Working
+                    - Starting
+                  description: How far it is. A new operator goes on from here
+                result:
+                  type: string
+                  maxLength: 2048
+                  description: What its work has come to
+                completionTime:
+                  type: string
+                  maxLength: 40
+                  format: date-time
+                  description: When it ended
+                conditions:
+                  maxItems: 16
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        maxLength: 64
+                        description: Name of the condition
+                      status:
+                        type: string
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                        description: Whether it holds
+                      observedGeneration:
+                        description: Generation of the spec that it was judged on
+                        type: integer
+                        minimum: 0
+                      lastTransitionTime:
+                        type: string
+                        maxLength: 40
+                        description: When the status changed last
+                        format: date-time
+                      reason:
+                        type: string
+                        maxLength: 128
+                        pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                        description: Why, as a stable name for programs
+                      message:
+                        type: string
+                        maxLength: 2048
+                        description: Why, as a sentence for people
+                    required:
+                      - type
+                      - status
+                      - lastTransitionTime
+                      - reason
+                      - message
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  description: "Complete: Is the task over? True while all is well. Succeeded: Has the task done its
+                    work? True while all is well."
+          required:
+            - spec
+          x-kubernetes-validations:
+            - rule: self.metadata.name.size() <= 63
+              message: the name must have at most 63 characters
+              fieldPath: .metadata.name

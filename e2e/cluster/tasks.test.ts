@@ -1,0 +1,125 @@
+// Each action of a TimeCoinTask on a real cluster, as the pages for operators describe it.
+
+import { beforeAll, describe, expect, it } from "vitest";
+import { followGuide } from "../tools/network/guides.ts";
+import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { smallNetwork, useCluster } from "./setup.ts";
+
+const WAIT_MS = 150_000;
+
+describe("tasks on a network of four", () => {
+  const fixture = useCluster("tasks");
+  const network = () => new NetworkHandle(fixture().kube, "demo");
+  const kubectl = async (...args: readonly string[]) =>
+    await fixture().kube.run(args, { timeoutMs: WAIT_MS, allowFailure: true });
+  const self = async (member: string) => (await network().nodeStatus(`demo-${member}-0`)).self;
+
+  /** Where the commands fail, the error says what each task waits for. */
+  async function follow(page: string, heading: string, run: object): Promise<string> {
+    try {
+      return await followGuide(fixture().kube, heading, {
+        page,
+        member: "",
+        timeoutMs: WAIT_MS,
+        ...run,
+      });
+    } catch (cause) {
+      throw new Error((await kubectl("get", "tct,pods", "-o", "wide")).stdout, { cause });
+    }
+  }
+
+  const approve = (task: string) => follow("tasks", "Approve a plan", { task, blocks: 2 });
+
+  /** Returns what the API server has against the task. */
+  async function create(name: string, fields: object): Promise<string> {
+    const spec = { networkRef: { name: "demo" }, ...fields };
+    const task = {
+      apiVersion: "timecoin.dev/v1alpha1",
+      kind: "TimeCoinTask",
+      metadata: { name },
+      spec,
+    };
+    const options = { input: JSON.stringify(task), allowFailure: true };
+    return (await fixture().kube.run(["create", "-f", "-"], options)).stderr;
+  }
+
+  beforeAll(async () => {
+    const { kube, product } = fixture();
+    const genesis = { create: { emptyBlockInterval: "500ms" } };
+    await kube.apply(
+      smallNetwork("demo", product, { chain: { id: "demo", profile: "Devnet", genesis } }),
+    );
+    await network().waitForCondition("Ready", "True", WAIT_MS);
+  });
+
+  it("rotates a key, and guards both Secrets", async () => {
+    const [before, lives] = [await self("val-2"), await network().lives()];
+    await follow("keys", "Rotate a key", { member: "val-2" });
+    const after = await self("val-2");
+    expect(after).toMatchObject({ nodeId: before.nodeId, validator: true, notSigning: null });
+    expect(after.publicKey).not.toBe(before.publicKey);
+    expect(await network().lives()).toEqual({ ...lives, "demo-val-2-0": expect.any(String) });
+    for (const secret of ["demo-val-2-keys", "demo-val-2-keys-2"])
+      expect((await kubectl("delete", "secret", secret, "--dry-run=server")).stderr).toContain(
+        "is in use",
+      );
+  });
+
+  it("refuses a task that cannot work, and every change but the approval", async () => {
+    expect(await create("x", { action: "Snapshot", member: "val-0" })).toContain("need backup");
+    expect(await create("x", { action: "RotateKey" })).toContain("needs one");
+    const patch = [
+      "patch",
+      "tct/rotate-val-2",
+      "--type=merge",
+      "-p",
+      '{"spec":{"member":"val-1"}}',
+    ];
+    expect((await kubectl(...patch)).stderr).toContain("only approvedPlan can be changed");
+  });
+
+  it("backs up one member and restores another, which keeps its sign state", async () => {
+    const saved = /saved (blocks 1 to \d+)/.exec(
+      await follow("backup", "Back up the chain", { member: "val-0" }),
+    );
+    await follow("backup", "Restore a member", { member: "val-2" });
+    expect(await approve("restore-val-2")).toContain("a sign state too");
+    const { status } = (await fixture().kube.find("tct", "restore-val-2")) ?? {};
+    expect(status?.["result"]).toContain(`restored ${saved?.[1]};`);
+    expect(await self("val-2")).toMatchObject({ signState: "kept", notSigning: null });
+  });
+
+  it("recovers the quorum after two validators have lost their claims", async () => {
+    const claims = ["pvc/demo-val-1-data", "pvc/demo-val-3-data"];
+    await kubectl("annotate", ...claims, "timecoin.dev/confirm-deletion=true");
+    await kubectl("delete", ...claims, "--wait=false");
+    await kubectl("delete", "pod/demo-val-1-0", "pod/demo-val-3-0");
+    await kubectl("wait", "--for=delete", ...claims, "--timeout=60s");
+    await follow("recovery", "The quorum is lost", {});
+    await follow("recovery", "A claim that is gone", { member: "val-1" });
+    await create("refill", { action: "Restore", member: "val-3", source: "PeerSnapshot" });
+    const state = "jsonpath={.status.conditions[0].reason}=Unsafe";
+    expect((await kubectl("wait", "tct/recover", `--for=${state}`, "--timeout=60s")).exitCode).toBe(
+      0,
+    );
+    await approve("refill");
+    const { height } = await network().nodeStatus("demo-val-0-0");
+    expect(await approve("recover")).toContain(`above height ${height}`);
+    await network().waitForHeight(height + 3, WAIT_MS);
+  });
+
+  it("gives the last state as allocations that a new network takes", async () => {
+    const printed = await follow("recovery", "A new chain from the last state", {
+      member: "val-0",
+    });
+    const allocations: unknown = JSON.parse(printed.trim().split("\n").at(-1) ?? "");
+    // The treasury, less the fee of the rotation.
+    expect(allocations).toContainEqual({
+      address: expect.any(String),
+      amount: expect.stringMatching(/^10119\d\./),
+    });
+    const chain = { id: "next", profile: "Devnet", genesis: { create: { allocations } } };
+    const input = JSON.stringify(smallNetwork("next", fixture().product, { chain }));
+    await fixture().kube.run(["create", "--dry-run=server", "-f", "-"], { input });
+  });
+});

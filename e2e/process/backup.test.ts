@@ -1,0 +1,95 @@
+// `timed chain` on the data of a real validator: a backup holds no sign state, and a restore leaves the one that is there.
+
+import { spawnSync } from "node:child_process";
+import { cpSync, existsSync, readdirSync, readFileSync, truncateSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
+import { waitFor } from "../tools/wait-for.ts";
+
+const WAIT_MS = 60_000;
+
+let network: LocalNetwork;
+let data = "";
+let backup = "";
+
+beforeAll(async () => {
+  network = await LocalNetwork.create(4, { emptyBlockIntervalMs: 200 });
+  data = join(network.paths.nodeDirectory("node-4"), "data");
+  backup = join(network.directory, "backup");
+  network.startAll();
+  await network.node(3).waitForHeight(5, WAIT_MS);
+});
+afterAll(() => network.remove());
+
+function chain(command: string, directory?: string) {
+  const copy = ["--genesis-file", network.paths.genesis, "--backup", directory ?? ""];
+  const args = [TIMED, "chain", command, "-d", data, ...(directory === undefined ? [] : copy)];
+  const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
+  return stdout + stderr;
+}
+
+const signState = () => readFileSync(join(data, "sign-state"), "utf8");
+
+/** It starts, signs a new block, and is stopped again. */
+async function signsAgain(): Promise<void> {
+  const node = network.node(3);
+  const before = (await network.node(0).status())?.height ?? 0;
+  node.start();
+  await waitFor("node-4 signs again", WAIT_MS, async () => {
+    const signed = (await node.status())?.self.lastSignedHeight ?? 0;
+    return signed > before ? { done: undefined } : { waiting: `signed ${signed} last` };
+  });
+  await node.end("SIGTERM");
+}
+
+it("saves the chain of a node that is down, without its sign state, and never over another backup", async () => {
+  expect(chain("save", backup)).toContain("DATA_DIR_LOCKED");
+  await network.node(3).end("SIGTERM");
+  const saved = chain("save", backup);
+  expect(saved).toMatch(/^saved blocks 1 to \d+/);
+  expect(readdirSync(backup).toSorted()).toEqual(["chain", "genesis.json"]);
+  expect(chain("save", backup)).toBe(saved);
+  await signsAgain();
+  expect(chain("save", backup)).toContain("holds another backup");
+});
+
+it("keeps the chain where the backup is missing or damaged", () => {
+  const before = readdirSync(join(data, "chain"));
+  const damaged = `${backup}-damaged`;
+  expect(chain("restore", damaged)).toContain("BACKUP_REFUSED");
+  cpSync(backup, damaged, { recursive: true });
+  for (const name of readdirSync(join(damaged, "chain")).filter((each) => each.endsWith(".ldb")))
+    truncateSync(join(damaged, "chain", name), 100);
+  expect(chain("restore", damaged)).toMatch(/^error /);
+  expect(readdirSync(join(data, "chain"))).toEqual(before);
+  expect(existsSync(join(data, "chain.restoring"))).toBe(false);
+});
+
+it.each([
+  ["restore", "restored blocks 1 to"],
+  ["drop", "dropped the chain"],
+])("after %s the validator has its sign state, and signs", async (command, words) => {
+  const before = signState();
+  expect(chain(command, command === "restore" ? backup : undefined)).toContain(words);
+  expect(signState()).toBe(before);
+  await signsAgain();
+  expect((await network.node(0).status())?.validators.ejected).toEqual([]);
+});
+
+it("prints who owns what, for a new genesis", async () => {
+  const args = [TIMED, "chain", "allocations", "-d", data, "--genesis-file", network.paths.genesis];
+  const [comment, list = ""] = spawnSync(process.execPath, args, { encoding: "utf8" }).stdout.split(
+    "\n",
+  );
+  expect(comment).toMatch(/^# blocks 1 to \d+/);
+  type Allocations = readonly { readonly address: string; readonly amount: string }[];
+  const genesis = JSON.parse(readFileSync(network.paths.genesis, "utf8")) as {
+    allocations: Allocations;
+  };
+  const sumOf = (all: Allocations) => all.reduce((sum, { amount }) => sum + Number(amount), 0);
+  const printed = JSON.parse(list) as Allocations;
+  expect(printed.length).toBeGreaterThan(0);
+  for (const [address, own = []] of Map.groupBy(genesis.allocations, (each) => each.address))
+    expect(sumOf(printed.filter((each) => each.address === address))).toBeCloseTo(sumOf(own), 4);
+});

@@ -1,0 +1,41 @@
+// `timed chain save|restore|drop|allocations`: the blocks and the state of a node that is down. The operator runs the first three for a
+// TimeCoinTask.
+
+import { writeFileSync } from "node:fs";
+import type { Command } from "commander";
+import { type ChainCopyOptions, dropChain, restoreChain, saveChain } from "./chain-copy.ts";
+import { lastAllocations } from "./last-state.ts";
+
+/** Adds `chain`; errors are CodedErrors for the caller to print. */
+export function addChainCommands(program: Command): void {
+  const chain = program
+    .command("chain")
+    .description(
+      "back up or replace the chain of a node that is down; its sign state stays as it is",
+    );
+  const add = (name: string, description: string, act: typeof saveChain) =>
+    chain
+      .command(name)
+      .description(description)
+      .requiredOption("-d, --data-dir <directory>", "the node's dataDir")
+      .option("--report-file <file>", "write the result there, too")
+      .action(async (options: ChainCopyOptions & { readonly reportFile?: string }) => {
+        const text = `${await act(options)}\n`;
+        process.stdout.write(text);
+        if (options.reportFile !== undefined) writeFileSync(options.reportFile, text);
+      });
+  const copies = [
+    add("save", "copy the chain into a backup, and check the copy", saveChain),
+    add("restore", "replace the chain by a checked copy of a backup", restoreChain),
+  ];
+  const allocations = add(
+    "allocations",
+    "print who owns what after the last block, for the genesis of a new chain",
+    lastAllocations,
+  );
+  for (const command of [...copies, allocations])
+    command.requiredOption("--genesis-file <file>", "the network's genesis.json");
+  for (const command of copies)
+    command.requiredOption("--backup <directory>", "the directory of one backup");
+  add("drop", "delete the chain, so that the node takes it from its peers", dropChain);
+}

@@ -1,0 +1,45 @@
+/** What a TimeCoinNetwork says of tasks: which one holds its permit, and which members have no pod for it. */
+import { z } from "zod";
+import { dateTime } from "../schema-parts.ts";
+
+export const TaskAction = z.enum(["RotateKey", "Snapshot", "Restore", "RecoverQuorum"]);
+
+export const memberNames = (what: string) => z.array(z.string().max(32)).max(100).describe(what);
+
+export const TaskPermitSchema = z
+  .object({
+    name: z.string().max(253).describe("Name of the TimeCoinTask"),
+    uid: z.string().max(64).describe("Its UID"),
+    action: TaskAction.describe("What it does"),
+    members: memberNames("The members that it works on"),
+    held: memberNames("Of these, the ones that have no pod now"),
+    bySnapshot: z.boolean().optional().describe("Its member starts from a snapshot of its peers"),
+    isRotating: z
+      .boolean()
+      .optional()
+      .describe("The change of a key may be on its way to the chain"),
+    endsAt: dateTime
+      .optional()
+      .describe("When the permit ends, where its task was deleted in that time"),
+  })
+  .describe(
+    "The permit of the task that runs. Rollouts, scaling, experiments and drains wait for it",
+  );
+
+export type TaskPermit = z.output<typeof TaskPermitSchema>;
+
+interface WithPermit {
+  readonly status: { readonly task?: TaskPermit | undefined };
+}
+
+/** What a rollout or a scale step says while a permit is open; undefined where none is. */
+export const taskInTheWay = ({ status: { task } }: WithPermit): string | undefined =>
+  task && `it waits for the end of task ${task.name}`;
+
+/** Whether the member must have no pod now, by the permit as it is written. */
+export const isHeldByTask = ({ status }: WithPermit, member: string): boolean =>
+  status.task?.held.includes(member) === true;
+
+/** Whether a task has emptied the member's chain, and lets it start from a snapshot of its peers. */
+export const isRestoredBySnapshot = ({ status: { task } }: WithPermit, member: string): boolean =>
+  task?.bySnapshot === true && task.members.includes(member);

@@ -1,0 +1,174 @@
+/** TimeCoinTask: one guarded operation on a network, done once (docs/adr/0050). */
+import { faultsOf } from "@timecoin/node/types/errors";
+import { z } from "zod";
+import { ConditionsSchema } from "../condition.ts";
+import { conditionsHelp } from "../conditions.ts";
+import { readStatus } from "../read-status.ts";
+import { dateTime, rules, text, unchanged } from "../schema-parts.ts";
+import { TASK_CONDITIONS } from "./task-conditions.ts";
+import { memberNames, TaskAction } from "./task-permit.ts";
+
+export const TASK_KIND = "TimeCoinTask";
+/** The name is a part of the names of its pods. */
+export const MAX_TASK_NAME = 63;
+
+const objectName = (example: string) =>
+  text(253, /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, `must be the name of an object, e.g. ${example}`);
+
+const FIXED = {
+  networkRef: z
+    .object({ name: z.string().min(1).max(24).describe("Name of the network") })
+    .describe("The network, in the same namespace"),
+  action: TaskAction.describe(
+    "RotateKey gives a validator a new key. Snapshot copies a member's chain into a backup. Restore replaces a member's chain. RecoverQuorum lets validators sign again that have lost their sign states, where the chain stands",
+  ),
+  member: z.string().min(1).max(32).optional().describe("The member, e.g. val-2"),
+  backup: z
+    .object({
+      claimName: objectName("demo-backup-1").describe(
+        "The claim. It holds one backup. A Snapshot makes it where it is missing, and nothing deletes it",
+      ),
+      storageClassName: objectName("standard")
+        .optional()
+        .describe("Class of a claim that a Snapshot makes. Without it: that of the member's claim"),
+    })
+    .optional()
+    .describe("Where a Snapshot writes, and where a Restore from Backup reads"),
+  source: z
+    .enum(["Backup", "Peers", "PeerSnapshot"])
+    .optional()
+    .describe(
+      "Where a Restore takes the chain from. Peers: every block from the other members. PeerSnapshot: their newest state, without the old blocks",
+    ),
+  newClaim: z
+    .boolean()
+    .optional()
+    .describe(
+      "A Restore deletes the member's claim and makes a new one, which may lie on another worker. A validator loses its sign state with it",
+    ),
+};
+
+export const TaskSpecSchema = z
+  .object({
+    ...FIXED,
+    approvedPlan: z
+      .string()
+      .max(64)
+      .optional()
+      .describe("status.planHash of the plan that you approve. Restore and RecoverQuorum need it"),
+  })
+  .meta(
+    rules(
+      {
+        rule: "has(self.member) == (self.action != 'RecoverQuorum')",
+        message: "RecoverQuorum takes no member, and every other action needs one",
+        fieldPath: ".member",
+      },
+      {
+        rule: "has(self.source) == (self.action == 'Restore')",
+        message: "Restore needs a source, and no other action takes one",
+        fieldPath: ".source",
+      },
+      {
+        rule: "has(self.backup) == (self.action == 'Snapshot' || (has(self.source) && self.source == 'Backup'))",
+        message: "Snapshot and a Restore from Backup need backup, and nothing else takes it",
+        fieldPath: ".backup",
+      },
+      {
+        rule: "!has(self.newClaim) || self.action == 'Restore'",
+        message: "only Restore takes newClaim",
+        fieldPath: ".newClaim",
+      },
+      ...Object.keys(FIXED).map(
+        unchanged("only approvedPlan can be changed: delete the task and apply it again"),
+      ),
+    ),
+  );
+
+export type TaskSpec = z.output<typeof TaskSpecSchema>;
+
+const sentences = (what: string) => z.array(z.string().max(2048)).max(8).describe(what);
+
+const PlanSchema = z.object({
+  genesisHash: z.string().max(64).describe("The chain that the plan is for"),
+  members: memberNames("The members that are stopped"),
+  steps: sentences("What is done, in this order"),
+  risks: sentences("What is lost or may go wrong"),
+  keyNumber: z.int().min(2).optional().describe("Number of the new key, and of its Secret"),
+  deletesClaim: z.string().max(64).optional().describe("UID of the one claim that is deleted"),
+  isEmpty: z
+    .boolean()
+    .optional()
+    .describe("The member has no block, so a Restore replaces nothing"),
+  signedUpTo: z.int().min(0).optional().describe("The members sign again above this height"),
+});
+
+export type TaskPlan = z.output<typeof PlanSchema>;
+
+export const TaskStatusSchema = z
+  .object({
+    observedGeneration: z.int().min(0).describe("Generation of the spec that this status is about"),
+    plan: PlanSchema.describe("What the task will do. From startTime on it does not change"),
+    planHash: z.string().max(64).describe("Hash of this task's UID and its plan"),
+    startTime: dateTime.describe("When it began. Nothing was changed before"),
+    step: z
+      .enum(["Rotating", "Stopping", "Working", "Starting"])
+      .describe("How far it is. A new operator goes on from here"),
+    result: z.string().max(2048).describe("What its work has come to"),
+    completionTime: dateTime.describe("When it ended"),
+    conditions: ConditionsSchema.describe(conditionsHelp(TASK_CONDITIONS)),
+  })
+  .partial();
+
+export type TaskStatus = z.output<typeof TaskStatusSchema>;
+
+const ObjectSchema = z.object({
+  metadata: z.object({
+    name: z.string(),
+    namespace: z.string(),
+    uid: z.string(),
+    generation: z.int(),
+    creationTimestamp: z.string(),
+    deletionTimestamp: z.string().optional(),
+  }),
+  spec: z.unknown(),
+  status: z.looseObject({}).default({}),
+});
+
+interface TaskHead {
+  readonly name: string;
+  readonly namespace: string;
+  readonly uid: string;
+  readonly generation: number;
+  readonly createdAtMs: number;
+  readonly status: TaskStatus;
+}
+
+export interface TimeCoinTask extends TaskHead {
+  readonly spec: TaskSpec;
+}
+
+/** With a part that cannot be read it is refused: it must never begin a second time. */
+interface UnreadableTask extends TaskHead {
+  readonly faults: string;
+}
+
+/** Undefined where there is none, it is being deleted, or it is over. */
+export function parseTask(object: unknown): TimeCoinTask | UnreadableTask | undefined {
+  const { data } = ObjectSchema.safeParse(object);
+  if (data === undefined || data.metadata.deletionTimestamp !== undefined) return undefined;
+  if ("completionTime" in data.status) return undefined;
+  const { status, faults } = readStatus(TaskStatusSchema, TASK_CONDITIONS, data.status);
+  const head = {
+    ...data.metadata,
+    createdAtMs: Date.parse(data.metadata.creationTimestamp),
+    status,
+  };
+  const spec = TaskSpecSchema.safeParse(data.spec);
+  if (!spec.success) return { ...head, faults: faultsOf(spec.error) };
+  return faults === "" ? { ...head, spec: spec.data } : { ...head, faults };
+}
+
+/** Whether the plan with this hash may be carried out. A rotation and a backup lose nothing, so they need no approval. */
+export const isApproved = ({ action, approvedPlan }: TaskSpec, planHash: string): boolean =>
+  action === "RotateKey" || action === "Snapshot" || approvedPlan === planHash;

@@ -1,0 +1,195 @@
+/**
+ * The arbiter's part for tasks: which one holds the network's permit, and which of its members may have no pod
+ * (docs/adr/0050). There is one permit at most. It is written to the status in one pass and acted on in a later one.
+ * Called by plan.ts.
+ */
+import type { Verdict } from "../../api/condition.ts";
+import { rfc3339 } from "../../api/rfc3339.ts";
+import { isApproved, type TimeCoinTask } from "../../api/task/task.ts";
+import { isHeldByTask, type TaskPermit, taskInTheWay } from "../../api/task/task-permit.ts";
+import { mayStop } from "../arbiter.ts";
+import { risksOf } from "../at-risk.ts";
+import { experimentInTheWay } from "../experiments.ts";
+import { type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
+import { healthOf, quorateVerdict, validAnswer } from "../health.ts";
+import { frozenUpgrade } from "../lifecycle.ts";
+import type { Decision } from "../plan.ts";
+import { NOT_BLOCKED, outdatedMembers, patchPending } from "../rollout.ts";
+
+/** The transaction of a deleted rotation may be on its way, and then the validator loses its vote for a while. */
+const ROTATION_MS = 30_000;
+const BUSY_MS = 1_000;
+
+/** What the conditions of the network say, or are about to. */
+type Told = Readonly<
+  Record<"Accepted" | "Progressing", Omit<Verdict, "reason"> & { reason: string }>
+>;
+
+/** What a task leaves of a decision. */
+export function withTask(facts: Facts, decision: Decision): Decision {
+  const { network } = facts;
+  if (network.spec.paused) return { ...decision, task: network.status.task };
+  const due = facts.tasks.filter(isDue);
+  const open = network.status.task;
+  const task = open === undefined ? adopted(facts, due, decision) : kept(facts, due, open);
+  if (open === undefined && task === undefined)
+    return due.length === 0 ? decision : { ...decision, needsFreshAnswers: true };
+  // A StatefulSet loses its replica only where the permit has said so, and the arbiter says so again.
+  const written = open?.held ?? [];
+  const holder = due.find(({ uid }) => uid === task?.uid);
+  const goesDown = facts.members
+    .filter(({ member }) => written.includes(member.name) && task?.held.includes(member.name))
+    .filter((each) => patchPending(each) || decision.applyWorkloads.includes(each.member.name))
+    .filter((each) => holder !== undefined && whyNotStop(facts, holder, each) === undefined)
+    .map(({ member }) => member.name);
+  const others = decision.applyWorkloads.filter((name) => !written.includes(name));
+  return {
+    ...decision,
+    task,
+    applyWorkloads: [...others, ...goesDown],
+    scale: undefined,
+    experiment: undefined,
+    upgrade: frozenUpgrade(facts),
+    // The task has the whole disruption budget, so no drain takes a second member.
+    budget: { ...decision.budget, needed: decision.budget.active },
+    verdicts: network.spec.suspend ? decision.verdicts : verdictsUnder(facts, task, decision),
+    needsFreshAnswers: true,
+    requeueAfterMs: BUSY_MS,
+  };
+}
+
+function verdictsUnder(facts: Facts, task: TaskPermit | undefined, { verdicts }: Decision) {
+  const message =
+    task === undefined
+      ? "a task ends"
+      : `task ${task.name} runs: ${task.action} of ${task.members.join(", ")}`;
+  const Progressing: Verdict = { status: "True", reason: "RunningTask", message };
+  // The task replaces the pods of its own members, so no change waits for them.
+  const isOwn =
+    verdicts.DisruptionBlocked.reason === "TaskRunning" &&
+    outdatedMembers(facts).every(({ member }) => task?.members.includes(member.name));
+  return { ...verdicts, Progressing, ...(isOwn ? { DisruptionBlocked: NOT_BLOCKED } : {}) };
+}
+
+const isDue = ({ spec, status: { plan, planHash, startTime } }: TimeCoinTask): boolean =>
+  plan !== undefined && (startTime !== undefined || isApproved(spec, planHash ?? "none"));
+
+const hasBegun = ({ status }: TimeCoinTask): boolean => status.startTime !== undefined;
+
+/** One that has begun comes first: its network was applied again, or has lost its status. */
+function adopted(facts: Facts, due: readonly TimeCoinTask[], decision: Decision) {
+  if (decision.experiment !== undefined) return undefined;
+  const next = due
+    .toSorted(
+      (a, b) =>
+        Number(hasBegun(b)) - Number(hasBegun(a)) ||
+        a.createdAtMs - b.createdAtMs ||
+        a.name.localeCompare(b.name),
+    )
+    .find((task) => whyNotAdopted(facts, task, decision.verdicts) === undefined);
+  return next && permitOf(next);
+}
+
+function permitOf({ name, uid, spec: { action, source }, status }: TimeCoinTask): TaskPermit {
+  const { plan, step = "Rotating" } = status;
+  return {
+    name,
+    uid,
+    action,
+    members: plan?.members ?? [],
+    held: [],
+    ...(source === "PeerSnapshot" && step === "Starting" ? { bySnapshot: true } : {}),
+    ...(action === "RotateKey" && step === "Rotating" ? { isRotating: true } : {}),
+  };
+}
+
+function kept(
+  facts: Facts,
+  due: readonly TimeCoinTask[],
+  open: TaskPermit,
+): TaskPermit | undefined {
+  const holder = due.find(({ uid }) => uid === open.uid);
+  // Whatever has become of the task, no member starts on a claim that its worker may still write to.
+  const isWorked = facts.workers.some(({ task }) => task === open.uid);
+  if (holder === undefined) return isWorked ? open : ending(facts, open);
+  if (isWorked) return { ...permitOf(holder), held: open.held };
+  const { step } = holder.status;
+  const held = subjectsOf(facts, holder)
+    .filter(() => step === "Stopping" || step === "Working")
+    .filter(
+      (each) =>
+        open.held.includes(each.member.name) || whyNotStop(facts, holder, each) === undefined,
+    )
+    .map(({ member }) => member.name);
+  return { ...permitOf(holder), held };
+}
+
+function ending({ nowMs }: Facts, open: TaskPermit): TaskPermit | undefined {
+  if (open.isRotating !== true) return undefined;
+  const { endsAt = rfc3339(nowMs + ROTATION_MS) } = open;
+  return nowMs < Date.parse(endsAt) ? { ...open, held: [], endsAt } : undefined;
+}
+
+/** Its StatefulSet has lost its replica already. */
+export const isGoingDown = ({ network }: Facts, subject: MemberFacts): boolean =>
+  isHeldByTask(network, subject.member.name) && !patchPending(subject);
+
+/** The members that the plan of the task names. */
+export const subjectsOf = ({ members }: Facts, { status }: TimeCoinTask): readonly MemberFacts[] =>
+  members.filter(({ member }) => status.plan?.members.includes(member.name));
+
+/** Why the network gives this task no permit now; undefined where it does. */
+export function whyNotAdopted(facts: Facts, task: TimeCoinTask, told: Told): string | undefined {
+  const { network } = facts;
+  if (network.spec.paused) return `network ${network.name} is paused`;
+  const other = taskInTheWay(network) ?? experimentInTheWay(facts);
+  if (other !== undefined) return other;
+  const { Accepted, Progressing } = told;
+  if (Accepted.status !== "True" && Accepted.reason !== "StateLost")
+    return `network ${network.name} is not accepted: ${Accepted.message}`;
+  if (hasBegun(task)) return undefined;
+  const subjects = subjectsOf(facts, task);
+  const { action } = task.spec;
+  const isDown = subjects.every(({ pod }) => pod?.ready !== true);
+  if (action === "RotateKey" && isDown) return `${task.spec.member} must be ready first`;
+  // A rollout or a join may wait for the very member that the task mends.
+  const mends = action === "RecoverQuorum" || (action === "Restore" && isDown);
+  if (Progressing.status === "True" && !mends)
+    return `network ${network.name} is not at rest: ${Progressing.message}`;
+  return subjects.map((each) => whyNotStop(facts, task, each)).find((why) => why !== undefined);
+}
+
+/** Why the task may not stop this member now; undefined where it may. */
+export function whyNotStop(
+  all: Facts,
+  { spec, status }: TimeCoinTask,
+  subject: MemberFacts,
+): string | undefined {
+  const { network } = all;
+  const facts = { ...all, network: { ...network, status: { ...network.status, task: undefined } } };
+  const { member, pod, claim } = subject;
+  const quorate = quorateVerdict(facts, healthOf(facts));
+  const isRunning = pod?.running === true;
+  // A pod that waits for a lost claim has no copy of it.
+  const [risk] = claim === undefined && !isRunning ? [] : risksOf(facts, subject);
+  if (risk !== undefined) return `${member.name} is left alone: ${risk}`;
+  const losesData =
+    spec.action === "Restore" && claim !== undefined && status.plan?.isEmpty !== true;
+  if (losesData && quorate.status !== "True")
+    return `the data of ${member.name} is replaced only while blocks are decided, because else it may have the only copy of a block: ${quorate.message}`;
+  if (!isRunning) return undefined;
+  if (network.spec.suspend) return `${member.name} is being suspended`;
+  if (spec.action === "RotateKey" && runsRetiredKey(subject, status.plan?.keyNumber))
+    return undefined;
+  // While the chain stands, a validator without its sign state signs nothing. So its stop takes no vote away.
+  const isLost = validAnswer(facts, subject, FRESH_MS)?.isStateLost === true;
+  if (isLost && quorate.status !== "True") return undefined;
+  const ruling = mayStop(facts, subject, quorate);
+  return ruling.allowed ? undefined : ruling.verdict.message;
+}
+
+/** Its pod is older than the key that votes now. So its stop takes no vote away, and its start brings one back. */
+const runsRetiredKey = ({ member, identity, pod }: MemberFacts, keyNumber: number | undefined) =>
+  member.keyNumber === keyNumber &&
+  identity.state === "Present" &&
+  Date.parse(identity.createdAt ?? "") > (pod?.createdAtMs ?? Number.NaN);

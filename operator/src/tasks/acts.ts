@@ -1,0 +1,116 @@
+/** Does the one act that steps.ts has chosen. Each may be done again: what is there already counts as done. */
+import type { TimeCoinTask } from "../api/task/task.ts";
+import { memberManifests } from "../desired/desired.ts";
+import { claimName, keysName, withNextKey } from "../desired/names.ts";
+import { TerminalError } from "../kube/controller/controller.ts";
+import { isAlreadyExists, isConflict, isNotFound } from "../kube/errors.ts";
+import { KINDS } from "../kube/kinds.ts";
+import type { MemberFacts } from "../plan/facts.ts";
+import { wipe } from "../reconcile/custody/key-custody.ts";
+import { FIELD_MANAGER } from "../reconcile/drift/drift.ts";
+import { refuseOldRuling } from "../reconcile/evict.ts";
+import { contextOf, type Gathered } from "../reconcile/gather/gather.ts";
+import type { ReconcileOptions } from "../reconcile/options.ts";
+import { sendRequest } from "../reconcile/scaling/member-requests.ts";
+import { deleteClaim } from "../reconcile/scaling/roster-steps.ts";
+import { openTreasury } from "../reconcile/scaling/treasury.ts";
+import type { Act } from "./steps.ts";
+import { backupClaim, workerPod } from "./worker-pod.ts";
+
+const unless =
+  (...passing: readonly ((error: unknown) => boolean)[]) =>
+  (error: unknown): undefined => {
+    if (!passing.some((is) => is(error))) throw error;
+  };
+
+/** Returns what is worth an Event. */
+export async function perform(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  task: TimeCoinTask,
+  act: Act,
+): Promise<string | undefined> {
+  const { http } = options;
+  const context = contextOf(options, gathered);
+  const { name: network, namespace } = context.network;
+  if (act.kind === "RemoveWorker") {
+    const { name, uid } = act.worker;
+    await http.evict({ namespace, name }, { uid }).catch(unless(isNotFound, isConflict));
+    return undefined;
+  }
+  const { member } = act.subject;
+  const name = claimName(network, member.name);
+  switch (act.kind) {
+    case "Rotate":
+      return await rotate(options, gathered, act.subject);
+    case "MakeBackupClaim": {
+      const claim = backupClaim(context, task, member);
+      const made = await http
+        .create(KINDS.PersistentVolumeClaim, claim)
+        .catch(unless(isAlreadyExists));
+      return made && `made claim ${claim.metadata.name} for the backup`;
+    }
+    case "DeleteClaim":
+      refuseOldRuling(options, gathered, member.name);
+      await deleteClaim(options, { namespace, name, uid: task.status.plan?.deletesClaim ?? "" });
+      return `deleted claim ${name}`;
+    case "MakeClaim": {
+      const { claim } = memberManifests(context, member, "");
+      await http.apply(KINDS.PersistentVolumeClaim, claim, { fieldManager: FIELD_MANAGER });
+      return `made claim ${name}, empty`;
+    }
+    case "StartWorker": {
+      const config = gathered.workloads.get(member.name)?.config;
+      if (config === undefined) throw new TerminalError(`the key of ${member.name} is missing`);
+      const pod = workerPod(context, task, { member, config });
+      const made = await http.create(KINDS.Pod, pod).catch(unless(isAlreadyExists));
+      return made && `started pod ${pod.metadata.name}`;
+    }
+  }
+}
+
+/** The new key is read back from its Secret before the chain hears of it, so the chain never has a key that is nowhere. */
+async function rotate(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  { member, identity }: MemberFacts,
+): Promise<string | undefined> {
+  const { custody, collector } = options;
+  const { network, genesis } = gathered.facts;
+  const context = contextOf(options, gathered);
+  const client = collector.clientOf(gathered.key);
+  if (client === undefined || genesis.state !== "Present" || identity.state !== "Present") return;
+  const { publicKey = "", nodeID } = identity.identity;
+  const next = withNextKey(member);
+  const secret = keysName(network.name, next);
+  const known = await custody.identityOf(network, next, 0);
+  if (known.state === "Missing") {
+    const seeds = await custody.seedsOf(network, member);
+    seeds?.validatorSeed?.fill(0);
+    const isMade = seeds !== undefined && (await custody.create(context, next, seeds.nodeSeed));
+    return isMade ? `made Secret ${secret} with the new key` : undefined;
+  }
+  if (known.state !== "Present" || known.deleting === true || known.identity.nodeID !== nodeID)
+    throw new TerminalError(
+      `Secret ${secret} is damaged, is being deleted, or has another node key. Delete it`,
+    );
+  const treasury = await openTreasury(options, context);
+  const seeds = await Promise.all([member, next].map((each) => custody.seedsOf(network, each)));
+  try {
+    const [old, fresh] = seeds;
+    if (old?.validatorSeed === undefined || fresh?.validatorSeed === undefined) return undefined;
+    refuseOldRuling(options, gathered, member.name);
+    const txid = await sendRequest(client, {
+      kind: "Rotate",
+      publicKey,
+      seeds: { ...old, validatorSeed: old.validatorSeed },
+      newSeed: fresh.validatorSeed,
+      treasury,
+      genesis: genesis.genesis,
+    });
+    return txid && `told the chain of the new key of ${member.name}: transaction ${txid}`;
+  } finally {
+    for (const each of seeds) if (each !== undefined) wipe(each);
+    treasury.key.seed.fill(0);
+  }
+}

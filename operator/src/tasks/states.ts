@@ -1,0 +1,48 @@
+/** The status of a task in each of its states. */
+import { conditionOf, type Verdict } from "../api/condition.ts";
+import type { TaskStatus, TimeCoinTask } from "../api/task/task.ts";
+import type { TASK_CONDITIONS } from "../api/task/task-conditions.ts";
+
+export interface TaskState {
+  readonly reason: keyof (typeof TASK_CONDITIONS)["Complete"]["reasons"];
+  readonly message: string;
+  /** What changes in the status. */
+  readonly fields?: TaskStatus;
+}
+
+export const waiting = (message: string): TaskState => ({ reason: "Waiting", message });
+export const refused = (message: string): TaskState => ({ reason: "Refused", message });
+export const running = (message: string, fields: TaskStatus = {}): TaskState => ({
+  reason: "Running",
+  message,
+  fields,
+});
+
+export const isOver = ({ reason }: TaskState): boolean => reason === "Done" || reason === "Refused";
+
+/** Until a task has begun, each pass makes its plan anew. So a plan that holds no more cannot be approved. */
+export function statusOf(
+  { status, generation }: Pick<TimeCoinTask, "status" | "generation">,
+  state: TaskState,
+  now: string,
+): TaskStatus {
+  const { reason, message, fields } = state;
+  const context = { previous: status.conditions ?? [], generation, now };
+  const succeeded: Verdict = isOver(state)
+    ? { status: reason === "Done" ? "True" : "False", reason, message }
+    : { status: "Unknown", reason: "NotOver", message: "the task is not over" };
+  return {
+    ...(status.startTime === undefined ? {} : status),
+    ...fields,
+    ...(isOver(state) ? { completionTime: now } : {}),
+    observedGeneration: generation,
+    conditions: [
+      conditionOf(
+        "Complete",
+        { status: isOver(state) ? "True" : "False", reason, message },
+        context,
+      ),
+      conditionOf("Succeeded", succeeded, context),
+    ],
+  };
+}

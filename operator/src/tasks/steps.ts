@@ -1,0 +1,170 @@
+/**
+ * The next step of a task that has begun and holds the permit. It follows from the saved plan and from what is there,
+ * so the next pass goes on from whatever came of the last one. One act a pass at most. Pure.
+ */
+import type { TaskPlan, TimeCoinTask } from "../api/task/task.ts";
+import { claimName, keysName } from "../desired/names.ts";
+import {
+  type Facts,
+  FRESH_MS,
+  hasSignedAnew,
+  isStopped,
+  isVoter,
+  type MemberFacts,
+  type WorkerFacts,
+} from "../plan/facts.ts";
+import { healthOf, quorateVerdict, signingMembers, validAnswer } from "../plan/health.ts";
+import { isGoingDown, subjectsOf, whyNotStop } from "../plan/tasks/task-permit.ts";
+import type { Findings } from "./findings.ts";
+import { refused, running, type TaskState } from "./states.ts";
+import { workerName } from "./worker-pod.ts";
+
+export type Act =
+  | {
+      readonly kind: "Rotate" | "MakeBackupClaim" | "DeleteClaim" | "MakeClaim" | "StartWorker";
+      readonly subject: MemberFacts;
+    }
+  | { readonly kind: "RemoveWorker"; readonly worker: WorkerFacts };
+
+export interface Step extends TaskState {
+  readonly act?: Act;
+}
+
+export interface Scene {
+  readonly facts: Facts;
+  readonly task: TimeCoinTask;
+  readonly plan: TaskPlan;
+  readonly findings: Findings;
+}
+
+export function nextStep(scene: Scene): Step {
+  const { facts, task, plan } = scene;
+  const subjects = subjectsOf(facts, task);
+  const [subject] = subjects;
+  if (subject === undefined || subjects.length < plan.members.length)
+    return refused(`${plan.members.join(", ")}: a member was removed from the network`);
+  if (task.status.step === "Rotating") return rotating(scene, subject);
+  if (task.status.step === "Starting") return starting(scene, subjects);
+  const { height = 0 } = healthOf(facts);
+  if (plan.signedUpTo !== undefined && height > plan.signedUpTo)
+    return ended(scene, refused(`a member has block ${height} now, so the plan holds no more`));
+  const up = subjects.find((each) => !isDown(facts, each));
+  if (up !== undefined) return running(whyUp(scene, up));
+  if (task.spec.action === "RotateKey") {
+    const result = `${subject.member.name} has the key in Secret ${keysName(facts.network.name, subject.member)}. Back it up`;
+    return running(`${subject.member.name} starts`, { step: "Starting", result });
+  }
+  if (task.status.step === "Stopping") return running("the work begins", { step: "Working" });
+  return claimStep(scene, subject) ?? working(scene, subjects);
+}
+
+function rotating({ facts, task, plan, findings: { listed } }: Scene, subject: MemberFacts): Step {
+  const { name, keyNumber } = subject.member;
+  if (keyNumber === plan.keyNumber) return running(`${name} stops`, { step: "Stopping" });
+  if (subject.standing === "Ejected") return refused(`evidence has ejected ${name}`);
+  if (listed?.formerKey !== undefined) {
+    const secret = keysName(facts.network.name, { name, keyNumber: plan.keyNumber });
+    return running(
+      `the chain has key ${listed.publicKey} for ${name}. It waits until ${name} has that block, and Secret ${secret} that key`,
+    );
+  }
+  // With the change it loses its vote, so the change is ruled on like a stop.
+  const why =
+    subject.pod?.ready === true ? whyNotStop(facts, task, subject) : `${name} is not ready`;
+  if (why !== undefined) return running(`the change of the key waits: ${why}`);
+  return { ...running("the chain is told of the new key"), act: { kind: "Rotate", subject } };
+}
+
+/** It has no pod, and Kubernetes knows that it must make none. */
+const isDown = (facts: Facts, subject: MemberFacts): boolean =>
+  isGoingDown(facts, subject) && subject.workload?.observed !== false && subject.pod === undefined;
+
+function whyUp({ facts, task }: Scene, subject: MemberFacts): string {
+  const { member, pod } = subject;
+  if (pod?.deleting === true)
+    return `pod ${pod.name} stops. If its worker is gone, make sure that the machine is off, and delete the pod with --force`;
+  const why = isGoingDown(facts, subject) ? undefined : whyNotStop(facts, task, subject);
+  return why === undefined ? `${member.name} stops` : `${member.name} may not stop yet: ${why}`;
+}
+
+/** What must be done to a claim before the worker starts. */
+function claimStep({ facts, task, plan, findings }: Scene, subject: MemberFacts): Step | undefined {
+  const { claim, member } = subject;
+  const { action, backup } = task.spec;
+  const name = claimName(facts.network.name, member.name);
+  if (findings.backup === "Missing") {
+    if (action === "Restore")
+      return failed(`claim ${backup?.claimName} is gone. Put it back`, task);
+    return { ...running("the backup gets its claim"), act: { kind: "MakeBackupClaim", subject } };
+  }
+  if (action !== "Restore") return undefined;
+  if (claim === undefined)
+    return { ...running(`claim ${name} is made`), act: { kind: "MakeClaim", subject } };
+  if (claim.deleting)
+    return running(`claim ${name} is being deleted. If it stays, look at its finalizers`);
+  const hasBegun = facts.workers.some((each) => each.task === task.uid);
+  // A claim without a mark has no data yet. Data is given up only while the others decide blocks.
+  const losesData = claim.uid === plan.deletesClaim || (claim.signsFor !== "" && !hasBegun);
+  const why = losesData ? whyNotStop(facts, task, subject) : undefined;
+  if (why !== undefined) return running(why);
+  if (claim.uid !== plan.deletesClaim) return undefined;
+  return { ...running(`claim ${name} is deleted`), act: { kind: "DeleteClaim", subject } };
+}
+
+function working({ facts, task }: Scene, subjects: readonly MemberFacts[]): Step {
+  const reports: string[] = [];
+  for (const subject of subjects) {
+    const name = workerName(task, subject.member);
+    const worker = facts.workers.find((each) => each.name === name);
+    if (worker === undefined)
+      return { ...running(`pod ${name} starts`), act: { kind: "StartWorker", subject } };
+    if (worker.hasFailed)
+      return failed(`pod ${name} has failed: ${worker.words}. To try again, delete that pod`, task);
+    if (!worker.hasPassed)
+      return running(`pod ${name} ${worker.words === "" ? "works" : `waits: ${worker.words}`}`);
+    reports.push(worker.words);
+  }
+  const { plan } = task.status;
+  const result =
+    plan?.signedUpTo === undefined
+      ? reports.join("; ")
+      : `${plan.members.join(", ")} may sign above height ${plan.signedUpTo}`;
+  return running("the work is done", { step: "Starting", result });
+}
+
+const failed = (message: string, { name, status }: TimeCoinTask): Step => ({
+  reason: "Failed",
+  message: `${message}. Until then ${status.plan?.members.join(", ")} stays stopped. To give up and let it start, delete task ${name}`,
+});
+
+/** `last`, once no pod of the task is left. A pod that has ended still keeps its claims from being deleted. */
+function ended({ facts, task }: Scene, last: Step): Step {
+  const workers = facts.workers.filter((each) => each.task === task.uid);
+  if (workers.length === 0) return last;
+  const worker = workers.find(({ deleting }) => !deleting);
+  return {
+    ...running("its pods are removed"),
+    ...(worker && { act: { kind: "RemoveWorker", worker } }),
+  };
+}
+
+function starting(scene: Scene, subjects: readonly MemberFacts[]): Step {
+  const { task } = scene;
+  const away = subjects.find((each) => !isBack(scene, each));
+  if (away === undefined)
+    return ended(scene, { reason: "Done", message: task.status.result ?? "" });
+  const why = away.pod?.noNode || away.pod?.waiting || "it starts or catches up";
+  const message = `${away.member.name} does not take part yet (${why}). If it never does, read its log; deleting the task lets other changes go on`;
+  return ended(scene, running(message));
+}
+
+function isBack({ facts, task }: Scene, subject: MemberFacts): boolean {
+  if (facts.network.spec.suspend || isStopped(facts, subject)) return true;
+  if (validAnswer(facts, subject, FRESH_MS) === undefined) return false;
+  // Where the chain stands nobody signs, and the next task may be what mends that.
+  const stands = quorateVerdict(facts, healthOf(facts)).status !== "True";
+  if (stands && task.spec.action !== "RecoverQuorum") return true;
+  if (subject.pod?.ready !== true) return false;
+  if (!isVoter(subject)) return true;
+  return hasSignedAnew(subject) && signingMembers(facts, FRESH_MS).has(subject.member.name);
+}

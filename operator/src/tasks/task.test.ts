@@ -1,0 +1,272 @@
+// Both controllers on the fake API server. The pretended cluster lets every worker pass, unless a test ends it first.
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { OperatorBench } from "../../test/operator-bench.ts";
+import { TaskBench, type TaskFields } from "../../test/task-bench.ts";
+import { KINDS } from "../kube/kinds.ts";
+import { taskReconcile } from "./task.ts";
+
+const backup = { claimName: "saved" };
+const SNAPSHOT: TaskFields = { action: "Snapshot", member: "val-2", backup };
+const RESTORE: TaskFields = { action: "Restore", member: "val-2", source: "Peers" };
+
+let bench: OperatorBench;
+let tasks: TaskBench;
+
+beforeEach(async () => {
+  bench = await OperatorBench.start();
+  tasks = new TaskBench(bench);
+  bench.applyNetwork();
+  await bench.converge();
+  bench.cluster.stalls.length = 0;
+});
+afterEach(() => bench.close());
+
+const hasPod = (member = "val-2") => bench.object("Pod", `demo-${member}-0`) !== undefined;
+const claimUid = () => bench.object("PersistentVolumeClaim", "demo-val-2-data")?.metadata.uid;
+const replicas = () => bench.object("StatefulSet", "demo-val-2")?.spec?.["replicas"];
+const worker = () => bench.object("Pod", tasks.workers()[0] ?? "");
+
+async function failWorker(): Promise<string> {
+  await tasks.until(() => worker() !== undefined);
+  const [name = ""] = tasks.workers();
+  const terminated = { exitCode: 1, reason: "Error", message: "the disk is full" };
+  const status = { containerStatuses: [{ name: "timed", state: { terminated } }] };
+  bench.change("Pod", name, (pod) => ({ ...pod, status }));
+  await tasks.reach("Failed");
+  return name;
+}
+
+function loseStates(...members: readonly string[]): void {
+  for (const member of members) bench.cluster.lostStates.add(`demo-${member}-0`);
+}
+
+describe("a task", () => {
+  it("gets its permit, then saves its plan, and only then stops its member", async () => {
+    tasks.apply(SNAPSHOT);
+    await tasks.until(() => tasks.status().startTime !== undefined);
+    const uid = bench.object("TimeCoinTask", "a")?.metadata.uid;
+    expect(tasks.permit()).toMatchObject({ uid, members: ["val-2"], held: [] });
+    expect(tasks.status().plan?.steps).toHaveLength(3);
+    expect([replicas(), bench.object("PersistentVolumeClaim", "saved")]).toEqual([1, undefined]);
+    expect(bench.condition("Progressing").reason).toBe("RunningTask");
+    expect(bench.object("PodDisruptionBudget", "demo-validators")?.spec?.["minAvailable"]).toBe(4);
+    await tasks.until(() => worker() !== undefined);
+    expect(hasPod()).toBe(false);
+    expect(JSON.stringify(worker())).not.toContain("secret");
+    await tasks.finish();
+    await bench.converge();
+    expect(
+      bench.object("PersistentVolumeClaim", "saved")?.metadata.ownerReferences,
+    ).toBeUndefined();
+    expect(bench.object("PodDisruptionBudget", "demo-validators")?.spec?.["minAvailable"]).toBe(3);
+    const writes = bench.writes;
+    await tasks.turns(3);
+    expect(bench.writes).toBe(writes);
+  });
+
+  it.each<TaskFields>([
+    { action: "RotateKey", member: "val-2" },
+    SNAPSHOT,
+    { ...RESTORE, source: "PeerSnapshot" },
+    { ...RESTORE, newClaim: true },
+  ])("ends the same wherever the operator dies: %j", async (fields) => {
+    const before = claimUid();
+    tasks.apply(fields);
+    expect(await tasks.finishDying()).toBeGreaterThan(10);
+    await bench.converge();
+    expect(bench.cluster.evicted).toEqual(["demo-val-2-0"]);
+    expect(bench.cluster.stalls).toEqual([]);
+    expect(tasks.workers()).toEqual([]);
+    expect(claimUid() !== before).toBe(fields.newClaim === true);
+    const rotations = Number(fields.action === "RotateKey");
+    expect(bench.cluster.chainOf("demo")?.requests).toHaveLength(rotations);
+    expect(bench.names("Secret")).toHaveLength(5 + rotations);
+    expect(bench.condition("Ready").status).toBe("True");
+    expect(bench.condition("Progressing").reason).toBe("Complete");
+  });
+
+  it.each<[TaskFields, string]>([
+    [{ ...SNAPSHOT, member: "val-9" }, "has no member val-9"],
+    [{ ...SNAPSHOT, backup: { claimName: "demo-val-1-data" } }, "belongs to a member"],
+  ])("is refused for good: %j", async (fields, words) => {
+    tasks.apply(fields);
+    await tasks.reach("Refused");
+    expect(tasks.state()).toContain(words);
+    expect(tasks.status().completionTime).toBeDefined();
+  });
+});
+
+describe("the arbiter", () => {
+  it("gives no permit while the others cannot spare the member", async () => {
+    loseStates("val-0");
+    tasks.apply(SNAPSHOT);
+    await tasks.turns(8);
+    expect(tasks.state()).toContain("Waiting: stopping val-2 needs 3 others that sign");
+    expect(tasks.permit()).toBeUndefined();
+  });
+
+  it("rules again before the member stops", async () => {
+    tasks.apply(SNAPSHOT);
+    await tasks.until(() => tasks.permit()?.held.length === 1);
+    bench.remove("Pod", "demo-val-0-0");
+    await bench.pass();
+    expect(replicas()).toBe(1);
+  });
+
+  it("stops nobody for a permit that somebody else has written", async () => {
+    const task = { name: "x", uid: "x", action: "Snapshot", members: ["val-2"], held: ["val-2"] };
+    bench.change("TimeCoinNetwork", "demo", (network) => ({
+      ...network,
+      status: { ...network.status, task },
+    }));
+    await tasks.turns(3);
+    expect([tasks.permit(), bench.cluster.evicted]).toEqual([undefined, []]);
+  });
+
+  it("lets a task wait for a rollout", async () => {
+    bench.applyNetwork({ spec: { logLevel: "debug" } });
+    tasks.apply(SNAPSHOT);
+    await tasks.until(() => tasks.permit() !== undefined);
+    expect(bench.cluster.evicted).toHaveLength(4);
+  });
+
+  it("lets a rollout, scaling and a second task wait for a task", async () => {
+    bench.applyNetwork({ spec: { validators: { replicas: 7 }, disruption: { reserve: 0 } } });
+    await bench.settle();
+    tasks.apply(SNAPSHOT);
+    await failWorker();
+    tasks.apply({ action: "RotateKey", member: "val-1" }, "b");
+    bench.applyNetwork({
+      spec: { logLevel: "debug", validators: { replicas: 8 }, disruption: { reserve: 0 } },
+    });
+    await tasks.turns(10);
+    expect(tasks.state("b")).toBe("Waiting: it waits for the end of task a");
+    expect(bench.condition("DisruptionBlocked").reason).toBe("TaskRunning");
+    expect(bench.condition("ScaleRefused").reason).toBe("TaskRunning");
+    expect(bench.cluster.evicted).toEqual(["demo-val-2-0"]);
+    expect(bench.names("StatefulSet")).toHaveLength(7);
+  });
+
+  it("lets a suspended network be backed up", async () => {
+    bench.applyNetwork({ spec: { suspend: true } });
+    tasks.apply(SNAPSHOT);
+    await tasks.finish();
+    expect(bench.names("Pod")).toEqual([]);
+  });
+});
+
+describe("a step that fails", () => {
+  it("keeps the member stopped, and is tried again once its pod is deleted", async () => {
+    tasks.apply(SNAPSHOT);
+    const name = await failWorker();
+    await tasks.turns(5);
+    expect(tasks.state()).toMatch(/the disk is full.*delete that pod.*delete task a/);
+    expect(hasPod()).toBe(false);
+    bench.remove("Pod", name);
+    await tasks.finish();
+    expect(hasPod()).toBe(true);
+  });
+
+  it("frees the member of a deleted task, once its pod is gone", async () => {
+    tasks.apply(SNAPSHOT);
+    const name = await failWorker();
+    bench.remove("TimeCoinTask", "a");
+    await tasks.turns(5);
+    expect(hasPod()).toBe(false);
+    bench.remove("Pod", name);
+    await tasks.until(() => hasPod());
+    expect(tasks.permit()).toBeUndefined();
+  });
+
+  it("says what the API server has refused", async () => {
+    tasks.apply(SNAPSHOT);
+    bench.forbid("create", /persistentvolumeclaims$/);
+    await tasks.reach("Failed");
+    expect(tasks.state()).toContain("To give up, delete task a");
+  });
+});
+
+describe("a restore", () => {
+  it("holds no permit and changes nothing until its very plan is approved", async () => {
+    tasks.apply({ ...RESTORE, newClaim: true });
+    await tasks.reach("AwaitingApproval");
+    const { planHash, plan } = tasks.status();
+    expect(plan?.deletesClaim).toBe(claimUid());
+    bench.remove("TimeCoinTask", "a");
+    tasks.apply({ ...RESTORE, newClaim: true, approvedPlan: planHash });
+    await tasks.turns(8);
+    expect(tasks.state()).toContain("AwaitingApproval: spec.approvedPlan is not this plan");
+    expect([tasks.permit(), bench.cluster.evicted]).toEqual([undefined, []]);
+  });
+
+  it("by snapshot gives the member a block to trust, and restarts nobody for that", async () => {
+    const args = () => JSON.stringify(bench.object("StatefulSet", "demo-val-2"));
+    tasks.apply({ ...RESTORE, source: "PeerSnapshot" });
+    await tasks.finish();
+    expect(JSON.stringify(bench.object("Pod", "demo-val-2-0"))).toMatch(
+      /"--trust","\d+:[0-9a-f]{64}"/,
+    );
+    await bench.converge();
+    expect(args()).not.toContain("--trust");
+    expect(bench.cluster.evicted).toHaveLength(1);
+  });
+
+  it("makes a lost claim, and never as a first one", async () => {
+    bench.remove("PersistentVolumeClaim", "demo-val-2-data");
+    bench.cluster.halt("demo-val-2-0");
+    tasks.apply(RESTORE);
+    await tasks.finish();
+    expect(bench.condition("Accepted").status).toBe("True");
+    expect(JSON.stringify(bench.object("Pod", "demo-val-2-0"))).not.toContain("--init");
+  });
+
+  it("deletes no claim while the chain stands", async () => {
+    const before = claimUid();
+    tasks.apply({ ...RESTORE, newClaim: true });
+    await tasks.reach("AwaitingApproval");
+    tasks.approve();
+    await tasks.until(() => replicas() === 0);
+    loseStates("val-0", "val-1");
+    await tasks.turns(8);
+    expect(tasks.state()).toContain("only while blocks are decided");
+    expect(claimUid()).toBe(before);
+  });
+
+  it("does not take a step again that the cache has not seen", async () => {
+    tasks.apply(RESTORE);
+    await tasks.reach("AwaitingApproval");
+    tasks.approve();
+    await tasks.until(() => tasks.status().step === "Working");
+    bench.beforeGet = (name) => {
+      if (name === "a") bench.remove("TimeCoinTask", "a");
+    };
+    await bench.passOf(taskReconcile, "a");
+    expect(bench.fake.table.all(KINDS.Pod)).toHaveLength(3);
+  });
+});
+
+it("new full nodes start from a snapshot where their group says so", async () => {
+  const fullNodes = [
+    { name: "fast", replicas: 1, startFrom: "Snapshot" as const },
+    { name: "all", replicas: 1 },
+  ];
+  bench.applyNetwork({ spec: { fullNodes } });
+  await bench.converge();
+  const trusts = (kind: "Pod" | "StatefulSet", name: string) =>
+    JSON.stringify(bench.object(kind, name)).includes("--trust");
+  expect([trusts("Pod", "demo-fast-0-0"), trusts("Pod", "demo-all-0-0")]).toEqual([true, false]);
+  expect(trusts("StatefulSet", "demo-fast-0")).toBe(false);
+  expect(bench.cluster.evicted).toEqual([]);
+});
+
+it("a quorum is recovered with the fewest validators, wherever the operator dies", async () => {
+  loseStates("val-1", "val-2");
+  await tasks.turns(2);
+  tasks.apply({ action: "RecoverQuorum" });
+  await tasks.reach("AwaitingApproval");
+  const height = bench.cluster.chainOf("demo")?.head.height;
+  expect(tasks.status().plan).toMatchObject({ members: ["val-1"], signedUpTo: height });
+  await tasks.finishDying();
+  expect(bench.cluster.evicted).toEqual(["demo-val-1-0"]);
+  expect(bench.condition("Quorate").status).toBe("True");
+});

@@ -1,0 +1,115 @@
+/**
+ * The pod that works on the claim of a stopped member, and the claim of a backup. The pod runs one command of the
+ * member's image. It has no port and no role, so no Service and no disruption budget counts it.
+ */
+import type { JsonMap, Manifest } from "../api/manifest.ts";
+import { API_VERSION } from "../api/network.ts";
+import { TASK_KIND, type TimeCoinTask } from "../api/task/task.ts";
+import { claim } from "../desired/claim.ts";
+import type { BuildContext } from "../desired/context.ts";
+import { GENESIS_KEY } from "../desired/genesis-config-map.ts";
+import { VALIDATOR_KEY_FILE } from "../desired/keys-secret.ts";
+import { CONFIG_ANNOTATION, networkLabels, TASK_LABEL } from "../desired/labels.ts";
+import { imageOf } from "../desired/member-image.ts";
+import { templateOf } from "../desired/member-template.ts";
+import { claimName, genesisName, keysName, type Member } from "../desired/names.ts";
+import { CONFIG_FILE, CONFIG_FOLDER, DATA_FOLDER, GENESIS_FILE } from "../desired/paths.ts";
+import { CONFIG_SOURCE, CONTAINER_SECURITY, podBasics } from "../desired/pod-template.ts";
+import { schedulingOf } from "../desired/scheduling.ts";
+
+const BACKUP_FOLDER = "/backup";
+/** The kubelet puts what is written there into the pod's status. */
+const REPORT_FILE = "/dev/termination-log";
+
+/** With a part of the UID: a task that is applied again must not meet the pod of the deleted one. */
+export const workerName = ({ name, uid }: TimeCoinTask, member: Member): string =>
+  `${name}-${uid.slice(0, 8)}-${member.name}`;
+
+function argsOf({ spec: { action, backup }, status }: TimeCoinTask): readonly string[] {
+  if (action === "RecoverQuorum")
+    return ["init", "--config", CONFIG_FILE, "--signed-up-to", `${status.plan?.signedUpTo}`];
+  const command = action === "Snapshot" ? "save" : backup === undefined ? "drop" : "restore";
+  const copy =
+    backup === undefined ? [] : ["--genesis-file", GENESIS_FILE, "--backup", BACKUP_FOLDER];
+  return ["chain", command, "--data-dir", DATA_FOLDER, "--report-file", REPORT_FILE, ...copy];
+}
+
+/** Only `timed init` reads a key. */
+function volumesOf(network: string, { spec }: TimeCoinTask, member: Member): readonly JsonMap[] {
+  const key = { key: VALIDATOR_KEY_FILE, path: `keys/${VALIDATOR_KEY_FILE}` };
+  const sources = [
+    CONFIG_SOURCE,
+    { configMap: { name: genesisName(network), items: [{ key: GENESIS_KEY, path: GENESIS_KEY }] } },
+    ...(spec.action === "RecoverQuorum"
+      ? [{ secret: { name: keysName(network, member), items: [key] } }]
+      : []),
+  ];
+  const { backup } = spec;
+  return [
+    { name: "etc", projected: { defaultMode: 0o440, sources } },
+    { name: "data", persistentVolumeClaim: { claimName: claimName(network, member.name) } },
+    ...(backup ? [{ name: "backup", persistentVolumeClaim: { claimName: backup.claimName } }] : []),
+  ];
+}
+
+/** @param config the member's configuration file. */
+export function workerPod(
+  context: BuildContext,
+  task: TimeCoinTask,
+  { member, config }: { readonly member: Member; readonly config: string },
+): Manifest {
+  const { network } = context;
+  const { name, uid, spec } = task;
+  const template = templateOf(network.spec, member);
+  const backup = { name: "backup", mountPath: BACKUP_FOLDER, readOnly: spec.action !== "Snapshot" };
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: {
+      name: workerName(task, member),
+      namespace: network.namespace,
+      labels: { ...template.metadata.labels, ...networkLabels(network.name), [TASK_LABEL]: uid },
+      annotations: { ...template.metadata.annotations, [CONFIG_ANNOTATION]: config },
+      ownerReferences: [{ apiVersion: API_VERSION, kind: TASK_KIND, name, uid, controller: true }],
+    },
+    spec: {
+      ...podBasics(context),
+      // A new volume may be made where this pod runs, and the member must be able to follow.
+      ...schedulingOf(network.name, member, template),
+      restartPolicy: "Never",
+      containers: [
+        {
+          name: "timed",
+          image: imageOf(network, member.name),
+          imagePullPolicy: network.spec.image.pullPolicy,
+          args: argsOf(task),
+          resources: template.resources,
+          securityContext: CONTAINER_SECURITY,
+          terminationMessagePolicy: "FallbackToLogsOnError",
+          volumeMounts: [
+            { name: "etc", mountPath: CONFIG_FOLDER, readOnly: true },
+            { name: "data", mountPath: DATA_FOLDER },
+            ...(spec.backup === undefined ? [] : [backup]),
+          ],
+        },
+      ],
+      volumes: volumesOf(network.name, task, member),
+    },
+  };
+}
+
+/** As large as the member's. It has no owner and none of the network's labels, so nothing removes it. */
+export function backupClaim(
+  context: BuildContext,
+  { spec }: TimeCoinTask,
+  member: Member,
+): Manifest {
+  const { name: network, namespace } = context.network;
+  const { claimName: name = "", storageClassName } = spec.backup ?? {};
+  const own = claim(context, member, "");
+  return {
+    ...own,
+    metadata: { name, namespace, labels: { "timecoin.dev/backup-of": network } },
+    spec: { ...own.spec, ...(storageClassName === undefined ? {} : { storageClassName }) },
+  };
+}

@@ -1,0 +1,107 @@
+/** Tasks on the operator's bench: both controllers take turns with the pretended cluster. */
+import { randomUUID } from "node:crypto";
+import { API_VERSION } from "../src/api/network.ts";
+import { NetworkStatusSchema } from "../src/api/network-status.ts";
+import { rfc3339 } from "../src/api/rfc3339.ts";
+import { type TaskSpec, TaskStatusSchema } from "../src/api/task/task.ts";
+import { KINDS } from "../src/kube/kinds.ts";
+import { taskReconcile } from "../src/tasks/task.ts";
+import { NAMESPACE } from "./kube-harness.ts";
+import { Crash, type OperatorBench } from "./operator-bench.ts";
+
+export type TaskFields = Omit<TaskSpec, "networkRef">;
+
+export class TaskBench {
+  readonly #bench: OperatorBench;
+
+  constructor(bench: OperatorBench) {
+    this.#bench = bench;
+  }
+
+  apply(fields: TaskFields, name = "a"): void {
+    const own = { name, namespace: NAMESPACE, uid: randomUUID(), generation: 1 };
+    const metadata = { ...own, creationTimestamp: rfc3339(Date.now()) };
+    const spec = { networkRef: { name: "demo" }, ...fields };
+    const object = { apiVersion: API_VERSION, kind: "TimeCoinTask", metadata, spec };
+    this.#bench.fake.table.put({ kind: KINDS.TimeCoinTask, object, ownership: new Map() });
+  }
+
+  approve(approvedPlan = this.status().planHash): void {
+    this.#bench.change("TimeCoinTask", "a", (task) => ({
+      ...task,
+      spec: { ...task.spec, approvedPlan },
+    }));
+  }
+
+  status(name = "a") {
+    return TaskStatusSchema.parse(this.#bench.object("TimeCoinTask", name)?.status ?? {});
+  }
+
+  /** Reason and message of the condition Complete. */
+  state(name = "a"): string {
+    const [complete] = this.status(name).conditions ?? [];
+    return `${complete?.reason}: ${complete?.message}`;
+  }
+
+  permit() {
+    return NetworkStatusSchema.parse(this.#bench.object("TimeCoinNetwork", "demo")?.status ?? {})
+      .task;
+  }
+
+  workers(): string[] {
+    return this.#bench.names("Pod").filter((name) => !name.startsWith("demo-"));
+  }
+
+  /** Beats of the world, each with a pass of the network and of each task. */
+  async turns(count: number): Promise<void> {
+    const bench = this.#bench;
+    for (let i = 0; i < count; i++) {
+      // The word of `timed init` ends a member's wait.
+      for (const name of this.workers().filter((each) =>
+        JSON.stringify(bench.object("Pod", each)).includes("--signed-up-to"),
+      ))
+        bench.cluster.lostStates.delete(`demo-${name.split("-").slice(2).join("-")}-0`);
+      bench.cluster.turn();
+      await bench.pass();
+      for (const name of bench.names("TimeCoinTask")) await bench.passOf(taskReconcile, name);
+    }
+  }
+
+  async until(holds: () => boolean): Promise<void> {
+    for (let i = 0; !holds(); i++) {
+      if (i === 80) throw new Error(`the task stays at ${this.state()}`);
+      await this.turns(1);
+    }
+  }
+
+  async reach(reason: string, name = "a"): Promise<void> {
+    await this.until(() => this.state(name).startsWith(`${reason}:`));
+  }
+
+  /** To the end of the task and of its permit, with each plan approved. */
+  async finish(): Promise<void> {
+    await this.until(() => {
+      if (this.state().startsWith("AwaitingApproval")) this.approve();
+      return this.state().startsWith("Done") && this.permit() === undefined;
+    });
+  }
+
+  /** The same, while the operator dies after each write. Returns how often it died. */
+  async finishDying(): Promise<number> {
+    const bench = this.#bench;
+    for (let deaths = 0; deaths < 60; deaths++) {
+      bench.crashAt = bench.writes + 1;
+      try {
+        // A new operator needs two rounds of questions before the arbiter allows anything.
+        for (let i = 0; i < 2; i++) await bench.pass();
+        await this.finish();
+        bench.crashAt = undefined;
+        return deaths;
+      } catch (error) {
+        if (!(error instanceof Crash)) throw error;
+        bench.restart();
+      }
+    }
+    throw new Error(`the task never ends: ${this.state()}`);
+  }
+}
