@@ -26,10 +26,17 @@ const permit: Disruption = {
   deadline: at(-MINUTE_MS),
 };
 
-function withVal2(change: Partial<MemberFacts>, disruptions: readonly Disruption[] = []): Facts {
+function withVal2(
+  change: Partial<MemberFacts>,
+  disruptions: readonly Disruption[] = [],
+  replicas = 4,
+): Facts {
   const before = { type: "Progressing", status: "False", reason: "Complete", message: "" } as const;
   const conditions = [{ ...before, lastTransitionTime: at(MINUTE_MS) }];
-  const healthy = healthyFacts({ status: { disruptions: [...disruptions], conditions } });
+  const healthy = healthyFacts({
+    spec: { validators: { replicas } },
+    status: { disruptions: [...disruptions], conditions },
+  });
   return withMembers(healthy, (member) =>
     member.member.name === "val-2" ? { ...member, ...change } : member,
   );
@@ -99,6 +106,20 @@ describe("a network with a member that fails", () => {
     const { conditions = [] } = facts.network.status;
     const status = { conditions: [...conditions, { ...told, lastTransitionTime: at(10_000) }] };
     expect(plan(withStatus(facts, status)).verdicts.Ready.reason).toBe("MemberFailing");
+  });
+
+  it("of more than 31 does not take a turn of a rollout for the failure that it still tells", () => {
+    const told = { type: "Ready", status: "False", reason: "MemberFailing", message: "" } as const;
+    const reasonOf = (downMs: number, permits: readonly Disruption[], replicas = 32) => {
+      const facts = withVal2({ ...podless(downMs), ...unready(downMs) }, permits, replicas);
+      const { status } = facts.network;
+      const conditions = [...(status.conditions ?? []), { ...told, lastTransitionTime: at(0) }];
+      return plan(withStatus(facts, { ...status, conditions })).verdicts.Ready.reason;
+    };
+    expect(reasonOf(5_000, [permit])).toBe("Ready");
+    expect(reasonOf(MINUTE_MS, [permit])).toBe("MemberFailing");
+    expect(reasonOf(5_000, [])).toBe("MemberFailing");
+    expect(reasonOf(5_000, [permit], 31)).toBe("MemberFailing");
   });
 
   it("stays Ready while a member restarts, or does not answer the operator", () => {

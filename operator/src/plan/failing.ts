@@ -3,6 +3,8 @@
  * reported.
  * The network is not Ready beside one of these. Called by plan.ts.
  */
+
+import { FAST_VALIDATORS } from "@timecoin/node/genesis";
 import { isHeldByTask } from "../api/task/task-permit.ts";
 import { isAtRisk } from "./at-risk.ts";
 import {
@@ -41,6 +43,11 @@ function failsStill(facts: Facts, health: Health, subject: MemberFacts): boolean
   const isTold = facts.network.status.conditions?.some(({ reason }) => reason === "MemberFailing");
   if (isTold !== true || isStopped(facts, subject) || COMING_OR_GOING.has(subject.standing))
     return false;
+  // A large network tells of a failure for two more minutes. Each turn of a rollout would begin them anew.
+  const hasTurn = facts.network.status.disruptions?.some(
+    ({ member }) => member === subject.member.name,
+  );
+  if (hasTurn === true && health.total > FAST_VALIDATORS) return false;
   const wasDown = subject.node?.status.conditions?.some(({ status }) => status === "False");
   return wasDown === true && Number.isFinite(failingSinceMs(facts, health, subject));
 }
