@@ -7,7 +7,7 @@ import type { NetworkSpecInput } from "../src/api/network-spec.ts";
 import type { NetworkStatus } from "../src/api/network-status.ts";
 import type { GenesisFacts } from "../src/desired/context.ts";
 import { type Member, podName } from "../src/desired/names.ts";
-import { firstRoster } from "../src/desired/roster.ts";
+import { firstRoster, withGroups } from "../src/desired/roster.ts";
 import type { ChainFacts, Facts, MemberFacts, PodFacts } from "../src/plan/facts.ts";
 import { membersOf } from "../src/plan/membership.ts";
 
@@ -144,10 +144,9 @@ export const CHAIN: ChainFacts = {
 /** A network in which all is well. */
 export function healthyFacts(fields: NetworkFields = {}): Facts {
   const network = networkOf(fields);
-  const genesis = {
-    state: "Present",
-    genesis: genesisOf(network.spec.validators.replicas),
-  } as const;
+  const first = genesisOf(network.spec.validators.replicas);
+  const roster = withGroups(first.roster, membersOf(network, { state: "Missing" })) ?? first.roster;
+  const genesis = { state: "Present", genesis: { ...first, roster } } as const;
   const members = membersOf(network, genesis);
   return {
     nowMs: NOW_MS,

@@ -17,7 +17,7 @@ interface ConditionLaw {
 
 const SPEC_FAULTS = {
   InvalidSpec:
-    "The chain cannot be begun with these parameters or coins, the latency map is wrong, or this operator cannot read a field. Correct the spec in place.",
+    "The chain cannot be begun with these parameters or coins, the latency map is wrong, a group that has validators is missing, or this operator cannot read a field. Correct the spec in place.",
   Refused:
     "The API server, a quota or a missing object stands against it, or a call has failed for half a minute. The message has the server's words.",
 } as const;
@@ -85,13 +85,13 @@ export const NETWORK_CONDITIONS = {
     },
   },
   FaultTolerant: {
-    question: "Does the chain go on if one more validator fails, or one machine?",
+    question: "Does the chain go on if one more validator fails, or one machine, or one region?",
     good: "True",
     reasons: {
       ReserveHeld: "It does.",
       NoReserve: "Too few validators sign, or no block is decided.",
       TooFewValidators: "Fewer than four validators tolerate no fault.",
-      DomainTooLarge: "One machine runs more validators than may fail.",
+      DomainTooLarge: "One machine or one region has more validators than may fail.",
       ProbesUnanswered: "Fewer validators answer than are needed to judge.",
       ...NOT_APPLICABLE,
     },

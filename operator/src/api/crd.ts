@@ -5,6 +5,7 @@
 
 import { stringify } from "yaml";
 import { CHAOS_KIND, ChaosSpecSchema, ChaosStatusSchema, MAX_CHAOS_NAME } from "./chaos.ts";
+import { GROUP_NAMES_DIFFER } from "./groups/group-spec.ts";
 import { FENCES_LEAVE_A_QUORUM, NO_TTL_ON_MAINNET } from "./lifecycle-spec.ts";
 import { MAX_NETWORK_NAME, NetworkSpecSchema } from "./network-spec.ts";
 import { NetworkStatusSchema } from "./network-status.ts";
@@ -67,6 +68,7 @@ export const DEFINITIONS: readonly Definition[] = [
       fixedWithGenesis("chain", "another chain is another network"),
       NO_TTL_ON_MAINNET,
       FENCES_LEAVE_A_QUORUM,
+      GROUP_NAMES_DIFFER,
       fixedWithGenesis("template.storage.className", "a claim cannot change its class"),
       {
         rule: `self.metadata.name.size() <= ${MAX_NETWORK_NAME} && self.metadata.name.matches('^[a-z]([a-z0-9-]*[a-z0-9])?$')`,

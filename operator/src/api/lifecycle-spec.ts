@@ -1,6 +1,7 @@
 /** The fields of a network's spec that stop a member, the network, or the operator's work on it (docs/adr/0044). */
 import { z } from "zod";
 import { duration, mapByName, type Rule, text } from "./schema-parts.ts";
+import { ResourcesSchema } from "./template-spec.ts";
 
 export const LIFECYCLE_FIELDS = {
   suspend: z
@@ -43,8 +44,14 @@ export const MemberStatesSchema = z
         "must be the name of a validator, e.g. val-2",
       ).describe("Name of the validator"),
       state: z
-        .enum(["Run", "Stop"])
-        .describe("Stop fences it, once the chain can spare it. It keeps its key, data and vote"),
+        .enum(["Run", "Stop", "Leave"])
+        .default("Run")
+        .describe(
+          "Stop fences it, once the chain can spare it. It keeps its key, data and vote. Leave takes it off the chain for good. Another validator joins in its place, unless replicas is lowered",
+        ),
+      resources: ResourcesSchema.optional().describe(
+        "CPU and memory of this validator, in the place of those of its group",
+      ),
     }),
   )
   .max(100)

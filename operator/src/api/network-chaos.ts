@@ -20,7 +20,7 @@ export const LatencySchema = z
   .object({ ...LatencyMap.shape, regions: Regions.optional() })
   .optional()
   .describe(
-    "Delays between the validators, as if they stood in these regions. It needs faultInjection. A change restarts nobody",
+    "Delays between the validators, as if they stood in these regions, or in those of their groups. It needs faultInjection. A change restarts nobody",
   );
 
 /** Of one experiment. */

@@ -6,15 +6,14 @@
  */
 import { z } from "zod";
 import { ExposeSchema } from "./access-spec.ts";
+import { FullNodeGroupSchema, ValidatorGroupsSchema } from "./groups/group-spec.ts";
 import { LIFECYCLE_FIELDS, MemberStatesSchema } from "./lifecycle-spec.ts";
 import { ChaosPolicySchema, LatencySchema } from "./network-chaos.ts";
 import { duration, mapByName, rules, text } from "./schema-parts.ts";
-import { FIXED_CLASS, GroupTemplateSchema, TemplateSchema } from "./template-spec.ts";
+import { TemplateSchema } from "./template-spec.ts";
 import { DisruptionPolicySchema, UpgradeSchema } from "./upgrade-spec.ts";
 
-/** Names of groups have no dash, so that "<network>-<group>-<number>" reads back in one way only. */
-const GROUP_NAME = /^[a-z][a-z0-9]{0,11}$/;
-export const VALIDATOR_GROUP = "val";
+export { VALIDATOR_GROUP } from "./groups/group-spec.ts";
 export const MAX_NETWORK_NAME = 24;
 
 /** A host with its port, then lowercase names: a tag in it or a capital would only fail on the node. */
@@ -150,6 +149,7 @@ const ValidatorsSchema = z
       .boolean()
       .default(false)
       .describe("Accept fewer than 4 validators. Any one of them that stops then stops the chain"),
+    groups: ValidatorGroupsSchema,
     members: MemberStatesSchema,
     membership: z
       .object({
@@ -189,38 +189,6 @@ const ValidatorsSchema = z
     }),
   )
   .describe("The members that vote");
-
-/** CEL: whether a group names a class of its own. */
-const hasClass = (group: string) =>
-  `(has(${group}.template) && has(${group}.template.storage) && has(${group}.template.storage.className))`;
-
-const FullNodeGroupSchema = z
-  .object({
-    name: text(12, GROUP_NAME, "must be lowercase letters and digits, e.g. rpc", {
-      rule: `self != '${VALIDATOR_GROUP}'`,
-      message: `the name must not be "${VALIDATOR_GROUP}", which is the group of the validators`,
-    }).describe("Name of the group. Its members are NAME-0, NAME-1 and so on"),
-    replicas: z
-      .int()
-      .min(0)
-      .max(50)
-      .describe("Number of full nodes. They follow the chain and serve RPC, and do not vote"),
-    startFrom: z
-      .enum(["Genesis", "Snapshot"])
-      .optional()
-      .describe(
-        "Where a new member of the group begins. Snapshot: with the newest state of its peers, and without old blocks. Without it: Genesis",
-      ),
-    template: GroupTemplateSchema.optional().describe(
-      "Where this group differs. Each part that is given takes the place of the whole part in spec.template",
-    ),
-  })
-  .meta(
-    rules({
-      rule: `${hasClass("self")} == ${hasClass("oldSelf")}`,
-      message: FIXED_CLASS,
-    }),
-  );
 
 export const NetworkSpecSchema = z
   .object({

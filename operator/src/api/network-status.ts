@@ -100,7 +100,7 @@ export const NetworkStatusSchema = z.object({
         ),
       }),
     )
-    .max(17)
+    .max(48)
     .optional()
     .describe("Each group of members, counted")
     .meta({ "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"] }),

@@ -118,7 +118,7 @@ const SchedulingSchema = z.object({
     .describe("PriorityClass of the pods. Empty means the default of the cluster"),
 });
 
-const ResourcesSchema = z
+export const ResourcesSchema = z
   .object({
     requests: z
       .object({

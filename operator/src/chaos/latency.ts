@@ -5,7 +5,7 @@
 import { type AdminCall, callAdmin } from "@timecoin/node/admin-client";
 import { RUNNER_FILES } from "@timecoin/node/chaos-runner";
 import { MAX_FAULT_MS } from "@timecoin/node/fault-spec";
-import { latencyRules, mapFault } from "@timecoin/node/regions";
+import { latencyRules } from "@timecoin/node/regions";
 import { reasonOf } from "@timecoin/node/types/errors";
 import { parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
 import { hasFaultInjection } from "../desired/chaos-secret.ts";
@@ -19,6 +19,7 @@ import {
 } from "../kube/controller/controller.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
+import { latencyFault } from "../plan/groups/regions.ts";
 import { eachLimited } from "../reconcile/each-limited.ts";
 import type { NodeAnswer } from "../reconcile/gather/node-probe.ts";
 import type { ReconcileOptions } from "../reconcile/options.ts";
@@ -62,7 +63,7 @@ function workOf(
 ) {
   const { latency, chain } = network.spec;
   // The condition Accepted says what is wrong. The members keep what they have.
-  if (latency !== undefined && mapFault(latency, latency.regions) !== undefined) return [];
+  if (latencyFault(network.spec) !== undefined) return [];
   const validators = validatorsOf(reflectors, network);
   const pods = memberPods(reflectors, network);
   return validators.flatMap((member) => {

@@ -1,10 +1,12 @@
 /** The members of a network with their keys and regions, as their TimeCoinNodes show them. */
 import type { Assignment } from "@timecoin/node/chaos-runner";
 import { regionAt, regionsOf } from "@timecoin/node/regions";
+import { regionOfGroup } from "../api/groups/group-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { parseNode } from "../api/node.ts";
-import { MEMBER_LABEL, ROLE_LABEL } from "../desired/labels.ts";
+import { GROUP_LABEL, MEMBER_LABEL, ROLE_LABEL } from "../desired/labels.ts";
 import { validatorNamed } from "../desired/names.ts";
+import { groupRegionsOf } from "../plan/groups/regions.ts";
 import { childrenOf, type Reflectors } from "../reconcile/stores.ts";
 
 /** In the order of their numbers. */
@@ -12,7 +14,8 @@ export function validatorsOf(
   reflectors: Reflectors,
   network: TimeCoinNetwork,
 ): Assignment["members"] {
-  const { latency } = network.spec;
+  const { latency, validators } = network.spec;
+  const isByGroup = groupRegionsOf(network.spec).length > 0;
   const regions = latency === undefined ? [] : (latency.regions ?? regionsOf(latency));
   const numberOf = (name: string): number => validatorNamed(name).index;
   return [...childrenOf(reflectors, "TimeCoinNode", network).values()]
@@ -20,7 +23,9 @@ export function validatorsOf(
       const { publicKey, nodeID: nodeId } = parseNode(node).status;
       const name = node.metadata.labels?.[MEMBER_LABEL];
       if (name === undefined || publicKey === undefined || nodeId === undefined) return [];
-      return [{ name, publicKey, nodeId, region: regionAt(regions, numberOf(name)) }];
+      const { group, index } = validatorNamed(name, node.metadata.labels?.[GROUP_LABEL]);
+      const region = isByGroup ? regionOfGroup(validators, group) : regionAt(regions, index);
+      return [{ name, publicKey, nodeId, region }];
     })
     .toSorted((a, b) => numberOf(a.name) - numberOf(b.name));
 }

@@ -21,6 +21,8 @@ export interface GenesisValidatorFacts {
   readonly nodeID: string;
   /** In the roster, after a rotation: the number of the Secret that holds this key. */
   readonly keyNumber?: number | undefined;
+  /** On the roster only, and only for another group than `val`. */
+  readonly group?: string | undefined;
 }
 
 /** The validators that are members now: those of the genesis, plus those that joined, minus those that left. */

@@ -3,13 +3,15 @@
  * version or a hash, so that no upgrade changes what a selector finds.
  */
 import type { NodeRole } from "../api/node.ts";
-import type { Member } from "./names.ts";
+import { type Member, namedGroupOf } from "./names.ts";
 
 export const MANAGED_BY = "timecoin-operator";
 export const MANAGED_BY_LABEL = "app.kubernetes.io/managed-by";
 export const NETWORK_LABEL = "timecoin.dev/network";
 export const MEMBER_LABEL = "timecoin.dev/member";
 export const ROLE_LABEL = "timecoin.dev/role";
+/** On the objects of a validator in another group than `val`. */
+export const GROUP_LABEL = "timecoin.dev/group";
 /** On a pod that checks a new image, and is no member. */
 export const CHECK_LABEL = "timecoin.dev/check";
 /** On a pod that works on a member's claim, and is no member: the UID of its task. */
@@ -67,6 +69,7 @@ export const memberLabels = (network: string, member: Member) => ({
   "app.kubernetes.io/component": COMPONENT[member.role],
   [MEMBER_LABEL]: member.name,
   [ROLE_LABEL]: member.role,
+  ...(namedGroupOf(member) === undefined ? {} : { [GROUP_LABEL]: member.group }),
 });
 
 export const networkSelector = (network: string) => ({ [NETWORK_LABEL]: network });

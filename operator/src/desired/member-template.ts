@@ -1,24 +1,51 @@
-/** The template of one member: that of the network, with the parts that its group has for itself. */
+/** The template of one member: that of the network, with the parts that its group and it have for themselves. */
 import type { NetworkSpec } from "../api/network-spec.ts";
 import type { Member } from "./names.ts";
 
 export type MemberTemplate = NetworkSpec["template"];
 
 export function templateOf(
-  { template, fullNodes }: Pick<NetworkSpec, "template" | "fullNodes">,
-  member: Pick<Member, "group">,
+  { template, validators, fullNodes }: Pick<NetworkSpec, "template" | "validators" | "fullNodes">,
+  member: Member,
 ): MemberTemplate {
-  const own = fullNodes.find(({ name }) => name === member.group)?.template;
-  if (own === undefined) return template;
+  const groups = member.role === "Validator" ? validators.groups : fullNodes;
+  const { template: own, region } = groups?.find(({ name }) => name === member.group) ?? {};
+  const exception = validators.members.find(({ name }) => name === member.name);
   const { storage } = template;
   return {
-    metadata: own.metadata ?? template.metadata,
-    scheduling: own.scheduling ?? template.scheduling,
-    resources: own.resources ?? template.resources,
+    metadata: own?.metadata ?? template.metadata,
+    scheduling: inRegion(own?.scheduling ?? template.scheduling, region),
+    resources: exception?.resources ?? own?.resources ?? template.resources,
     storage: {
       ...storage,
-      size: own.storage?.size ?? storage.size,
-      className: own.storage?.className ?? storage.className,
+      size: own?.storage?.size ?? storage.size,
+      className: own?.storage?.className ?? storage.className,
     },
   };
+}
+
+type Scheduling = MemberTemplate["scheduling"];
+
+const REGION_LABEL = "topology.kubernetes.io/region";
+
+/** A node without a region will do, so that the same spec runs on kind. One term must hold, so each gets the region. */
+function inRegion(scheduling: Scheduling, region: string | undefined): Scheduling {
+  if (region === undefined) return scheduling;
+  const { affinity } = scheduling;
+  const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  const places = [
+    { key: REGION_LABEL, operator: "In" as const, values: [region] },
+    { key: REGION_LABEL, operator: "DoesNotExist" as const },
+  ];
+  const nodeSelectorTerms = (required?.nodeSelectorTerms ?? [{}]).flatMap((term) =>
+    places.map((place) => ({
+      ...term,
+      matchExpressions: [...(term.matchExpressions ?? []), place],
+    })),
+  );
+  const nodeAffinity = {
+    ...affinity?.nodeAffinity,
+    requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms },
+  };
+  return { ...scheduling, affinity: { ...affinity, nodeAffinity } };
 }

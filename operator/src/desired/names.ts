@@ -6,7 +6,7 @@
 import type { NodeRole } from "../api/node.ts";
 
 export interface Member {
-  /** `<group>-<index>`, e.g. val-0. */
+  /** `<group>-<index>` of a full node, e.g. rpc-0. A validator is `val-<index>` in every group. */
   readonly name: string;
   readonly group: string;
   readonly index: number;
@@ -20,11 +20,15 @@ export function memberOf(group: string, index: number, role: NodeRole): Member {
   return { name: `${group}-${index}`, group, index, role };
 }
 
-/** The validator of this name; every validator is in one group. */
-export function validatorNamed(name: string): Member {
-  const [group = "", number] = name.split("-");
-  return memberOf(group, Number(number), "Validator");
+/** The validator of this name. Without `group` it is in the one that its name begins with. */
+export function validatorNamed(name: string, group?: string): Member {
+  const [prefix = "", number] = name.split("-");
+  return { ...memberOf(prefix, Number(number), "Validator"), group: group ?? prefix };
 }
+
+/** Its group, where its name does not tell it. Only then is the group written down (docs/adr/0054). */
+export const namedGroupOf = ({ name, group }: Member): string | undefined =>
+  name.startsWith(`${group}-`) ? undefined : group;
 
 export const genesisName = (network: string) => `${network}-genesis`;
 export const accountName = (network: string) => `${network}-node`;

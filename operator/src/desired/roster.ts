@@ -4,7 +4,7 @@
  */
 import { z } from "zod";
 import type { GenesisValidatorFacts, Roster } from "./context.ts";
-import { validatorNamed } from "./names.ts";
+import { type Member, namedGroupOf, validatorNamed } from "./names.ts";
 
 const RosterSchema = z.object({
   nextNumber: z.int().min(0),
@@ -15,6 +15,7 @@ const RosterSchema = z.object({
         publicKey: z.string().regex(/^[0-9a-f]{64}$/),
         nodeID: z.string().regex(/^[0-9a-f]{40}$/),
         keyNumber: z.int().min(2).optional(),
+        group: z.string().max(12).optional(),
       }),
     )
     .min(1),
@@ -39,6 +40,15 @@ export function parseRoster(text: string | undefined): Roster | undefined {
 }
 
 export const formatRoster = (roster: Roster): string => JSON.stringify(roster);
+
+/** With the groups of these members; undefined where none has a group to note. */
+export function withGroups(roster: Roster, members: readonly Member[]): Roster | undefined {
+  const groups = new Map(members.map((member) => [member.name, namedGroupOf(member)]));
+  const validators = roster.validators.map((each) => ({ ...each, group: groups.get(each.name) }));
+  return validators.some(({ group }) => group !== undefined)
+    ? { ...roster, validators }
+    : undefined;
+}
 
 /** With one more validator, whose number is taken from now on. */
 export const withJoined = (roster: Roster, validator: GenesisValidatorFacts): Roster => ({

@@ -43,7 +43,7 @@ export function specimensOf(context: BuildContext, members: readonly Member[]): 
     firstClaims: {},
   };
   const firsts = members
-    .filter(({ index }) => index === 0)
+    .filter((member) => members.find(({ group }) => group === member.group) === member)
     .map((member) => {
       const input = { member, identity: IDENTITY, genesis, isFirstStart: true, restarts: {} };
       const { statefulSet } = workloadOf(context, input);

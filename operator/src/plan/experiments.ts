@@ -22,6 +22,7 @@ import { hasFaultInjection } from "../desired/chaos-secret.ts";
 import { intentHash } from "../desired/intent-hash.ts";
 import { riskVerdict } from "./at-risk.ts";
 import { type Facts, FRESH_MS, isValidator, isVoter } from "./facts.ts";
+import { groupRegionsOf } from "./groups/regions.ts";
 import { signingMembers } from "./health.ts";
 
 /** For the runner to start, and to read the chain at the end. */
@@ -132,8 +133,12 @@ export function planExperiment(
   return { ...NONE, permit: hasChanges ? { ...permit, generation: network.generation } : permit };
 }
 
-const latencyOf = ({ spec }: TimeCoinNetwork): Pick<ExperimentPermit, "latency"> =>
-  spec.latency === undefined ? {} : { latency: intentHash(spec.latency) };
+function latencyOf({ spec }: TimeCoinNetwork): Pick<ExperimentPermit, "latency"> {
+  if (spec.latency === undefined) return {};
+  if (groupRegionsOf(spec).length === 0) return { latency: intentHash(spec.latency) };
+  const places = spec.validators.groups?.map(({ name, region = "" }) => [name, region]);
+  return { latency: intentHash([spec.latency, places]) };
+}
 
 /** The open permit with the members that its runner wants down now; undefined where it has ended. */
 function kept(

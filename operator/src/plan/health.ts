@@ -13,6 +13,7 @@ import {
   SIGNING_WINDOW,
   STALE_MS,
 } from "./facts.ts";
+import { crowdedRegion } from "./groups/regions.ts";
 import { quorumOf, reserveOf, toleratedFaults } from "./quorum.ts";
 
 export interface Health {
@@ -234,6 +235,11 @@ export function faultTolerantVerdict(facts: Facts, health: Health, quorate: Verd
   const crowded = crowdedNode(facts, toleratedFaults(total));
   if (crowded !== undefined) {
     const message = `node ${crowded.name} runs ${crowded.count} of ${total} validators; its loss stops the chain. Add nodes, and spread the members with spec.template.scheduling.topologySpread`;
+    return { status: "False", reason: "DomainTooLarge", message };
+  }
+  const region = crowdedRegion(facts, toleratedFaults(total));
+  if (region !== undefined) {
+    const message = `region ${region.name} has ${region.count} of ${total} validators; its loss stops the chain. Give each region less than a third of them with spec.validators.groups`;
     return { status: "False", reason: "DomainTooLarge", message };
   }
   return { status: "True", reason: "ReserveHeld", message: `${spare} more may fail` };

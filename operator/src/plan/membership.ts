@@ -7,6 +7,7 @@ import { VALIDATOR_GROUP } from "../api/network-spec.ts";
 import type { GenesisFacts } from "../desired/context.ts";
 import { type Member, memberOf, validatorNamed } from "../desired/names.ts";
 import type { GenesisState, Standing } from "./facts.ts";
+import { placesOf } from "./groups/shares.ts";
 
 /** The members of the network, validators first, in the order of their numbers. */
 export function membersOf(
@@ -16,13 +17,11 @@ export function membersOf(
   const { validators, fullNodes } = network.spec;
   const voting =
     genesis.state === "Present"
-      ? genesis.genesis.roster.validators.map(({ name, keyNumber }) => ({
-          ...validatorNamed(name),
+      ? genesis.genesis.roster.validators.map(({ name, group, keyNumber }) => ({
+          ...validatorNamed(name, group),
           ...(keyNumber === undefined ? {} : { keyNumber }),
         }))
-      : Array.from({ length: validators.replicas }, (_, i) =>
-          memberOf(VALIDATOR_GROUP, i, "Validator"),
-        );
+      : placesOf(validators).map((group, i) => validatorNamed(`${VALIDATOR_GROUP}-${i}`, group));
   return [
     ...voting,
     ...fullNodes.flatMap(({ name, replicas }) =>

@@ -23,7 +23,7 @@ const refusalOf = (facts: Facts) => plan(facts).verdicts.ScaleRefused.reason;
 describe("more validators", () => {
   it("come one after the other: a key, register, ready", () => {
     const first = plan(scaled(4, 7));
-    expect(first.scale).toEqual({ kind: "Add" });
+    expect(first.scale).toEqual({ kind: "Add", group: "val" });
     expect(first.verdicts.Progressing).toMatchObject({ status: "True", reason: "Scaling" });
     expect(first.verdicts.Progressing.message).toContain("4 of 7 validators vote");
     expect(first.verdicts.Ready.status).toBe("True");
@@ -36,7 +36,7 @@ describe("more validators", () => {
       kind: "Begin",
       member: "val-4",
     });
-    expect(plan(joining).scale).toEqual({ kind: "Add" });
+    expect(plan(joining).scale).toEqual({ kind: "Add", group: "val" });
     expect(plan(scaled(7, 7)).verdicts.Progressing.reason).toBe("Complete");
   });
 

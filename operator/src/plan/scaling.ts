@@ -10,6 +10,7 @@ import { freshSignersBeside } from "./arbiter.ts";
 import { risksOf } from "./at-risk.ts";
 import { experimentInTheWay, wantedReserve, wantedValidators } from "./experiments.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, type Standing } from "./facts.ts";
+import { excessOf, isToLeave } from "./groups/shares.ts";
 import { type Health, signersOf } from "./health.ts";
 import { neededBeside } from "./quorum.ts";
 
@@ -17,8 +18,8 @@ import { neededBeside } from "./quorum.ts";
 export type RequestKind = "Register" | "Begin" | "Exit";
 
 export type ScaleStep =
-  /** Take the next number: a key, and a place among the members. */
-  | { readonly kind: "Add" }
+  /** Take the next number: a key, and a place among the members of this group. */
+  | { readonly kind: "Add"; readonly group: string }
   | { readonly kind: RequestKind; readonly member: string }
   /** It has no vote any more, or never had one: remove what it has. */
   | { readonly kind: "Remove"; readonly member: string };
@@ -72,8 +73,9 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
   const validators = facts.members.filter(isValidator);
   const wanted = wantedValidators(facts);
   if (facts.genesis.state !== "Present") return AT_REST;
-  if (facts.chain === undefined && validators.length === wanted) return AT_REST;
-  const next = nextPlan(facts, validators, input);
+  const gap = gapOf(facts, validators, input.health);
+  if (facts.chain === undefined && isClosed(gap)) return AT_REST;
+  const next = nextPlan(facts, validators, gap, input);
   if (next === undefined) return AT_REST;
   const {
     step,
@@ -101,12 +103,10 @@ function unlessAtRisk(facts: Facts, next: Plan): Plan {
   return risk === undefined ? next : waits(`${step.member} is left alone: ${risk}`, "DataAtRisk");
 }
 
-/** Those without a vote that they could lose first, then the highest number. */
-const LEAVES_FIRST: readonly Standing[] = ["Ejected", "New", "Registered"];
-
 function nextPlan(
   facts: Facts,
   validators: readonly MemberFacts[],
+  gap: Gap,
   input: ScalingInput,
 ): Plan | undefined {
   const { chain, network } = facts;
@@ -118,7 +118,7 @@ function nextPlan(
   if (leaving !== undefined) return waits(`${leaving.member.name} votes for the last time`);
   const isNew = ({ standing }: MemberFacts) => standing === "New" || standing === "Registered";
   const newcomer = validators.find(isNew);
-  if (validators.length === wanted && newcomer === undefined) return undefined;
+  if (isClosed(gap) && newcomer === undefined) return undefined;
   const experiment = experimentInTheWay(facts, "Join", "Leave");
   if (experiment !== undefined) return waits(experiment, "ExperimentRunning");
   const task = taskInTheWay(network);
@@ -128,20 +128,50 @@ function nextPlan(
     const text = `it waits until ${open.member} is back, which was stopped for a rollout`;
     return waits(text, "RolloutOpen");
   }
-  if (validators.length > wanted) return leave(facts, nextToLeave(validators), input);
+  const [spare] = gap.surplus;
+  if (spare !== undefined && goesAtOnce(facts, spare, input.health))
+    return leave(facts, spare, input);
   if (newcomer !== undefined) return join(facts, newcomer, input);
-  return { step: { kind: "Add" }, text: "the next one gets its key" };
+  if (validators.length > wanted || gap.short === undefined) return leave(facts, spare, input);
+  return { step: { kind: "Add", group: gap.short }, text: "the next one gets its key" };
 }
 
-function nextToLeave(validators: readonly MemberFacts[]): MemberFacts | undefined {
-  const rank = ({ standing }: MemberFacts) => {
-    const place = LEAVES_FIRST.indexOf(standing);
-    return place === -1 ? LEAVES_FIRST.length : place;
-  };
-  const [first] = validators.toSorted(
-    (a, b) => rank(a) - rank(b) || b.member.index - a.member.index,
+/** What the validators have too much or too little of, as the spec sees it. */
+interface Gap {
+  /** Those that are to leave, and those of groups beyond their share. The first leaves next. */
+  readonly surplus: readonly MemberFacts[];
+  /** The group that lacks most; undefined where none lacks any. */
+  readonly short: string | undefined;
+}
+
+/** Those without a vote that they could lose leave first. */
+const LEAVES_FIRST: readonly Standing[] = ["Ejected", "New", "Registered"];
+
+/** Then those that the spec names, the silent ones first. Then the highest number of the fullest group. */
+function gapOf(facts: Facts, validators: readonly MemberFacts[], { signing }: Health): Gap {
+  const spec = { ...facts.network.spec.validators, replicas: wantedValidators(facts) };
+  const excess = excessOf(
+    spec,
+    validators.map(({ member }) => member),
   );
-  return first;
+  const over = ({ member }: MemberFacts) => excess.get(member.group) ?? 0;
+  const rank = ({ standing, member }: MemberFacts) => {
+    if (LEAVES_FIRST.includes(standing)) return LEAVES_FIRST.indexOf(standing);
+    return LEAVES_FIRST.length + (isToLeave(spec, member) ? Number(signing.has(member.name)) : 2);
+  };
+  const surplus = validators
+    .filter((each) => isToLeave(spec, each.member) || over(each) > 0)
+    .toSorted((a, b) => rank(a) - rank(b) || over(b) - over(a) || b.member.index - a.member.index);
+  const [emptiest] = [...excess].filter(([, count]) => count < 0).toSorted((a, b) => a[1] - b[1]);
+  return { surplus, short: emptiest?.[0] };
+}
+
+const isClosed = ({ surplus, short }: Gap) => surplus.length === 0 && short === undefined;
+
+/** One that is replaced leaves after the other has joined. Not so where it gives no vote: a larger set may need it. */
+function goesAtOnce({ chain }: Facts, { standing, member }: MemberFacts, health: Health): boolean {
+  if (LEAVES_FIRST.includes(standing)) return true;
+  return !health.signing.has(member.name) && health.total > (chain?.minValidators ?? 0);
 }
 
 const removal = ({ member: { name } }: MemberFacts): Plan => ({

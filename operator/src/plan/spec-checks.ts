@@ -5,12 +5,13 @@
  * in place (docs/adr/0029).
  */
 import { checkGenesisPlan } from "@timecoin/node/genesis";
-import { mapFault } from "@timecoin/node/regions";
 import type { Verdict } from "../api/condition.ts";
 import type { BuildContext } from "../desired/context.ts";
 import { genesisPlanOf } from "../desired/genesis-config-map.ts";
 import { hasLostGenesis } from "./custody.ts";
-import type { Facts, MemberFacts } from "./facts.ts";
+import { type Facts, isValidator, type MemberFacts } from "./facts.ts";
+import { latencyFault } from "./groups/regions.ts";
+import { lacksGroup, missingGroupFault } from "./groups/shares.ts";
 
 /** Nothing of this network runs or ran: it has no genesis, and nothing is there of a lost one. */
 export const isUnbegun = (facts: Facts): boolean =>
@@ -22,7 +23,9 @@ export const isUnmade = ({ member, claim, workload }: MemberFacts): boolean =>
 
 /** The members for which objects may be written. */
 export const membersToWrite = (facts: Facts): readonly MemberFacts[] =>
-  facts.refusal === undefined ? facts.members : facts.members.filter((each) => !isUnmade(each));
+  facts.members
+    .filter((each) => facts.refusal === undefined || !isUnmade(each))
+    .filter(({ member }) => !lacksGroup(facts.network.spec.validators, member));
 
 /** Whether the status says already that nothing can be begun with this very spec. */
 export function isToldRefused({ generation, status }: Facts["network"]): boolean {
@@ -58,8 +61,11 @@ export function specFault(facts: Facts): Verdict | undefined {
       return refused("InvalidSpec", `spec.chain.genesis.create: ${fault}; correct it in place`);
     }
   }
-  const { latency } = facts.network.spec;
-  const ofMap = latency && mapFault(latency, latency.regions);
+  const { spec } = facts.network;
+  const validators = facts.members.filter(isValidator).map(({ member }) => member);
+  const ofGroups = missingGroupFault(spec.validators, validators);
+  if (ofGroups !== undefined) return refused("InvalidSpec", `spec.validators.groups: ${ofGroups}`);
+  const ofMap = latencyFault(spec);
   if (ofMap !== undefined)
     return refused("InvalidSpec", `spec.latency: ${ofMap}; correct it in place`);
   const { refusal } = facts;

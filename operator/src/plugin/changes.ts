@@ -1,4 +1,5 @@
 /** The commands that ask the operator for something. Each is one patch; the arbiter decides when a pod stops. */
+import type { NetworkSpecInput } from "../api/network-spec.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { imageName, isPromoted } from "../desired/member-image.ts";
 import { workloadName } from "../desired/names.ts";
@@ -65,19 +66,29 @@ export async function restart(view: View, member: string | undefined): Promise<O
   return asked(view, `${member} restarts once the chain can spare it`);
 }
 
+/** As the API server has them: a parsed spec has a text where that has a number. */
+async function storedMembers({ kubectl, network }: View) {
+  const text = await kubectl.run(["get", NETWORKS, network.name, "--output=json"]);
+  return (JSON.parse(text) as { spec: NetworkSpecInput }).spec.validators.members ?? [];
+}
+
 export async function fence(view: View, name: string, isLifted: boolean): Promise<Output> {
-  const { spec } = view.network;
-  const others = spec.validators.members.filter((each) => each.name !== name);
+  const listed = await storedMembers(view);
+  const others = listed.filter((each) => each.name !== name);
+  const own = listed.find((each) => each.name === name);
+  if (own?.state === "Leave") {
+    throw new PluginError("PLUGIN_USAGE", `${name} is to leave; change its state in the spec first`);
+  }
   // The fence of a validator that has left can still be lifted.
-  const isListed = others.length < spec.validators.members.length;
-  if (!isListed && memberNamed(view, name).role !== "Validator") {
+  if (own === undefined && memberNamed(view, name).role !== "Validator") {
     throw new PluginError("PLUGIN_USAGE", `${name} is a full node; only validators are fenced`);
   }
-  const members = isLifted ? others : [...others, { name, state: "Stop" }];
+  const entry = { ...own, name, state: isLifted ? "Run" : "Stop" };
+  const members = isLifted && own?.resources === undefined ? others : [...others, entry];
   // The patch replaces the whole list, so it must not go over somebody else's fence.
   const path = "/spec/validators/members";
   const patch = JSON.stringify([
-    { op: "test", path, value: spec.validators.members },
+    { op: "test", path, value: listed },
     { op: "add", path, value: members },
   ]);
   await view.kubectl.run(["patch", NETWORKS, view.network.name, "--type=json", `--patch=${patch}`]);

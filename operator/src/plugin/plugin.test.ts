@@ -98,6 +98,17 @@ it("keeps other fences, and says why a second one waits", async () => {
   expect(bench.object("TimeCoinNetwork", "demo")?.spec).toMatchObject({ validators });
 });
 
+it("keeps what else the spec says of a fenced validator, and fences none that is to leave", async () => {
+  const own = { name: "val-1", resources: { requests: { cpu: 2 } } };
+  const members = [{ name: "val-2", state: "Leave" as const }, own];
+  bench.applyNetwork({ spec: { ...SPEC, validators: { replicas: 4, members } } });
+  await plugin("fence", "demo", "val-1");
+  await plugin("fence", "demo", "val-1", "--lift");
+  expect((await plugin("fence", "demo", "val-2", "--lift")).text).toContain("is to leave");
+  expect(bench.object("TimeCoinNetwork", "demo")?.spec).toMatchObject({ validators: { members } });
+  expect((await plugin("plan", "demo")).text).toMatch(/remove +val-2/);
+});
+
 it("refuses what does not fit the network", async () => {
   for (const line of [
     "fence demo val-9",

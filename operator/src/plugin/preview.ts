@@ -9,10 +9,12 @@ import { imageName, isPromoted } from "../desired/member-image.ts";
 import { mayStop } from "../plan/arbiter.ts";
 import { riskVerdict } from "../plan/at-risk.ts";
 import { type Facts, isVoter, type MemberFacts } from "../plan/facts.ts";
+import { isToLeave, sharesOf } from "../plan/groups/shares.ts";
 import { healthOf } from "../plan/health.ts";
 import { expiryMsOf } from "../plan/lifecycle.ts";
 import { preparationOf } from "../plan/preparation.ts";
 import { outdatedMembers, rolloutOrder } from "../plan/rollout.ts";
+import { specFault } from "../plan/spec-checks.ts";
 import { planUpgrade, upgradeOrder } from "../plan/upgrade.ts";
 import { patchArgs } from "./changes.ts";
 import { PluginError } from "./errors.ts";
@@ -108,25 +110,36 @@ function upgradeSteps(now: Facts, end: Facts): readonly Step[] {
 }
 
 function scaleSteps({ network: { spec, status }, members }: Facts): readonly Step[] {
-  const groups = status.groups ?? [];
+  const voters = members.filter(isVoter).map(({ member }) => member);
+  const ofValidators = Array.from(sharesOf(spec.validators, voters), ([subject, to]) => ({
+    subject,
+    from: voters.filter(({ group }) => group === subject).length,
+    to,
+  }));
+  const groups = (status.groups ?? []).filter(({ role }) => role === "FullNode");
   const names = new Set([...groups, ...spec.fullNodes].map(({ name }) => name));
-  return [...names].flatMap((subject) => {
-    const group = groups.find(({ name }) => name === subject);
-    const [from = 0, to = 0] =
-      group?.role === "Validator"
-        ? [members.filter(isVoter).length, spec.validators.replicas]
-        : [group?.desired, spec.fullNodes.find(({ name }) => name === subject)?.replicas];
-    return from === to ? [] : [{ action: "scale", subject, why: `from ${from} to ${to} members` }];
-  });
+  const ofFullNodes = Array.from(names, (subject) => ({
+    subject,
+    from: groups.find(({ name }) => name === subject)?.desired ?? 0,
+    to: spec.fullNodes.find(({ name }) => name === subject)?.replicas ?? 0,
+  }));
+  const leaving = voters.filter((member) => isToLeave(spec.validators, member));
+  return [
+    ...leaving.map(({ name }) => ({ action: "remove", subject: name, why: "it is to leave" })),
+    ...[...ofValidators, ...ofFullNodes].flatMap(({ subject, from, to }) =>
+      from === to ? [] : [{ action: "scale", subject, why: `from ${from} to ${to} members` }],
+    ),
+  ];
 }
 
 function obstaclesOf(facts: Facts, steps: readonly Step[]): readonly string[] {
   const { spec, status } = facts.network;
   if (spec.paused) return ["nothing happens while spec.paused is set"];
-  const risk = riskVerdict(facts);
-  if (risk !== undefined) return [risk.message];
+  const fault = riskVerdict(facts) ?? specFault(facts);
+  if (fault !== undefined) return [fault.message];
   const quorate = conditionIn(status, "Quorate") as Verdict | undefined;
-  const [first] = steps.flatMap(({ subject }) =>
+  const stops = steps.filter(({ action }) => action !== "remove");
+  const [first] = stops.flatMap(({ subject }) =>
     facts.members.filter(({ member, pod }) => member.name === subject && pod?.running === true),
   );
   if (quorate === undefined || first === undefined) return [];

@@ -28,7 +28,7 @@ export function showStatus({ network, members }: View): Output {
     ["expires", expiresAt],
   ].filter(([, value]) => value !== undefined);
   const tree = groups.flatMap((group, i) => {
-    const own = members.filter((each) => each.name.startsWith(`${group.name}-`));
+    const own = members.filter((each) => each.group === group.name);
     const rows = own.map((each, j) => [
       `${i === groups.length - 1 ? " " : "│"}  ${branch(j, own)} ${each.name}`,
       conditionIn(each, "Ready")?.reason,

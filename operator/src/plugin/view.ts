@@ -3,7 +3,7 @@ import type { Condition } from "../api/condition.ts";
 import { isFresh } from "../api/heartbeat.ts";
 import { NETWORK_KIND, parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
 import { type NodeRole, NodeSpecSchema, type NodeStatus, parseNode } from "../api/node.ts";
-import { NETWORK_LABEL } from "../desired/labels.ts";
+import { GROUP_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { PluginError } from "./errors.ts";
@@ -12,6 +12,7 @@ import type { Kubectl } from "./kubectl.ts";
 export interface MemberView extends NodeStatus {
   readonly name: string;
   readonly role: NodeRole;
+  readonly group: string;
 }
 
 export interface View {
@@ -27,7 +28,8 @@ export async function viewOf(kubectl: Kubectl, name: string): Promise<View> {
   const members = (await childrenBy({ kubectl, network }, ["TimeCoinNode"]))
     .map((object) => {
       const { member, role } = NodeSpecSchema.parse(object.spec);
-      return { name: member, role, ...parseNode(object).status };
+      const group = object.metadata.labels?.[GROUP_LABEL] ?? member.replace(/-\d+$/, "");
+      return { name: member, role, group, ...parseNode(object).status };
     })
     .toSorted((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
   return { kubectl, network, members };

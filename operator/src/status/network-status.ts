@@ -6,13 +6,13 @@
 import { conditionOf, type Verdict } from "../api/condition.ts";
 import type { ConditionType } from "../api/conditions.ts";
 import type { NetworkHead } from "../api/network.ts";
-import { VALIDATOR_GROUP } from "../api/network-spec.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { endpointsOf } from "../desired/access/endpoints.ts";
 import { hasEnded } from "../plan/custody.ts";
-import { type Facts, isStopped, isVoter, type MemberFacts } from "../plan/facts.ts";
+import { type Facts, isStopped, isValidator, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { takesPart } from "../plan/failing.ts";
+import { sharesOf } from "../plan/groups/shares.ts";
 import { quorumFigures } from "../plan/health.ts";
 import { expiryMsOf } from "../plan/lifecycle.ts";
 import type { Decision } from "../plan/plan.ts";
@@ -116,12 +116,12 @@ function quorumStatus({ health, verdicts }: Decision): NonNullable<NetworkStatus
 
 function groupsOf(facts: Facts, decision: Decision): NonNullable<NetworkStatus["groups"]> {
   const { network, members } = facts;
+  const validators = members.filter(isValidator).map(({ member }) => member);
   const groups = [
-    {
-      name: VALIDATOR_GROUP,
-      desired: network.spec.validators.replicas,
-      role: "Validator" as const,
-    },
+    ...[...sharesOf(network.spec.validators, validators)]
+      // A missing group's name may have been given to full nodes. The list takes a name once.
+      .filter(([name]) => network.spec.fullNodes.every((each) => each.name !== name))
+      .map(([name, desired]) => ({ name, desired, role: "Validator" as const })),
     ...network.spec.fullNodes.map(({ name, replicas }) => ({
       name,
       desired: replicas,

@@ -5,7 +5,7 @@
 import { toHex } from "@timecoin/node/codec/hex";
 import type { Genesis } from "@timecoin/node/genesis";
 import { nodeIdOf } from "@timecoin/node/keys";
-import { keysName, type Member, withNextKey } from "../../desired/names.ts";
+import { keysName, type Member, namedGroupOf, withNextKey } from "../../desired/names.ts";
 import { firstRoster, formatRoster, withKey } from "../../desired/roster.ts";
 import { isValidator } from "../../plan/facts.ts";
 import type { Gathered } from "../gather/gather.ts";
@@ -58,10 +58,11 @@ export async function newestKeys(
   return await Promise.all(members.filter(isValidator).map(({ member }) => newest(member)));
 }
 
-/** The roster of a new genesis; undefined where all members have their first keys, so that none is needed. */
+/** The roster of a new genesis; undefined where all members have their first keys and no group, so that none is needed. */
 export function rosterTextOf({ validators }: Genesis, members: readonly Member[]) {
-  if (members.every(({ keyNumber }) => keyNumber === undefined)) return undefined;
-  const entries = members.flatMap(({ name, keyNumber }) =>
+  const notes = members.map((member) => ({ ...member, group: namedGroupOf(member) }));
+  if (notes.every(({ keyNumber, group }) => (keyNumber ?? group) === undefined)) return undefined;
+  const entries = notes.flatMap(({ name, keyNumber, group }) =>
     validators
       .filter((each) => each.name === name)
       .map(({ publicKey, nodeKey }) => ({
@@ -69,6 +70,7 @@ export function rosterTextOf({ validators }: Genesis, members: readonly Member[]
         publicKey: toHex(publicKey),
         nodeID: nodeIdOf(nodeKey),
         keyNumber,
+        group,
       })),
   );
   return formatRoster(firstRoster(entries));

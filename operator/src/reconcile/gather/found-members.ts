@@ -5,6 +5,7 @@ import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
 import type { NodeRole } from "../../api/node.ts";
 import type { GenesisFacts, Roster } from "../../desired/context.ts";
 import {
+  GROUP_LABEL,
   KEY_NUMBER_ANNOTATION,
   MEMBER_LABEL,
   ROLE_LABEL,
@@ -18,7 +19,7 @@ import {
   validatorNamed,
   workloadName,
 } from "../../desired/names.ts";
-import { withJoined, withKey } from "../../desired/roster.ts";
+import { withGroups, withJoined, withKey } from "../../desired/roster.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import type { GenesisState } from "../../plan/facts.ts";
 import { membersOf } from "../../plan/membership.ts";
@@ -43,8 +44,9 @@ export function membersNow(
 }
 
 /**
- * The roster for a genesis that was restored without one; undefined where nobody has joined or changed its key. It cannot be made while
- * the key of one who has is missing. Validators of the genesis that have left are on it, and scaling takes them off again.
+ * The roster for a genesis that was restored without one; undefined where nobody has joined, has a group or has
+ * changed its key. It cannot be made while the key of one who has joined or changed it is missing.
+ * Validators of the genesis that have left are on it, and scaling takes them off again.
  */
 export async function foundRoster(
   custody: KeyCustody,
@@ -63,7 +65,7 @@ export async function foundRoster(
     .filter(
       ({ name, keyNumber }) => keyNumber !== undefined || joined.some((each) => each.name === name),
     );
-  if (changed.length === 0) return undefined;
+  if (changed.length === 0) return withGroupsOfClaims(network, genesis.roster, live);
   let { roster } = genesis;
   for (const member of changed) {
     const known = await custody.identityOf(network, member);
@@ -80,7 +82,8 @@ export async function foundRoster(
       network,
       memberOf(VALIDATOR_GROUP, nextNumber, "Validator"),
     );
-    if (next.state === "Missing") return { ...roster, nextNumber };
+    if (next.state === "Missing")
+      return { ...(withGroupsOfClaims(network, roster, live) ?? roster), nextNumber };
   }
 }
 
@@ -88,6 +91,13 @@ function keyNumberIn(statefulSet: KubeObject | undefined): number | undefined {
   const metadata = objectIn(objectIn(statefulSet?.spec, "template"), "metadata");
   const number = Number(textIn(objectIn(metadata, "annotations"), KEY_NUMBER_ANNOTATION));
   return Number.isInteger(number) && number >= 2 ? number : undefined;
+}
+
+function withGroupsOfClaims(network: TimeCoinNetwork, roster: Roster, { claims }: Live) {
+  const members = roster.validators.map(({ name }) =>
+    validatorNamed(name, claims.get(claimName(network.name, name))?.metadata.labels?.[GROUP_LABEL]),
+  );
+  return withGroups(roster, members);
 }
 
 function foundBeside(

@@ -11,8 +11,9 @@ import {
   claimName,
   genesisName,
   keysName,
-  memberOf,
+  namedGroupOf,
   podName,
+  validatorNamed,
   workloadName,
 } from "../../desired/names.ts";
 import { formatRoster, withJoined, withoutMember } from "../../desired/roster.ts";
@@ -29,9 +30,10 @@ export async function addValidator(
   options: ReconcileOptions,
   gathered: Gathered,
   genesis: GenesisFacts,
+  group: string,
 ): Promise<string> {
   const { network } = gathered.facts;
-  const member = memberOf(VALIDATOR_GROUP, genesis.roster.nextNumber, "Validator");
+  const member = validatorNamed(`${VALIDATOR_GROUP}-${genesis.roster.nextNumber}`, group);
   await options.custody.create(contextOf(options, gathered), member);
   const known = await options.custody.identityOf(network, member);
   if (known.state !== "Present" || known.identity.publicKey === undefined) {
@@ -39,7 +41,7 @@ export async function addValidator(
     throw new TerminalError(`Secret ${keysName(network.name, member)} ${reason}; delete it`);
   }
   const { publicKey, nodeID } = known.identity;
-  const entry = { name: member.name, publicKey, nodeID };
+  const entry = { name: member.name, publicKey, nodeID, group: namedGroupOf(member) };
   await writeRoster(options, gathered, withJoined(genesis.roster, entry));
   return member.name;
 }

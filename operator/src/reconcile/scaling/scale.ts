@@ -33,7 +33,7 @@ export async function takeScaleStep(
   const tell = (reason: string, note: string) =>
     options.events.record({ regarding: object, type: "Normal", reason, action: "Scale", note });
   if (scale.kind === "Add") {
-    const name = await addValidator(options, gathered, genesis.genesis);
+    const name = await addValidator(options, gathered, genesis.genesis, scale.group);
     tell("ValidatorAdded", `${name} has its key: it starts, and joins once it has caught up`);
     return;
   }

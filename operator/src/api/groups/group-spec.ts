@@ -1,0 +1,103 @@
+/** The groups of a network's spec: of validators (docs/adr/0054), and of full nodes. */
+import { z } from "zod";
+import { mapByName, type Rule, rules, text } from "../schema-parts.ts";
+import { FIXED_CLASS, GroupTemplateSchema } from "../template-spec.ts";
+
+/** The first part of every validator's name, and the group of the validators where the spec names no groups. */
+export const VALIDATOR_GROUP = "val";
+
+/** Names of groups have no dash, so that "<network>-<group>-<number>" reads back in one way only. */
+const groupName = (...more: readonly Rule[]) =>
+  text(12, /^[a-z][a-z0-9]{0,11}$/, "must be lowercase letters and digits, e.g. rpc", ...more);
+
+/** CEL: whether a group names a class of its own. */
+const hasClass = (group: string) =>
+  `(has(${group}.template) && has(${group}.template.storage) && has(${group}.template.storage.className))`;
+
+const KEEPS_CLASS: Rule = {
+  rule: `${hasClass("self")} == ${hasClass("oldSelf")}`,
+  message: FIXED_CLASS,
+};
+
+const SHARED_FIELDS = {
+  region: text(
+    32,
+    /^[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$/,
+    "must be the value of a label, e.g. eu-central-1",
+  )
+    .optional()
+    .describe(
+      "Its pods run on no node whose label topology.kubernetes.io/region names another region",
+    ),
+  template: GroupTemplateSchema.optional().describe(
+    "Where this group differs. Each part that is given takes the place of the whole part in spec.template",
+  ),
+};
+
+const ValidatorGroupSchema = z
+  .object({
+    name: groupName().describe(
+      `Name of the group. The validators that a network had before it got groups are in "${VALIDATOR_GROUP}"`,
+    ),
+    weight: z
+      .int()
+      .min(0)
+      .max(1_000)
+      .default(1)
+      .describe("Its share of validators.replicas. With 0 all its validators leave"),
+    ...SHARED_FIELDS,
+  })
+  .meta(
+    rules(KEEPS_CLASS, {
+      rule: `self.name != '${VALIDATOR_GROUP}' || !${hasClass("self")}`,
+      message: `group ${VALIDATOR_GROUP} has the class of spec.template; give another class to another group`,
+    }),
+  );
+
+export const ValidatorGroupsSchema = z
+  .array(ValidatorGroupSchema)
+  .max(16)
+  .optional()
+  .describe(
+    "Groups among which the validators are split by weight. A validator never changes its group: after a change here some join and others leave",
+  )
+  .meta({
+    ...mapByName,
+    ...rules({
+      rule: "self.size() == 0 || self.exists(group, group.weight > 0)",
+      message: "at least one group must have a weight above 0",
+    }),
+  });
+
+export const FullNodeGroupSchema = z
+  .object({
+    name: groupName({
+      rule: `self != '${VALIDATOR_GROUP}'`,
+      message: `the name must not be "${VALIDATOR_GROUP}", which is the group of the validators`,
+    }).describe("Name of the group. Its members are NAME-0, NAME-1 and so on"),
+    replicas: z
+      .int()
+      .min(0)
+      .max(50)
+      .describe("Number of full nodes. They follow the chain and serve RPC, and do not vote"),
+    ...SHARED_FIELDS,
+    startFrom: z
+      .enum(["Genesis", "Snapshot"])
+      .optional()
+      .describe(
+        "Where a new member of the group begins. Snapshot: with the newest state of its peers, and without old blocks. Without it: Genesis",
+      ),
+  })
+  .meta(rules(KEEPS_CLASS));
+
+export const GROUP_NAMES_DIFFER: Required<Rule> = {
+  rule: "!has(self.spec.validators.groups) || self.spec.validators.groups.all(v, self.spec.fullNodes.all(f, f.name != v.name))",
+  message: "a group of validators must not have the name of a group of full nodes",
+  fieldPath: ".spec.validators.groups",
+};
+
+/** The region of the validators of a group; undefined where it has none. */
+export const regionOfGroup = (
+  { groups }: { readonly groups?: z.output<typeof ValidatorGroupsSchema> },
+  group: string | undefined,
+): string | undefined => groups?.find(({ name }) => name === group)?.region;
