@@ -193,6 +193,14 @@ const Consensus = z.strictObject({
     .describe(
       "Blocks in whose certificates a node without its sign state looks for its own key before it starts, and heights that it waits before it signs; 0: neither",
     ),
+  stopHeight: z
+    .int()
+    .min(1)
+    .max(Number.MAX_SAFE_INTEGER - 1)
+    .optional()
+    .describe(
+      "Last height that the node signs or takes a block of, for an upgrade at that height. It goes on answering peers and clients",
+    ),
 });
 
 const Mempool = z.strictObject({

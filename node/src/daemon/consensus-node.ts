@@ -77,7 +77,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     metrics: ports.metrics,
   });
   const { minBlockMs, emptyBlockIntervalMs, precisionMs, messageDelayMs } = genesis.parameters;
-  const hold = ports.hold ?? signHoldOf(chain, signer, config.consensus.doubleSignCheckHeight);
+  const hold = ports.hold ?? signHoldOf(chain, signer, config.consensus);
   if (options.signedElsewhere !== undefined) {
     hold.signedElsewhere(options.signedElsewhere);
     signer?.forget(options.signedElsewhere);
@@ -105,7 +105,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
 function signHoldOf(
   chain: ChainState,
   signer: LastingSigner | undefined,
-  holdHeights: number,
+  { doubleSignCheckHeight: holdHeights, stopHeight }: NodeConfig["consensus"],
 ): SignHold {
   const total = () => totalPowerOf(chain.validators);
   const own = ({ validators, selfIndex }: ChainState) =>
@@ -114,6 +114,7 @@ function signHoldOf(
   return new SignHold({
     isLost: signer?.isLost ?? false,
     holdHeights,
+    stopHeight,
     othersNeeded,
     comparedNeeded: () => Math.min(othersNeeded(), faultyPower(total()) + 1),
     head: chain.head.height,

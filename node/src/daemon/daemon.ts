@@ -257,6 +257,8 @@ function assemble(
       signers.add(certified);
       protectValidators(transport, chain);
       commits.tell(height);
+      if (height === config.consensus.stopHeight)
+        log.warn({ height }, "consensus.stopHeight is reached: no further block is taken");
     },
   });
   const { chain, driver } = node;

@@ -57,6 +57,7 @@ export class CatchUp {
     const { chain, hold, sync } = this.#options;
     // A block that was handed over is on its way to the disk: it need not come again.
     const headHeight = Math.max(chain.head.height, this.#deliveredHeight);
+    if (headHeight >= hold.stopHeight) return;
     sync.advance({
       headHeight,
       votes: chain.selfIndex !== undefined && hold.maySign(headHeight + 1),
@@ -77,10 +78,10 @@ export class CatchUp {
 
   /** Hands the block of the height in progress to the core, if it is here and stands. */
   deliver(): void {
-    const { chain, sync, peers, forks, feed, punish } = this.#options;
+    const { chain, hold, sync, peers, forks, feed, punish } = this.#options;
     const height = chain.head.height + 1;
-    // It is on its way to the disk.
-    if (this.#deliveredHeight >= height) return;
+    // It is on its way to the disk, or is not to be taken.
+    if (this.#deliveredHeight >= height || height > hold.stopHeight) return;
     const waiting = sync.take(height);
     if (waiting === undefined) return;
     const { block } = waiting.certified;
@@ -112,12 +113,12 @@ export class CatchUp {
    * into one write. What does not follow stays where it is: deliver() will say what is wrong with it.
    */
   withFollowers(first: DecidedBlock): readonly DecidedBlock[] {
-    const { chain, sync } = this.#options;
+    const { chain, hold, sync } = this.#options;
     let { height } = first.certified.block.header;
     let txs = first.applied.txids.length;
     if (!this.brought(height)) return [first];
     const run = chain.runFrom(first);
-    while (run.blocks.length < MAX_RUN_BLOCKS && txs < MAX_RUN_TXS) {
+    while (run.blocks.length < MAX_RUN_BLOCKS && txs < MAX_RUN_TXS && height < hold.stopHeight) {
       const next = sync.waitingAt(height + 1);
       if (next === undefined || run.add(next) !== undefined) break;
       txs += next.block.transactions.length;

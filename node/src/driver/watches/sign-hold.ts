@@ -8,7 +8,8 @@
 // - by any node before f + 1 others have said that they are no further: all its disks may be old copies;
 // - at a height whose log does not hold the last signature: the node may have forgotten a lock;
 // - while its own signatures are found above its memory: an older copy, or a second process with the key;
-// - while its clock is off (clock-guard.ts).
+// - while its clock is off (clock-guard.ts);
+// - above `consensus.stopHeight`, where another version goes on (docs/adr/0055).
 //
 // A new sign state, made with the key, is one whose last signature is at height 0: it waits for nothing
 // more than any other state after a start. All power is voting power, never a number of validators.
@@ -28,9 +29,12 @@ export interface SignHoldOptions {
   readonly head: Height;
   /** The floor of the signer: nothing is signed at or below it. */
   readonly floor: Height;
+  /** No height above it begins. */
+  readonly stopHeight?: Height | undefined;
 }
 
 export class SignHold {
+  readonly stopHeight: Height;
   readonly #holdHeights: number;
   readonly #othersNeeded: () => number;
   readonly #comparedNeeded: () => number;
@@ -48,6 +52,7 @@ export class SignHold {
     this.#othersNeeded = options.othersNeeded;
     this.#comparedNeeded = options.comparedNeeded;
     this.#floor = options.floor;
+    this.stopHeight = options.stopHeight ?? Infinity;
     this.#learnedHeight = options.head;
     this.#isLost = options.isLost;
     this.#isCompared = options.comparedNeeded() === 0;
@@ -110,7 +115,7 @@ export class SignHold {
    * members that come up one after the other enter it together, and no proposal is old when it is signed.
    */
   mayBegin(height: Height): boolean {
-    return this.#isCompared || height > 1;
+    return (this.#isCompared || height > 1) && height <= this.stopHeight;
   }
 
   maySign(height: Height): boolean {
@@ -119,6 +124,8 @@ export class SignHold {
 
   /** Why nothing is signed at `height`, for status and logs; undefined where it may be. */
   refusal(height: Height): string | undefined {
+    if (height > this.stopHeight)
+      return `it has stopped after height ${this.stopHeight}: start it without consensus.stopHeight`;
     const from = this.signsFrom;
     if (height < from) return `it signs from height ${from} on: ${this.#whyFrom()}`;
     if (!this.#isCompared) {
