@@ -8,6 +8,7 @@
 import { fromHex, toHex } from "@timecoin/node/codec/hex";
 import { keyHashOf } from "@timecoin/node/keys";
 import type { RpcClient } from "@timecoin/node/rpc-client";
+import { CodedError } from "@timecoin/node/types/errors";
 import { intentHash } from "../src/desired/intent-hash.ts";
 import {
   CHECK_LABEL,
@@ -21,6 +22,7 @@ import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
 import type { NodeProbe } from "../src/reconcile/gather/collector.ts";
 import type { NodeAnswer } from "../src/reconcile/gather/node-probe.ts";
+import { podFactsOf } from "../src/reconcile/gather/read.ts";
 import type { FakeApiServer } from "./fake-apiserver/server.ts";
 import { NAMESPACE } from "./kube-harness.ts";
 import { PretendedChain } from "./pretended-chain.ts";
@@ -98,19 +100,20 @@ export class PretendedCluster implements NodeProbe {
   #grow(network: string): void {
     const chain = this.chainOf(network);
     if (chain === undefined) return;
-    const running = new Set(this.#runningKeys(network));
+    const running = new Set(this.#runningKeys(network, chain.head.height));
     const voters = chain.voters.map((key) => toHex(keyHashOf(fromHex(key))));
     const signing = voters.filter((key) => running.has(key)).length;
     if (signing > (2 * voters.length) / 3) chain.grow();
     else this.stalls.push(network);
   }
 
-  #runningKeys(network: string): readonly string[] {
+  #runningKeys(network: string, height: number): readonly string[] {
     return this.#fake.table
       .all(KINDS.Pod)
       .filter((pod) => pod.metadata.labels?.[NETWORK_LABEL] === network)
       .filter((pod) => pod.status?.["podIP"] !== undefined)
       .filter((pod) => !this.lostStates.has(pod.metadata.name ?? ""))
+      .filter((pod) => height < (podFactsOf(pod).stopHeight ?? Infinity))
       .map((pod) => pod.metadata.labels?.[KEY_LABEL] ?? "");
   }
 
@@ -126,7 +129,7 @@ export class PretendedCluster implements NodeProbe {
     const chain = this.chainOf(pod?.metadata.labels?.[NETWORK_LABEL] ?? "");
     if (pod === undefined || chain === undefined) return undefined;
     if (this.mute.has(pod.metadata.name ?? "")) return undefined;
-    const { height } = chain.head;
+    const height = Math.min(chain.head.height, podFactsOf(pod).stopHeight ?? Infinity);
     const own = pod.metadata.labels?.[KEY_LABEL];
     const votes = chain.voters.some((key) => toHex(keyHashOf(fromHex(key))) === own);
     const isStateLost = this.lostStates.has(pod.metadata.name ?? "");
@@ -146,8 +149,8 @@ export class PretendedCluster implements NodeProbe {
   rpc(target: { readonly address: string }): RpcClient {
     const network = this.#podAt(target.address)?.metadata.labels?.[NETWORK_LABEL] ?? "";
     const chain = this.chainOf(network);
-    if (chain === undefined) throw new Error(`nobody listens at ${target.address}`);
-    return chain.client();
+    const gone = new CodedError("RPC_UNREACHABLE", `nobody listens at ${target.address}`);
+    return chain?.client() ?? { url: target.address, call: () => Promise.reject(gone) };
   }
 
   /** The daemon of a pod ends for good, as on a fork, and its container is not started again for now. */

@@ -26,6 +26,7 @@ export interface GuideRun {
   readonly task?: string;
   /** How many blocks of commands are run; one if absent. */
   readonly blocks?: number;
+  readonly height?: number;
   readonly timeoutMs: number;
 }
 
@@ -33,7 +34,7 @@ export interface GuideRun {
 export async function followGuide(
   { cluster, namespace }: KubeAccess,
   heading: string,
-  { page = "recovery", member, tag = "", task = "", blocks = 1, timeoutMs }: GuideRun,
+  { page = "recovery", member, tag = "", task = "", height = 0, blocks = 1, timeoutMs }: GuideRun,
 ): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "timecoin-guide-"));
   try {
@@ -50,7 +51,7 @@ export async function followGuide(
     ];
     writeFileSync(script, `${lines.join("\n")}\n`);
     chmodSync(script, 0o755);
-    const commands = `set -eu\nNETWORK=demo MEMBER=${member} TAG=${tag} TASK=${task}\n${commandsOf(page, heading, blocks)}`;
+    const commands = `set -eu\nNETWORK=demo MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${commandsOf(page, heading, blocks)}`;
     const env = { PATH: `${folder}:${process.env["PATH"]}` };
     return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs })).stdout;
   } finally {

@@ -26,6 +26,8 @@ const SPEC_FAULTS = {
 export const UPGRADE_FAULTS = {
   PreparationFailed:
     "The new image cannot be pulled, or refuses the configuration. No member was stopped for it.",
+  HeightPassed:
+    "The chain reached spec.upgrade.atHeight before all members were set to stop there. They keep the old image.",
   Degraded: "A member failed with the new image, or finality degraded. No further member gets it.",
   RollingBack: "The new image has failed. The members return to the one of before.",
   RolledBack: "The new image has failed. All members run the one of before.",
@@ -105,6 +107,9 @@ export const NETWORK_CONDITIONS = {
       Preparing: "A new image is pulled and checked on the members' workers.",
       RollingOut: "Members are replaced, one at a time.",
       RunningTask: "A TimeCoinTask holds the permit. Its own status says how far it is.",
+      AwaitingHeight:
+        "Members are set to stop after spec.upgrade.atHeight, and the chain has not reached it yet.",
+      Switching: "The chain has reached spec.upgrade.atHeight. Members go on with the new image.",
       Held: "spec.upgrade.hold keeps the new image from further members.",
       ...UPGRADE_FAULTS,
       ...SUSPENSION,

@@ -13,6 +13,7 @@ import { NodeSpecSchema, NodeStatusSchema } from "./node.ts";
 import type { Rule } from "./schema-parts.ts";
 import { type Schema, structuralFaults, structuralSchemaOf } from "./structural-schema.ts";
 import { MAX_TASK_NAME, TASK_KIND, TaskSpecSchema, TaskStatusSchema } from "./task/task.ts";
+import { HEIGHT_LIES_AHEAD } from "./upgrade-spec.ts";
 
 interface Column {
   readonly name: string;
@@ -69,6 +70,7 @@ export const DEFINITIONS: readonly Definition[] = [
       NO_TTL_ON_MAINNET,
       FENCES_LEAVE_A_QUORUM,
       GROUP_NAMES_DIFFER,
+      HEIGHT_LIES_AHEAD,
       fixedWithGenesis("template.storage.className", "a claim cannot change its class"),
       {
         rule: `self.metadata.name.size() <= ${MAX_NETWORK_NAME} && self.metadata.name.matches('^[a-z]([a-z0-9-]*[a-z0-9])?$')`,

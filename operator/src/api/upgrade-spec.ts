@@ -1,6 +1,6 @@
 /** How members get a new image, and what a planned stop must leave: two parts of a network's spec (docs/adr/0043). */
 import { z } from "zod";
-import { duration } from "./schema-parts.ts";
+import { duration, type Rule } from "./schema-parts.ts";
 
 export const UpgradeSchema = z.object({
   prepare: z
@@ -35,7 +35,20 @@ export const UpgradeSchema = z.object({
     .describe(
       "An image, as status.upgrade.target names it. It goes on to all members in spite of hold and of an earlier failure. A member that fails afterwards stops it again",
     ),
+  atHeight: z
+    .int()
+    .min(1)
+    .optional()
+    .describe(
+      "Last height of the old image. All members stop after it, and go on with the new image at once. There is no canary and no rollback then",
+    ),
 });
+
+export const HEIGHT_LIES_AHEAD: Required<Rule> = {
+  rule: "!has(self.spec.upgrade.atHeight) || (has(oldSelf.spec.upgrade.atHeight) && oldSelf.spec.upgrade.atHeight == self.spec.upgrade.atHeight) || !has(oldSelf.status) || !has(oldSelf.status.chain) || !has(oldSelf.status.chain.height) || self.spec.upgrade.atHeight > oldSelf.status.chain.height",
+  message: "the chain has passed this height; name one well above status.chain.height",
+  fieldPath: ".spec.upgrade.atHeight",
+};
 
 export const DisruptionPolicySchema = z.object({
   reserve: z

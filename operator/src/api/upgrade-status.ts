@@ -24,7 +24,15 @@ export const UpgradeStatusSchema = z.object({
   stable: image.describe("The image with which all members last decided blocks"),
   target: image.optional().describe("The image of the spec, while that is another one"),
   stage: z
-    .enum(["Preparing", "Rolling", "Degraded", "RollingBack", "RolledBack"])
+    .enum([
+      "Preparing",
+      "Rolling",
+      "Degraded",
+      "RollingBack",
+      "RolledBack",
+      "AwaitingHeight",
+      "Switching",
+    ])
     .optional()
     .describe("How far the target has come"),
   assigned: z
@@ -38,6 +46,7 @@ export const UpgradeStatusSchema = z.object({
     .optional()
     .describe("Members that are to run another image than the stable one")
     .meta(atomic),
+  stopHeight: whole.optional().describe("Members with the stable image stop after this height"),
   failure: z.string().max(512).optional().describe("Why the upgrade was stopped"),
   promoted: z.boolean().optional().describe("Whether spec.upgrade.promoted has taken effect"),
   wasDeciding: z

@@ -15,6 +15,19 @@ export function imageOf(
   return upgrade.assigned?.find(({ members }) => members.includes(member))?.image ?? upgrade.stable;
 }
 
+/** The node's flag for `consensus.stopHeight`. It is an argument, because nobody can edit those of a pod. */
+export const STOP_FLAG = "--consensus-stop-height=";
+
+/** The height after which the member is to stop; undefined unless it waits for an upgrade at one (docs/adr/0055). */
+export function stopHeightOf(
+  network: Pick<TimeCoinNetwork, "spec" | "status">,
+  member: string,
+): number | undefined {
+  const { stable, stopHeight } = network.status.upgrade ?? {};
+  const waits = stable !== imageName(network.spec.image) && stable === imageOf(network, member);
+  return waits ? stopHeight : undefined;
+}
+
 /** A promotion names the whole image: another repository or digest under the same tag is another image. */
 export const isPromoted = ({ upgrade, image }: NetworkSpec): boolean =>
-  upgrade.promoted === imageName(image);
+  upgrade.promoted === imageName(image) && upgrade.atHeight === undefined;

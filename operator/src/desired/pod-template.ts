@@ -24,7 +24,7 @@ import {
   TEMPLATE_ANNOTATION,
 } from "./labels.ts";
 import { configTextOf } from "./member-config.ts";
-import { imageOf } from "./member-image.ts";
+import { imageOf, STOP_FLAG, stopHeightOf } from "./member-image.ts";
 import { templateOf } from "./member-template.ts";
 import {
   accountName,
@@ -148,11 +148,13 @@ function container({ network }: BuildContext, input: PodInput, flags: readonly s
   const { requests, limits } = templateOf(network.spec, member).resources;
   const ports = portsOf(chain.profile);
   const heapMib = Math.floor((quantityBytes(limits.memory) * HEAP_SHARE) / MIB);
+  const stopHeight = stopHeightOf(network, member.name);
+  const stop = stopHeight === undefined ? [] : [`${STOP_FLAG}${stopHeight}`];
   return {
     name: "timed",
     image: imageOf(network, member.name),
     imagePullPolicy: image.pullPolicy,
-    args: ["run", "--config", CONFIG_FILE, ...flags],
+    args: ["run", "--config", CONFIG_FILE, ...flags, ...stop],
     env: [{ name: "NODE_OPTIONS", value: `--max-old-space-size=${heapMib}` }],
     ports: Object.entries(ports).map(([name, containerPort]) => ({ name, containerPort })),
     resources: { requests, limits },

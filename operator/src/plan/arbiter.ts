@@ -1,7 +1,8 @@
 /**
  * The one arbiter: may this member be stopped now? Every planned stop of a running pod passes through
  * here, on answers at most two seconds old. No answer means no. Not running is not stopping: a pod
- * that waits for an image, a claim or its next crash may be replaced without asking.
+ * that waits for an image, a claim or its next crash may be replaced without asking. So may one that has
+ * reached the height of an upgrade.
  */
 
 import type { Verdict } from "../api/condition.ts";

@@ -6,7 +6,14 @@
  */
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import { isAtRisk } from "./at-risk.ts";
-import { type Facts, isStopped, isValidator, isVoter, type MemberFacts } from "./facts.ts";
+import {
+  type Facts,
+  hasStoppedAtHeight,
+  isStopped,
+  isValidator,
+  isVoter,
+  type MemberFacts,
+} from "./facts.ts";
 import { isIdle } from "./failing.ts";
 import { type Health, signersOf } from "./health.ts";
 import { neededBeside } from "./quorum.ts";
@@ -21,7 +28,12 @@ export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInpu
   const others = validators.filter((each) => !kept.includes(nameOf(each)));
   const isDeciding = signersOf(health) >= needed;
   const idle = others
-    .filter((each) => isStopped(facts, each) || (isDeciding && isIdle(facts, health, each)))
+    .filter(
+      (each) =>
+        isStopped(facts, each) ||
+        hasStoppedAtHeight(each) ||
+        (isDeciding && isIdle(facts, health, each)),
+    )
     .map(nameOf);
   const readyNotSigning = others.filter(
     (each) =>

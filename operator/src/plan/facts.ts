@@ -60,6 +60,8 @@ export interface PodFacts {
   /** It ended for good, with exit code 71 (a fork, or a state that is not the network's), and waits for a person. */
   readonly halted: boolean;
   readonly image: string;
+  /** Its node signs and takes no block above this height. */
+  readonly stopHeight?: number;
   /** How often the node's container has ended and was started again. */
   readonly restarts: number;
   readonly createdAtMs: number;
@@ -218,6 +220,10 @@ export const isVoter = (subject: MemberFacts) =>
 /** Its fence has taken effect: the pod that it has is the one that never starts. */
 export const isStopped = ({ network }: Facts, { member, pod, wanted }: MemberFacts) =>
   isFenced(network.spec, member) && pod !== undefined && pod.templateHash === wanted?.templateHash;
+
+/** This pod will never sign again, so its stop takes no vote away (docs/adr/0055). */
+export const hasStoppedAtHeight = ({ pod, answer }: MemberFacts) =>
+  pod?.stopHeight !== undefined && answer !== undefined && answer.height >= pod.stopHeight;
 
 /** Whether the pod that it has now has signed. A node also reports the signatures of its earlier pod. */
 export const hasSignedAnew = ({ answer }: MemberFacts) =>

@@ -105,7 +105,7 @@ function suspended(facts: Facts, decision: Decision): Decision {
 
 function resuming(facts: Facts, decision: Decision): Decision {
   const { verdicts } = decision;
-  const { conditions = [] } = facts.network.status;
+  const { conditions = [], upgrade } = facts.network.status;
   const wasAway = conditions.some(({ type, reason, lastTransitionTime }) => {
     if (reason === "Suspended" || reason === "Suspending") return true;
     const isYoung = facts.nowMs - Date.parse(lastTransitionTime) < RESUME_MS;
@@ -118,7 +118,8 @@ function resuming(facts: Facts, decision: Decision): Decision {
   const progress = { status: "True", reason: "Resuming", message } as const;
   return {
     ...decision,
-    upgrade: frozenUpgrade(facts),
+    // A chain that waits for an upgrade at a height decides no block before it.
+    upgrade: upgrade?.stopHeight === undefined ? frozenUpgrade(facts) : decision.upgrade,
     verdicts: { ...verdicts, Progressing: progress, Ready: { ...progress, status: "False" } },
   };
 }

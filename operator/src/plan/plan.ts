@@ -32,6 +32,7 @@ import {
   quorateVerdict,
   toldQuorate,
 } from "./health.ts";
+import { planAtHeight } from "./height/at-height.ts";
 import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle.ts";
 import { canEverStopOne } from "./quorum.ts";
 import { type Eviction, outdatedMembers, planRollout, type RolloutDecision } from "./rollout.ts";
@@ -89,7 +90,7 @@ function planRunning(all: Facts): Decision {
   // During an experiment no member gets a new image, and no canary is judged.
   const upgrade =
     facts.network.status.experiment === undefined
-      ? planUpgrade(facts, health, judged.quorate)
+      ? (planAtHeight(facts, judged) ?? planUpgrade(facts, health, judged.quorate))
       : upgradeBesideExperiment(facts);
   const rollout =
     fault === undefined

@@ -13,6 +13,7 @@ import {
   type Facts,
   FRESH_MS,
   hasSignedAnew,
+  hasStoppedAtHeight,
   isStopped,
   isValidator,
   isVoter,
@@ -88,11 +89,11 @@ function nextStep(facts: Facts, quorate: Verdict, waiting: readonly string[]): R
 
 /**
  * Steps that stop nobody: writing a workload whose pod already runs its template or runs nothing, and
- * replacing a pod that does not run. One eviction a call.
+ * replacing a pod that does not run or has stopped at a height. One eviction a call.
  */
 function freeSteps(facts: Facts): Pick<RolloutDecision, "update" | "evict"> {
   const untouched = facts.members.filter((member) => !isAtRisk(facts, member));
-  const idle = untouched.filter(({ pod }) => pod === undefined || !pod.running);
+  const idle = untouched.filter((each) => each.pod?.running !== true || hasStoppedAtHeight(each));
   const update = untouched
     .filter(patchPending)
     .filter((member) => idle.includes(member) || !podOutdated(member));
@@ -218,7 +219,7 @@ export function rolloutOrder(facts: Facts): readonly MemberFacts[] {
   const rank = (each: MemberFacts) => (helps(health, each) ? 2 : 0) + (isValidator(each) ? 1 : 0);
   return outdatedMembers(facts)
     .filter(({ pod }) => pod?.running === true && !pod.deleting)
-    .filter((member) => !isAtRisk(facts, member))
+    .filter((member) => !isAtRisk(facts, member) && !hasStoppedAtHeight(member))
     .toSorted((a, b) => rank(a) - rank(b));
 }
 

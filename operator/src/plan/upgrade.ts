@@ -40,7 +40,7 @@ interface Scene {
 }
 
 const nameOf = ({ member }: MemberFacts) => member.name;
-const isCurrent = ({ pod, wanted }: MemberFacts) =>
+export const isCurrent = ({ pod, wanted }: MemberFacts) =>
   pod !== undefined && pod.templateHash === wanted?.templateHash;
 
 export function planUpgrade(facts: Facts, health: Health, quorate: Verdict): UpgradeDecision {

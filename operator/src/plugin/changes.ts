@@ -45,6 +45,10 @@ export function promote(view: View): Promise<Output> {
   if (status.upgrade === undefined || status.upgrade.stable === imageName(spec.image)) {
     throw new PluginError("PLUGIN_USAGE", `network ${name} has no upgrade to promote`);
   }
+  if (spec.upgrade.atHeight !== undefined) {
+    const message = `network ${name} upgrades at height ${spec.upgrade.atHeight}, so there is no canary to promote`;
+    throw new PluginError("PLUGIN_USAGE", message);
+  }
   if (isPromoted(spec) && status.upgrade.failure !== undefined) {
     const message = `${tag} has failed in network ${name} after its promotion. To try once more, hold it and promote it again`;
     throw new PluginError("PLUGIN_USAGE", message);
@@ -77,7 +81,10 @@ export async function fence(view: View, name: string, isLifted: boolean): Promis
   const others = listed.filter((each) => each.name !== name);
   const own = listed.find((each) => each.name === name);
   if (own?.state === "Leave") {
-    throw new PluginError("PLUGIN_USAGE", `${name} is to leave; change its state in the spec first`);
+    throw new PluginError(
+      "PLUGIN_USAGE",
+      `${name} is to leave; change its state in the spec first`,
+    );
   }
   // The fence of a validator that has left can still be lifted.
   if (own === undefined && memberNamed(view, name).role !== "Validator") {

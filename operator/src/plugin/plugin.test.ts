@@ -109,6 +109,24 @@ it("keeps what else the spec says of a fenced validator, and fences none that is
   expect((await plugin("plan", "demo")).text).toMatch(/remove +val-2/);
 });
 
+it("plans an upgrade at a height, says what it waits for, and refuses a height that has passed", async () => {
+  const image = { repository: "registry.example/timed", tag: "2.0.0" };
+  const planFor = async (atHeight: number) => {
+    bench.applyNetwork({ spec: { ...SPEC, image, upgrade: { atHeight } } });
+    return (await plugin("plan", "demo")).text;
+  };
+  expect(await planFor(1)).toMatch(/^no member is started or stopped\n[^]*reached height 1 before/);
+  expect(await planFor(900)).toMatch(/check[^]*restart +val-0[^]*wait .*900[^]*replace +5 members/);
+  for (let i = 0; i < 60; i++) {
+    bench.cluster.turn();
+    await bench.pass();
+  }
+  const { text } = await plugin("plan", "demo");
+  expect(text).toContain("5 of 5 members are set to stop after height 900");
+  expect(text).not.toContain("restart");
+  expect((await plugin("promote", "demo")).text).toContain("no canary to promote");
+});
+
 it("refuses what does not fit the network", async () => {
   for (const line of [
     "fence demo val-9",

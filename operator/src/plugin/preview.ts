@@ -11,6 +11,7 @@ import { riskVerdict } from "../plan/at-risk.ts";
 import { type Facts, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { isToLeave, sharesOf } from "../plan/groups/shares.ts";
 import { healthOf } from "../plan/health.ts";
+import { isSetToStop, planAtHeight } from "../plan/height/at-height.ts";
 import { expiryMsOf } from "../plan/lifecycle.ts";
 import { preparationOf } from "../plan/preparation.ts";
 import { outdatedMembers, rolloutOrder } from "../plan/rollout.ts";
@@ -73,6 +74,7 @@ function stepsOf(now: Facts, end: Facts): readonly Step[] {
   if (!hasPods) return [{ action: "start", subject: "all", why: "none has a pod" }];
   const isUpgrade = status.upgrade !== undefined && status.upgrade.stable !== imageName(spec.image);
   const upgrade = isUpgrade ? upgradeSteps(now, end) : [];
+  if (isUpgrade && spec.upgrade.atHeight !== undefined) return [...upgrade, ...scaleSteps(now)];
   const idle = outdatedMembers(end).filter(({ pod }) => pod?.running !== true);
   const others = [...idle, ...rolloutOrder(end)]
     .filter(({ member }) => !upgrade.some(({ subject }) => subject === member.name))
@@ -97,16 +99,37 @@ function upgradeSteps(now: Facts, end: Facts): readonly Step[] {
     if (canaries.includes(each)) return `${image}, as a canary`;
     return isHeld ? `${image}, once it is promoted` : image;
   };
+  const checks = [...workers].map((worker) => ({
+    action: "check",
+    subject: worker || "a worker",
+    why: image,
+  }));
+  if (spec.upgrade.atHeight !== undefined) return heightSteps(now, checks, spec.upgrade.atHeight);
   return [
-    ...[...workers].map((worker) => ({
-      action: "check",
-      subject: worker || "a worker",
-      why: image,
-    })),
+    ...checks,
     ...order
       .filter(({ member }) => outdated.has(member.name))
       .map((each) => ({ action: "replace", subject: each.member.name, why: whyOf(each) })),
   ];
+}
+
+/** What the operator would say of an upgrade at a height; undefined where there is none. */
+function heightProgress(facts: Facts): Verdict | undefined {
+  const quorate = conditionIn(facts.network.status, "Quorate") as Verdict | undefined;
+  return quorate && planAtHeight(facts, { health: healthOf(facts), quorate })?.progress;
+}
+
+function heightSteps(now: Facts, checks: readonly Step[], height: number): readonly Step[] {
+  if (heightProgress(now)?.reason === "HeightPassed") return [];
+  const image = imageName(now.network.spec.image);
+  const old = now.members.filter(({ pod }) => pod?.image !== image);
+  const why = `so that it stops after height ${height}`;
+  const restarts = old
+    .filter((each) => !isSetToStop(each, height))
+    .map(({ member }) => ({ action: "restart", subject: member.name, why }));
+  const all = { action: "replace", subject: `${old.length} members`, why: `${image}, at once` };
+  const wait = { action: "wait", subject: "all", why: `until they have reached height ${height}` };
+  return old.length === 0 ? [] : [...checks, ...restarts, wait, all];
 }
 
 function scaleSteps({ network: { spec, status }, members }: Facts): readonly Step[] {
@@ -137,6 +160,8 @@ function obstaclesOf(facts: Facts, steps: readonly Step[]): readonly string[] {
   if (spec.paused) return ["nothing happens while spec.paused is set"];
   const fault = riskVerdict(facts) ?? specFault(facts);
   if (fault !== undefined) return [fault.message];
+  const atHeight = heightProgress(facts);
+  if (atHeight !== undefined) return atHeight.reason === "Preparing" ? [] : [atHeight.message];
   const quorate = conditionIn(status, "Quorate") as Verdict | undefined;
   const stops = steps.filter(({ action }) => action !== "remove");
   const [first] = stops.flatMap(({ subject }) =>

@@ -11,6 +11,7 @@ import {
   TASK_LABEL,
   TEMPLATE_ANNOTATION,
 } from "../../desired/labels.ts";
+import { STOP_FLAG } from "../../desired/member-image.ts";
 import { type Restarts, restartsIn } from "../../desired/restarts.ts";
 import { isJsonObject } from "../../kube/errors.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";
@@ -57,9 +58,18 @@ export function podFactsOf(pod: KubeObject): PodFacts {
     noNode: schedulerWords(conditions),
     halted: own.some(isHalted),
     image: textIn(nodeContainerIn(pod.spec), "image"),
+    ...stopHeightIn(nodeContainerIn(pod.spec)),
     restarts: Number(nodeContainerOf(pod)?.["restartCount"] ?? 0),
     createdAtMs: Date.parse(pod.metadata.creationTimestamp ?? ""),
   };
+}
+
+function stopHeightIn(container: JsonObject | undefined): Pick<PodFacts, "stopHeight"> {
+  const args = container?.["args"];
+  const flag = (Array.isArray(args) ? args.map(String) : []).find((arg) =>
+    arg.startsWith(STOP_FLAG),
+  );
+  return flag === undefined ? {} : { stopHeight: Number(flag.slice(STOP_FLAG.length)) };
 }
 
 const isNode = (container: JsonObject) => textIn(container, "name") === "timed";

@@ -1,0 +1,82 @@
+// An upgrade at a height on the fake API server. After every beat, each pod is held against the height of the chain.
+
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { OperatorBench } from "../../test/operator-bench.ts";
+import { podFactsOf } from "./gather/read.ts";
+
+let bench: OperatorBench;
+
+const fullNodes = [{ name: "rpc", replicas: 1 }];
+
+beforeEach(async () => {
+  bench = await OperatorBench.start();
+  bench.applyNetwork({ spec: { fullNodes } });
+  await bench.converge();
+  bench.cluster.crashingTags.add("crashing");
+});
+afterEach(() => bench.close());
+
+const height = () => bench.cluster.chainOf("demo")?.head.height ?? 0;
+const members = () =>
+  bench
+    .names("Pod")
+    .filter((name) => !name.includes("-check-"))
+    .flatMap((name) => bench.object("Pod", name) ?? [])
+    .map(podFactsOf);
+const tags = () => [...new Set(members().map(({ image }) => image.split(":")[1]))];
+
+/** Until the operator rests; the reason. `between` runs before each pass. */
+async function upgrade(tag: string, atHeight: number, between = () => {}): Promise<string> {
+  const image = { repository: "registry.example/timed", tag };
+  bench.applyNetwork({ spec: { fullNodes, image, upgrade: { atHeight } } });
+  for (let i = 0; i < 300; i++) {
+    bench.cluster.turn();
+    between();
+    await bench.pass();
+    const { status, reason, observedGeneration } = bench.condition("Progressing");
+    const { generation } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};
+    if (status === "False" && observedGeneration === generation) return reason;
+  }
+  throw new Error(`still busy: ${bench.condition("Progressing").message}`);
+}
+
+it.each([
+  ["one operator", 1_000],
+  ["a new operator every few passes", 4],
+])("runs the old image up to the height and the new one above, with %s", async (_, life) => {
+  const last = height() + 90;
+  let passes = 0;
+  const reason = await upgrade("2.0.0", last, () => {
+    if (++passes % life === 0) bench.restart();
+    if (height() < last) expect(tags()).toEqual(["1.4.0"]);
+    const old = members().filter(({ image }) => image.endsWith("1.4.0"));
+    if (height() >= last) expect(old.filter(({ stopHeight }) => stopHeight !== last)).toEqual([]);
+  });
+  expect([reason, tags()]).toEqual(["Complete", ["2.0.0"]]);
+  expect(height()).toBeGreaterThan(last);
+  await bench.converge();
+  expect(bench.cluster.evicted).toHaveLength(10);
+  expect(await upgrade("2.0.1", last)).toBe("HeightPassed");
+  expect(bench.cluster.evicted).toHaveLength(10);
+});
+
+it("goes on with the old image where the height comes too soon", async () => {
+  const last = height() + 18;
+  expect(await upgrade("2.0.0", last)).toBe("HeightPassed");
+  expect(members().some(({ stopHeight }) => stopHeight === last)).toBe(true);
+  await bench.converge();
+  expect(members().filter(({ stopHeight }) => stopHeight !== undefined)).toEqual([]);
+  expect(tags()).toEqual(["1.4.0"]);
+  expect(height()).toBeGreaterThan(last);
+});
+
+it.each(["2.0.1", "1.4.0"])("gets out of an image that crashes with %s", async (tag) => {
+  const last = height() + 60;
+  expect(await upgrade("crashing", last)).toBe("Degraded");
+  await bench.converge();
+  expect(height()).toBe(last);
+  expect(await upgrade(tag, last)).toBe("Complete");
+  await bench.converge();
+  expect(tags()).toEqual([tag]);
+  expect(height()).toBeGreaterThan(last);
+});
