@@ -9,8 +9,8 @@ const FOLDER = "docs/operations";
 const pages = readdirSync(FOLDER).map((name) => readFileSync(`${FOLDER}/${name}`, "utf8"));
 const blocks = pages.flatMap((page) => [...page.matchAll(/```yaml\n([\s\S]*?)```/g)]);
 const specs = blocks
-  .map(([, text = ""]) => parse(text) as { readonly spec?: object })
-  .filter(({ spec }) => spec !== undefined);
+  .map(([, text = ""]) => parse(text) as { readonly kind?: string; readonly spec?: object })
+  .filter(({ kind, spec }) => spec !== undefined && kind !== "HorizontalPodAutoscaler");
 
 it("finds examples", () => expect(specs.length).toBeGreaterThan(2));
 

@@ -37,6 +37,7 @@ const MANAGED_BY = "app.kubernetes.io/managed-by";
 export const OWNED = [
   "StatefulSet",
   "TimeCoinNode",
+  "TimeCoinGroup",
   "Service",
   "ServiceAccount",
   "PodDisruptionBudget",

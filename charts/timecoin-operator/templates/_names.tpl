@@ -25,9 +25,12 @@ app.kubernetes.io/instance: {{ .Release.Name }}
   resources: [timecoinnetworks/status, timecoinnodes/status]
   verbs: [get, patch]
 - apiGroups: [timecoin.dev]
-  resources: [timecoinnodes]
+  resources: [timecoinnodes, timecoingroups]
   verbs: [get, list, watch, create, patch, delete]
 # The runs of a schedule are created, and old ones deleted.
+- apiGroups: [timecoin.dev]
+  resources: [timecoingroups/status]
+  verbs: [patch]
 - apiGroups: [timecoin.dev]
   resources: [timecoinchaos]
   verbs: [get, list, watch, create, delete]

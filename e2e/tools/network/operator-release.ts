@@ -73,7 +73,13 @@ export async function ensureOperator(
 const KEY = "timecoin-release-key";
 const CHARTS = ["timecoin-crds", "timecoin-operator"];
 const RECORDS = `owner=helm,name in (${CHARTS.join(",")})`;
-const CRDS = ["timecoinnetworks", "timecoinnodes", "timecoinchaos", "timecointasks"];
+const CRDS = [
+  "timecoinnetworks",
+  "timecoinnodes",
+  "timecoingroups",
+  "timecoinchaos",
+  "timecointasks",
+];
 
 function releaseKey(): string {
   const files = inputFiles(

@@ -5,6 +5,7 @@
 
 import { stringify } from "yaml";
 import { CHAOS_KIND, ChaosSpecSchema, ChaosStatusSchema, MAX_CHAOS_NAME } from "./chaos.ts";
+import { GROUP_KIND, GROUP_RULES, GroupSpecSchema, GroupStatusSchema } from "./groups/group.ts";
 import { GROUP_NAMES_DIFFER } from "./groups/group-spec.ts";
 import { FENCES_LEAVE_A_QUORUM, NO_TTL_ON_MAINNET } from "./lifecycle-spec.ts";
 import { MAX_NETWORK_NAME, NetworkSpecSchema } from "./network-spec.ts";
@@ -33,7 +34,11 @@ interface Definition {
   readonly rules: readonly Required<Rule>[];
   readonly columns: readonly Column[];
   /** Where `kubectl scale` writes and reads the number. */
-  readonly scale?: { readonly specReplicasPath: string; readonly statusReplicasPath: string };
+  readonly scale?: {
+    readonly specReplicasPath: string;
+    readonly statusReplicasPath: string;
+    readonly labelSelectorPath?: string;
+  };
 }
 
 const GROUP = "timecoin.dev";
@@ -83,7 +88,7 @@ export const DEFINITIONS: readonly Definition[] = [
         fieldPath: ".spec.latency",
       },
       {
-        rule: "self.spec.expose.rpc.servedBy == 'All' || self.spec.fullNodes.exists(group, group.replicas > 0)",
+        rule: "self.spec.expose.rpc.servedBy == 'All' || self.spec.fullNodes.exists(group, !has(group.replicas) || group.replicas > 0)",
         message: "servedBy FullNodes needs a group in fullNodes that has replicas",
         fieldPath: ".spec.expose.rpc.servedBy",
       },
@@ -119,6 +124,27 @@ export const DEFINITIONS: readonly Definition[] = [
       { name: "Node", type: "string", jsonPath: ".status.nodeID", priority: 1 },
       age,
     ],
+  },
+  {
+    kind: GROUP_KIND,
+    plural: "timecoingroups",
+    shortNames: ["tcg"],
+    description:
+      "One group of full nodes of a TimeCoinNetwork, to scale it. The operator makes it.",
+    spec: structuralSchemaOf(GroupSpecSchema),
+    status: structuralSchemaOf(GroupStatusSchema),
+    rules: GROUP_RULES,
+    columns: [
+      { name: "Desired", type: "integer", jsonPath: ".spec.replicas" },
+      { name: "Ready", type: "integer", jsonPath: ".status.readyReplicas" },
+      { name: "Fixed", type: "integer", jsonPath: ".spec.fixedReplicas" },
+      age,
+    ],
+    scale: {
+      specReplicasPath: ".spec.replicas",
+      statusReplicasPath: ".status.replicas",
+      labelSelectorPath: ".status.selector",
+    },
   },
   {
     kind: CHAOS_KIND,

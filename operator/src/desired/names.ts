@@ -43,6 +43,8 @@ export const policyName = (network: string) => `${network}-node`;
 
 /** The StatefulSet and the TimeCoinNode of a member. */
 export const workloadName = (network: string, member: string) => `${network}-${member}`;
+/** The TimeCoinGroup of a group of full nodes. */
+export const groupName = (network: string, group: string) => `${network}-${group}`;
 export const podName = (network: string, member: string) => `${network}-${member}-0`;
 /** Each rotation has a Secret of its own: demo-val-2-keys, then demo-val-2-keys-2. */
 export const keysName = (

@@ -27,6 +27,7 @@ export const KINDS = Object.freeze({
   StorageClass: clusterKindOf("storage.k8s.io", "v1", "storageclasses", "StorageClass"),
   Event: kindOf("events.k8s.io", "v1", "events", "Event"),
   TimeCoinNetwork: kindOf("timecoin.dev", "v1alpha1", "timecoinnetworks", "TimeCoinNetwork"),
+  TimeCoinGroup: kindOf("timecoin.dev", "v1alpha1", "timecoingroups", "TimeCoinGroup"),
   TimeCoinNode: kindOf("timecoin.dev", "v1alpha1", "timecoinnodes", "TimeCoinNode"),
   TimeCoinChaos: kindOf("timecoin.dev", "v1alpha1", "timecoinchaos", "TimeCoinChaos"),
   TimeCoinTask: kindOf("timecoin.dev", "v1alpha1", "timecointasks", "TimeCoinTask"),

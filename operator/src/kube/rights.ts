@@ -23,6 +23,8 @@ export const RIGHTS: readonly Right[] = [
   { kind: KINDS.TimeCoinNetwork, verbs: [...WATCH, "delete"] },
   { kind: KINDS.TimeCoinNetwork, subresource: "status", verbs: ["get", "patch"] },
   { kind: KINDS.TimeCoinNetwork, subresource: "finalizers", verbs: ["update"] },
+  { kind: KINDS.TimeCoinGroup, verbs: OWN },
+  { kind: KINDS.TimeCoinGroup, subresource: "status", verbs: ["patch"] },
   { kind: KINDS.TimeCoinNode, verbs: OWN },
   { kind: KINDS.TimeCoinNode, subresource: "status", verbs: ["get", "patch"] },
   { kind: KINDS.TimeCoinChaos, verbs: [...WATCH, "create", "delete"] },

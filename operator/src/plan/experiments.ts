@@ -68,7 +68,12 @@ export function experimentRefusal(
     if (timesOf(steps, "Join") > 0)
       return forbids("a Join, which locks a bond of the treasury,", "AllowQuorumLoss");
   }
-  const fullNodes = spec.fullNodes.reduce((sum, { replicas }) => sum + replicas, 0);
+  const scaleOf = (group: string) =>
+    network.status.groups?.find((each) => each.name === group)?.desired ?? 1;
+  const fullNodes = spec.fullNodes.reduce(
+    (sum, group) => sum + (group.replicas ?? scaleOf(group.name)),
+    0,
+  );
   if (hitsFullNodes({ steps }) && spec.validators.replicas + fullNodes > MAX_MEMBERS)
     return refused(
       "InvalidExperiment",

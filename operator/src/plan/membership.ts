@@ -1,6 +1,6 @@
 /**
  * Who the members are, and where each validator stands on the chain. Before there is a genesis the spec says who
- * they are; afterwards the roster does (docs/adr/0038). Full nodes follow the spec always.
+ * they are; afterwards the roster does (docs/adr/0038). Full nodes follow the spec or their TimeCoinGroup.
  */
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { VALIDATOR_GROUP } from "../api/network-spec.ts";
@@ -9,10 +9,11 @@ import { type Member, memberOf, validatorNamed } from "../desired/names.ts";
 import type { GenesisState, Standing } from "./facts.ts";
 import { placesOf } from "./groups/shares.ts";
 
-/** The members of the network, validators first, in the order of their numbers. */
+/** The members of the network, validators first, in the order of their numbers. `scaleOf`: the size of a group whose spec has none. */
 export function membersOf(
   network: Pick<TimeCoinNetwork, "spec">,
   genesis: GenesisState,
+  scaleOf: (group: string) => number = () => 1,
 ): readonly Member[] {
   const { validators, fullNodes } = network.spec;
   const voting =
@@ -25,7 +26,7 @@ export function membersOf(
   return [
     ...voting,
     ...fullNodes.flatMap(({ name, replicas }) =>
-      Array.from({ length: replicas }, (_, i) => memberOf(name, i, "FullNode")),
+      Array.from({ length: replicas ?? scaleOf(name) }, (_, i) => memberOf(name, i, "FullNode")),
     ),
   ];
 }

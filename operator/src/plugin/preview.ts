@@ -144,7 +144,7 @@ function scaleSteps({ network: { spec, status }, members }: Facts): readonly Ste
   const ofFullNodes = Array.from(names, (subject) => ({
     subject,
     from: groups.find(({ name }) => name === subject)?.desired ?? 0,
-    to: spec.fullNodes.find(({ name }) => name === subject)?.replicas ?? 0,
+    to: members.filter(({ member }) => member.group === subject).length,
   }));
   const leaving = voters.filter((member) => isToLeave(spec.validators, member));
   return [

@@ -18,6 +18,7 @@ export const FACT_KINDS = [
   "PersistentVolumeClaim",
   "Pod",
   "TimeCoinNode",
+  "TimeCoinGroup",
 ] as const;
 
 const NO_ANSWERS = { answerOf: () => undefined, listOf: () => undefined, signedRecently: () => [] };
@@ -37,6 +38,7 @@ export function reportedFacts(
     claims: named("PersistentVolumeClaim"),
     pods: named("Pod"),
     nodes: named("TimeCoinNode"),
+    groups: named("TimeCoinGroup"),
   };
   const identities = new Map(
     members.map((each) => [

@@ -27,6 +27,7 @@ import { type Gathered, gather, targetsOf } from "./gather/gather.ts";
 import type { NetworkObject, ReconcileOptions } from "./options.ts";
 import { prune } from "./prune.ts";
 import { writeNetworkStatus, writeNodeStatuses, writeUnjudged } from "./report.ts";
+import { keepGroupObjects } from "./scaling/group-objects.ts";
 import { takeScaleStep } from "./scaling/scale.ts";
 
 /** The reconcile function of the controller. */
@@ -154,6 +155,7 @@ async function act(options: ReconcileOptions, gathered: Gathered, work: Work): P
     decision: { ...decision, applyWorkloads },
   });
   await attempt("put labels of a pod back", () => keepPodLabels(options, gathered, object));
+  await attempt("keep the groups", () => keepGroupObjects(options, gathered));
   if (!mayStop) return;
   if (!unwritten.has(decision.evict?.member ?? ""))
     await attempt("evict a pod", () => evictAsDecided(options, gathered, work));

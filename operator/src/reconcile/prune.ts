@@ -2,11 +2,17 @@
  * Removes what the spec no longer asks for. Of full nodes: StatefulSet, TimeCoinNode, and by
  * policy the claim once its pod is gone; key Secrets stay, so that a group that returns is the same nodes. Of
  * validators only the TimeCoinNode of one that is no member any more: the rest goes step by step (scale.ts), and a
- * TimeCoinNode without need is made again. Of the network: its Ingress, and budgets
- * that have nobody to keep.
+ * TimeCoinNode without need is made again. Of the network: its Ingress, budgets
+ * that have nobody to keep, and the TimeCoinGroup of a group that is gone.
  */
 import { MEMBER_LABEL, ROLE_LABEL } from "../desired/labels.ts";
-import { fullNodeBudgetName, keptBudgetName, podName, rpcServiceName } from "../desired/names.ts";
+import {
+  fullNodeBudgetName,
+  groupName,
+  keptBudgetName,
+  podName,
+  rpcServiceName,
+} from "../desired/names.ts";
 import { isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
@@ -40,11 +46,15 @@ export async function prune(
 /** What a network has at most once, and only while its spec asks for it. */
 async function pruneShared(
   options: ReconcileOptions,
-  { facts }: Gathered,
+  { facts, live }: Gathered,
   object: NetworkObject,
 ): Promise<void> {
   const { network, members } = facts;
+  const groups = network.spec.fullNodes.map(({ name }) => groupName(network.name, name));
   const unwanted = [
+    ...[...live.groups.keys()]
+      .filter((name) => !groups.includes(name))
+      .map((name) => ["TimeCoinGroup", name] as const),
     ...(members.some((member) => isVoter(member) && isAtRisk(facts, member))
       ? []
       : [["PodDisruptionBudget", keptBudgetName(network.name)] as const]),

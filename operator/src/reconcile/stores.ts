@@ -21,6 +21,7 @@ export const WATCHED = [
   "TimeCoinChaos",
   "TimeCoinTask",
   "TimeCoinNode",
+  "TimeCoinGroup",
   "ConfigMap",
   "Service",
   "ServiceAccount",

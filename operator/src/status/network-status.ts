@@ -124,7 +124,7 @@ function groupsOf(facts: Facts, decision: Decision): NonNullable<NetworkStatus["
       .map(([name, desired]) => ({ name, desired, role: "Validator" as const })),
     ...network.spec.fullNodes.map(({ name, replicas }) => ({
       name,
-      desired: replicas,
+      desired: replicas ?? members.filter(({ member }) => member.group === name).length,
       role: "FullNode" as const,
     })),
   ];

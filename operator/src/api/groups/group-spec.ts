@@ -6,6 +6,8 @@ import { FIXED_CLASS, GroupTemplateSchema } from "../template-spec.ts";
 /** The first part of every validator's name, and the group of the validators where the spec names no groups. */
 export const VALIDATOR_GROUP = "val";
 
+export const MAX_FULL_NODES = 50;
+
 /** Names of groups have no dash, so that "<network>-<group>-<number>" reads back in one way only. */
 const groupName = (...more: readonly Rule[]) =>
   text(12, /^[a-z][a-z0-9]{0,11}$/, "must be lowercase letters and digits, e.g. rpc", ...more);
@@ -78,8 +80,11 @@ export const FullNodeGroupSchema = z
     replicas: z
       .int()
       .min(0)
-      .max(50)
-      .describe("Number of full nodes. They follow the chain and serve RPC, and do not vote"),
+      .max(MAX_FULL_NODES)
+      .optional()
+      .describe(
+        "Number of full nodes. They follow the chain and serve RPC, and do not vote. Without it the TimeCoinGroup NETWORK-NAME has the number, for `kubectl scale` or an autoscaler",
+      ),
     ...SHARED_FIELDS,
     startFrom: z
       .enum(["Genesis", "Snapshot"])

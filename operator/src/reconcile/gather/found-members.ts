@@ -1,5 +1,6 @@
 /** Members that neither the spec nor the roster names, and that are known by their StatefulSets. Called by gather.ts. */
 
+import { GroupSpecSchema } from "../../api/groups/group.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
 import type { NodeRole } from "../../api/node.ts";
@@ -13,6 +14,7 @@ import {
 } from "../../desired/labels.ts";
 import {
   claimName,
+  groupName,
   type Member,
   memberOf,
   podName,
@@ -26,7 +28,21 @@ import { membersOf } from "../../plan/membership.ts";
 import type { KeyCustody } from "../custody/key-custody.ts";
 import { objectIn, textIn } from "./read.ts";
 
-type Live = Readonly<Record<"statefulSets" | "claims" | "pods", ReadonlyMap<string, KubeObject>>>;
+type Live = Readonly<
+  Record<"statefulSets" | "claims" | "pods" | "groups", ReadonlyMap<string, KubeObject>>
+>;
+
+/** What its TimeCoinGroup says. A group that has lost that object keeps the members that it has. */
+export function scaleOf(
+  { name }: Pick<TimeCoinNetwork, "name">,
+  group: string,
+  live: Live,
+): number {
+  const told = GroupSpecSchema.safeParse(live.groups.get(groupName(name, group))?.spec).data;
+  if (told !== undefined) return Math.max(1, told.replicas);
+  const own = foundBeside([], live, "FullNode").filter((member) => member.group === group);
+  return (own.at(-1)?.index ?? 0) + 1;
+}
 
 /** A full node that the spec has dropped stays a member while its claim would go with its pod. */
 export function membersNow(
@@ -34,7 +50,7 @@ export function membersNow(
   genesis: GenesisState,
   live: Live,
 ): readonly Member[] {
-  const members = membersOf(network, genesis);
+  const members = membersOf(network, genesis, (group) => scaleOf(network, group, live));
   const kept = foundBeside(members, live, "FullNode").filter(
     ({ name }) =>
       live.pods.has(podName(network.name, name)) &&

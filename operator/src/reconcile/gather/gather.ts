@@ -79,6 +79,7 @@ export interface LiveObjects {
   readonly claims: Children;
   readonly pods: Children;
   readonly nodes: Children;
+  readonly groups: Children;
 }
 
 export interface Gathered {
@@ -212,6 +213,7 @@ function liveObjects(reflectors: Reflectors, network: TimeCoinNetwork): LiveObje
     claims: childrenOf(reflectors, "PersistentVolumeClaim", network),
     pods: childrenOf(reflectors, "Pod", network),
     nodes: childrenOf(reflectors, "TimeCoinNode", network),
+    groups: childrenOf(reflectors, "TimeCoinGroup", network),
   };
 }
 
