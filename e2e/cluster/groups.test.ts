@@ -1,0 +1,107 @@
+// Groups on a real cluster: their rules and regions, a validator that is replaced, full nodes that are scaled, and an
+// upgrade at a height. The commands are those of the guides.
+
+import { beforeAll, describe, expect, it } from "vitest";
+import { followGuide } from "../tools/network/guides.ts";
+import { loadVariant } from "../tools/network/image-variants.ts";
+import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { waitFor } from "../tools/wait-for.ts";
+import { smallNetwork, useCluster } from "./setup.ts";
+
+const WAIT_MS = 240_000;
+/** Time for five members to restart, at a block a second. */
+const LEAD_BLOCKS = 75;
+
+describe("a network with groups", () => {
+  const fixture = useCluster("groups");
+  const network = () => new NetworkHandle(fixture().kube, "demo");
+  const kubectl = async (...args: string[]) => (await fixture().kube.run(args)).stdout;
+  const refusalOf = async (...args: string[]) =>
+    (await fixture().kube.run(args, { allowFailure: true })).stderr;
+  const patch = (spec: object) => ["patch", "tcn/demo", "--type=merge", "-p", JSON.stringify({ spec })];
+  const follow = (page: string, heading: string, more = {}) =>
+    followGuide(fixture().kube, heading, { page, member: "val-1", timeoutMs: WAIT_MS, ...more });
+  const podsOf = async (selector: string) =>
+    (await fixture().kube.list("pods", selector)).map(({ metadata }) => metadata.name);
+  let tag = "";
+
+  beforeAll(async () => {
+    const { kube, product } = fixture();
+    const groups = [
+      { name: "eu", region: "eu-1" },
+      { name: "us", region: "us-1" },
+    ];
+    const members = [{ name: "val-0", resources: { requests: { cpu: "60m" } } }];
+    const validators = { replicas: 4, groups, members };
+    const fullNodes = [{ name: "rpc", replicas: 1 }];
+    await kube.apply(smallNetwork("demo", product, { validators, fullNodes }));
+    tag = await loadVariant(kube.cluster, "next");
+    await network().waitForCondition("Ready", "True", WAIT_MS);
+  });
+
+  it.each([
+    [{ validators: { groups: [{ name: "eu", weight: 0 }] } }, "a weight above 0"],
+    [{ validators: { groups: [{ name: "rpc" }] } }, "name of a group of full nodes"],
+    [
+      { validators: { groups: [{ name: "eu", template: { storage: { className: "fast" } } }] } },
+      "cannot change its class",
+    ],
+    [{ upgrade: { atHeight: 1 } }, "has passed this height"],
+  ])("refuses %j", async (spec, words) => {
+    await network().waitForHeight(2, WAIT_MS);
+    expect(await refusalOf(...patch(spec))).toContain(words);
+  });
+
+  it("replaces a validator within its group, and touches nobody else", async () => {
+    const { "demo-val-1-0": _, ...others } = await network().lives();
+    await follow("scaling", "Replace a validator");
+    expect(await podsOf("timecoin.dev/group=us")).toEqual(["demo-val-3-0", "demo-val-4-0"]);
+    expect(await network().lives()).toMatchObject(others);
+  });
+
+  it("runs the old image up to a height, and the new one above it", async () => {
+    const height = (await network().nodeStatus("demo-val-0-0")).height + LEAD_BLOCKS;
+    expect(await follow("upgrading", "Upgrade at a height", { tag, height })).toContain(
+      `until they have reached height ${height}`,
+    );
+    expect(await network().condition("Progressing")).toMatchObject({ reason: "Complete" });
+    for (const { metadata, spec } of await network().pods()) {
+      expect(JSON.stringify(spec)).toContain(tag);
+      const log = await kubectl("logs", metadata.name);
+      expect(log).toMatch(new RegExp(`"height":${height},.*node starting`));
+    }
+  });
+
+  it("scales its full nodes by kubectl and by an autoscaler, once the spec has no number", async () => {
+    const { kube } = fixture();
+    const scale = (replicas: number) => refusalOf("scale", "tcg/demo-rpc", `--replicas=${replicas}`);
+    expect(await scale(2)).toContain("the network's spec sets this number");
+    await kubectl(...patch({ fullNodes: [{ name: "rpc" }] }));
+    await network().waitForRest(WAIT_MS);
+    expect(await scale(0)).toContain("keeps one full node");
+    await follow("scaling", "Full nodes");
+    const selector = await kubectl(
+      "get",
+      "tcg/demo-rpc",
+      "--subresource=scale",
+      "-o=jsonpath={.status.selector}",
+    );
+    expect(await podsOf(selector)).toEqual(["demo-rpc-0-0", "demo-rpc-1-0"]);
+    // Its bounds hold without any metrics.
+    const scaleTargetRef = {
+      apiVersion: "timecoin.dev/v1alpha1",
+      kind: "TimeCoinGroup",
+      name: "demo-rpc",
+    };
+    await kube.apply({
+      apiVersion: "autoscaling/v2",
+      kind: "HorizontalPodAutoscaler",
+      metadata: { name: "demo-rpc" },
+      spec: { scaleTargetRef, maxReplicas: 1 },
+    });
+    await waitFor("one full node is left", WAIT_MS, async () => {
+      const pods = await podsOf(selector);
+      return pods.length === 1 ? { done: undefined } : { waiting: pods.join() };
+    });
+  });
+});
