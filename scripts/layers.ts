@@ -214,6 +214,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/src/chaos/plan",
     "operator/src/api",
     "node/src/config",
+    "node/src/types/tiers.ts",
     "node/src/codec/amount.ts",
     "node/src/crypto/address.ts",
     "node/src/devnet/coin-ladder.ts",

@@ -18,7 +18,13 @@ describe("a network with groups", () => {
   const kubectl = async (...args: string[]) => (await fixture().kube.run(args)).stdout;
   const refusalOf = async (...args: string[]) =>
     (await fixture().kube.run(args, { allowFailure: true })).stderr;
-  const patch = (spec: object) => ["patch", "tcn/demo", "--type=merge", "-p", JSON.stringify({ spec })];
+  const patch = (spec: object) => [
+    "patch",
+    "tcn/demo",
+    "--type=merge",
+    "-p",
+    JSON.stringify({ spec }),
+  ];
   const follow = (page: string, heading: string, more = {}) =>
     followGuide(fixture().kube, heading, { page, member: "val-1", timeoutMs: WAIT_MS, ...more });
   const podsOf = async (selector: string) =>
@@ -29,7 +35,7 @@ describe("a network with groups", () => {
     const { kube, product } = fixture();
     const groups = [
       { name: "eu", region: "eu-1" },
-      { name: "us", region: "us-1" },
+      { name: "us", region: "us-1", tier: "Silver" },
     ];
     const members = [{ name: "val-0", resources: { requests: { cpu: "60m" } } }];
     const validators = { replicas: 4, groups, members };
@@ -46,6 +52,7 @@ describe("a network with groups", () => {
       { validators: { groups: [{ name: "eu", template: { storage: { className: "fast" } } }] } },
       "cannot change its class",
     ],
+    [{ validators: { groups: [{ name: "eu", tier: "Gold" }] } }, "tier must stay"],
     [{ upgrade: { atHeight: 1 } }, "has passed this height"],
   ])("refuses %j", async (spec, words) => {
     await network().waitForHeight(2, WAIT_MS);
@@ -74,7 +81,8 @@ describe("a network with groups", () => {
 
   it("scales its full nodes by kubectl and by an autoscaler, once the spec has no number", async () => {
     const { kube } = fixture();
-    const scale = (replicas: number) => refusalOf("scale", "tcg/demo-rpc", `--replicas=${replicas}`);
+    const scale = (replicas: number) =>
+      refusalOf("scale", "tcg/demo-rpc", `--replicas=${replicas}`);
     expect(await scale(2)).toContain("the network's spec sets this number");
     await kubectl(...patch({ fullNodes: [{ name: "rpc" }] }));
     await network().waitForRest(WAIT_MS);

@@ -201,6 +201,11 @@ spec:
                         and of an earlier failure. A member that fails afterwards stops it again
                       type: string
                       maxLength: 512
+                    atHeight:
+                      description: Last height of the old image. All members stop after it, and go on with the new image
+                        at once. There is no canary and no rollback then
+                      type: integer
+                      minimum: 1
                 disruption:
                   description: What a planned stop must leave
                   default: {}
@@ -334,8 +339,905 @@ spec:
                       default: false
                       description: Accept fewer than 4 validators. Any one of them that stops then stops the chain
                       type: boolean
+                    groups:
+                      description: "Groups among which the validators are split by weight. A validator never changes its
+                        group: after a change here some join and others leave"
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      x-kubernetes-validations:
+                        - rule: self.size() == 0 || self.exists(group, group.weight > 0)
+                          message: at least one group must have a weight above 0
+                      maxItems: 16
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 12
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z][a-z0-9]{0,11}$')
+                                message: must be lowercase letters and digits, e.g. rpc
+                            description: Name of the group. The validators that a network had before it got groups are in "val"
+                          weight:
+                            default: 1
+                            description: Its share of validators.replicas. With 0 all its validators leave
+                            type: integer
+                            minimum: 0
+                            maximum: 1000
+                          tier:
+                            default: Bronze
+                            description: Its validators lock 1, 10 or 100 bonds, and earn in that ratio. Each has one vote
+                            x-kubernetes-validations:
+                              - rule: self == oldSelf
+                                message: tier must stay as it is; add a group with the other tier, and give this one weight 0
+                            type: string
+                            enum:
+                              - Bronze
+                              - Silver
+                              - Gold
+                          region:
+                            description: Its pods run on no node whose label topology.kubernetes.io/region names another region
+                            type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$')
+                                message: must be the value of a label, e.g. eu-central-1
+                          template:
+                            description: Where this group differs. Each part that is given takes the place of the whole part in
+                              spec.template
+                            type: object
+                            properties:
+                              metadata:
+                                description: Labels and annotations of the group's pods
+                                type: object
+                                properties:
+                                  labels:
+                                    default: {}
+                                    description: Labels of each pod, besides the operator's own
+                                    maxProperties: 32
+                                    x-kubernetes-validations:
+                                      - rule: self.all(key, !key.startsWith('timecoin.dev/') && !key.startsWith('app.kubernetes.io/'))
+                                        message: labels of timecoin.dev/ and app.kubernetes.io/ are the operator's own
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                                      maxLength: 63
+                                  annotations:
+                                    default: {}
+                                    description: Annotations of each pod, besides the operator's own
+                                    maxProperties: 32
+                                    x-kubernetes-validations:
+                                      - rule: self.all(key, !key.startsWith('timecoin.dev/'))
+                                        message: annotations of timecoin.dev/ are the operator's own
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                                      maxLength: 8192
+                              scheduling:
+                                description: Which nodes the group's pods run on
+                                type: object
+                                properties:
+                                  nodeSelector:
+                                    default: {}
+                                    description: Labels that a node must have
+                                    maxProperties: 32
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                                      maxLength: 63
+                                  affinity:
+                                    description: Nodes and pods to be near to or away from, as in the spec of a pod
+                                    type: object
+                                    properties:
+                                      nodeAffinity:
+                                        description: Which nodes the pods want
+                                        type: object
+                                        properties:
+                                          requiredDuringSchedulingIgnoredDuringExecution:
+                                            description: A pod for which no node fits waits
+                                            type: object
+                                            properties:
+                                              nodeSelectorTerms:
+                                                minItems: 1
+                                                maxItems: 16
+                                                type: array
+                                                items:
+                                                  type: object
+                                                  properties:
+                                                    matchExpressions:
+                                                      description: Comparisons of the node's labels that must all hold
+                                                      x-kubernetes-list-type: atomic
+                                                      maxItems: 16
+                                                      type: array
+                                                      items:
+                                                        type: object
+                                                        properties:
+                                                          key:
+                                                            type: string
+                                                            minLength: 1
+                                                            maxLength: 317
+                                                            description: Name of the label or field
+                                                          operator:
+                                                            type: string
+                                                            enum:
+                                                              - In
+                                                              - NotIn
+                                                              - Exists
+                                                              - DoesNotExist
+                                                              - Gt
+                                                              - Lt
+                                                            description: How it is compared with the values
+                                                          values:
+                                                            description: Values for In, NotIn, Gt and Lt
+                                                            x-kubernetes-list-type: atomic
+                                                            maxItems: 64
+                                                            type: array
+                                                            items:
+                                                              type: string
+                                                              maxLength: 253
+                                                        required:
+                                                          - key
+                                                          - operator
+                                                    matchFields:
+                                                      description: Comparisons of the node's fields that must all hold
+                                                      x-kubernetes-list-type: atomic
+                                                      maxItems: 16
+                                                      type: array
+                                                      items:
+                                                        type: object
+                                                        properties:
+                                                          key:
+                                                            type: string
+                                                            minLength: 1
+                                                            maxLength: 317
+                                                            description: Name of the label or field
+                                                          operator:
+                                                            type: string
+                                                            enum:
+                                                              - In
+                                                              - NotIn
+                                                              - Exists
+                                                              - DoesNotExist
+                                                              - Gt
+                                                              - Lt
+                                                            description: How it is compared with the values
+                                                          values:
+                                                            description: Values for In, NotIn, Gt and Lt
+                                                            x-kubernetes-list-type: atomic
+                                                            maxItems: 64
+                                                            type: array
+                                                            items:
+                                                              type: string
+                                                              maxLength: 253
+                                                        required:
+                                                          - key
+                                                          - operator
+                                                description: One of these must hold
+                                                x-kubernetes-list-type: atomic
+                                            required:
+                                              - nodeSelectorTerms
+                                          preferredDuringSchedulingIgnoredDuringExecution:
+                                            description: The scheduler looks for a node with most of these
+                                            x-kubernetes-list-type: atomic
+                                            maxItems: 16
+                                            type: array
+                                            items:
+                                              type: object
+                                              properties:
+                                                weight:
+                                                  type: integer
+                                                  minimum: 1
+                                                  maximum: 100
+                                                  description: How much it counts, from 1 to 100
+                                                preference:
+                                                  type: object
+                                                  properties:
+                                                    matchExpressions:
+                                                      description: Comparisons of the node's labels that must all hold
+                                                      x-kubernetes-list-type: atomic
+                                                      maxItems: 16
+                                                      type: array
+                                                      items:
+                                                        type: object
+                                                        properties:
+                                                          key:
+                                                            type: string
+                                                            minLength: 1
+                                                            maxLength: 317
+                                                            description: Name of the label or field
+                                                          operator:
+                                                            type: string
+                                                            enum:
+                                                              - In
+                                                              - NotIn
+                                                              - Exists
+                                                              - DoesNotExist
+                                                              - Gt
+                                                              - Lt
+                                                            description: How it is compared with the values
+                                                          values:
+                                                            description: Values for In, NotIn, Gt and Lt
+                                                            x-kubernetes-list-type: atomic
+                                                            maxItems: 64
+                                                            type: array
+                                                            items:
+                                                              type: string
+                                                              maxLength: 253
+                                                        required:
+                                                          - key
+                                                          - operator
+                                                    matchFields:
+                                                      description: Comparisons of the node's fields that must all hold
+                                                      x-kubernetes-list-type: atomic
+                                                      maxItems: 16
+                                                      type: array
+                                                      items:
+                                                        type: object
+                                                        properties:
+                                                          key:
+                                                            type: string
+                                                            minLength: 1
+                                                            maxLength: 317
+                                                            description: Name of the label or field
+                                                          operator:
+                                                            type: string
+                                                            enum:
+                                                              - In
+                                                              - NotIn
+                                                              - Exists
+                                                              - DoesNotExist
+                                                              - Gt
+                                                              - Lt
+                                                            description: How it is compared with the values
+                                                          values:
+                                                            description: Values for In, NotIn, Gt and Lt
+                                                            x-kubernetes-list-type: atomic
+                                                            maxItems: 64
+                                                            type: array
+                                                            items:
+                                                              type: string
+                                                              maxLength: 253
+                                                        required:
+                                                          - key
+                                                          - operator
+                                                  description: What the node has
+                                              required:
+                                                - weight
+                                                - preference
+                                      podAffinity:
+                                        description: Which pods they want to be near
+                                        type: object
+                                        properties:
+                                          requiredDuringSchedulingIgnoredDuringExecution:
+                                            description: A pod that cannot have all of these waits
+                                            x-kubernetes-list-type: atomic
+                                            maxItems: 16
+                                            type: array
+                                            items:
+                                              type: object
+                                              properties:
+                                                topologyKey:
+                                                  type: string
+                                                  minLength: 1
+                                                  maxLength: 317
+                                                  description: Label of nodes that says what counts as one place
+                                                labelSelector:
+                                                  description: The pods that are meant
+                                                  type: object
+                                                  properties:
+                                                    matchLabels:
+                                                      description: Labels with the values that they must have
+                                                      maxProperties: 16
+                                                      type: object
+                                                      additionalProperties:
+                                                        type: string
+                                                        maxLength: 63
+                                                    matchExpressions:
+                                                      description: Comparisons that must all hold
+                                                      x-kubernetes-list-type: atomic
+                                                      maxItems: 16
+                                                      type: array
+                                                      items:
+                                                        type: object
+                                                        properties:
+                                                          key:
+                                                            type: string
+                                                            minLength: 1
+                                                            maxLength: 317
+                                                            description: Name of the label
+                                                          operator:
+                                                            type: string
+                                                            enum:
+                                                              - In
+                                                              - NotIn
+                                                              - Exists
+                                                              - DoesNotExist
+                                                            description: How the label is compared with the values
+                                                          values:
+                                                            description: Values for In, NotIn, Gt and Lt
+                                                            x-kubernetes-list-type: atomic
+                                                            maxItems: 64
+                                                            type: array
+                                                            items:
+                                                              type: string
+                                                              maxLength: 253
+                                                        required:
+                                                          - key
+                                                          - operator
+                                                namespaces:
+                                                  description: "Their namespaces. Without it: that of the network"
+                                                  x-kubernetes-list-type: atomic
+                                                  maxItems: 16
+                                                  type: array
+                                                  items:
+                                                    type: string
+                                                    maxLength: 63
+                                                namespaceSelector:
+                                                  description: Their namespaces, by label
+                                                  type: object
+                                                  properties:
+                                                    matchLabels:
+                                                      description: Labels with the values that they must have
+                                                      maxProperties: 16
+                                                      type: object
+                                                      additionalProperties:
+                                                        type: string
+                                                        maxLength: 63
+                                                    matchExpressions:
+                                                      description: Comparisons that must all hold
+                                                      x-kubernetes-list-type: atomic
+                                                      maxItems: 16
+                                                      type: array
+                                                      items:
+                                                        type: object
+                                                        properties:
+                                                          key:
+                                                            type: string
+                                                            minLength: 1
+                                                            maxLength: 317
+                                                            description: Name of the label
+                                                          operator:
+                                                            type: string
+                                                            enum:
+                                                              - In
+                                                              - NotIn
+                                                              - Exists
+                                                              - DoesNotExist
+                                                            description: How the label is compared with the values
+                                                          values:
+                                                            description: Values for In, NotIn, Gt and Lt
+                                                            x-kubernetes-list-type: atomic
+                                                            maxItems: 64
+                                                            type: array
+                                                            items:
+                                                              type: string
+                                                              maxLength: 253
+                                                        required:
+                                                          - key
+                                                          - operator
+                                              required:
+                                                - topologyKey
+                                          preferredDuringSchedulingIgnoredDuringExecution:
+                                            description: The scheduler looks for a node with most of these
+                                            x-kubernetes-list-type: atomic
+                                            maxItems: 16
+                                            type: array
+                                            items:
+                                              type: object
+                                              properties:
+                                                weight:
+                                                  type: integer
+                                                  minimum: 1
+                                                  maximum: 100
+                                                  description: How much it counts, from 1 to 100
+                                                podAffinityTerm:
+                                                  type: object
+                                                  properties:
+                                                    topologyKey:
+                                                      type: string
+                                                      minLength: 1
+                                                      maxLength: 317
+                                                      description: Label of nodes that says what counts as one place
+                                                    labelSelector:
+                                                      description: The pods that are meant
+                                                      type: object
+                                                      properties:
+                                                        matchLabels:
+                                                          description: Labels with the values that they must have
+                                                          maxProperties: 16
+                                                          type: object
+                                                          additionalProperties:
+                                                            type: string
+                                                            maxLength: 63
+                                                        matchExpressions:
+                                                          description: Comparisons that must all hold
+                                                          x-kubernetes-list-type: atomic
+                                                          maxItems: 16
+                                                          type: array
+                                                          items:
+                                                            type: object
+                                                            properties:
+                                                              key:
+                                                                type: string
+                                                                minLength: 1
+                                                                maxLength: 317
+                                                                description: Name of the label
+                                                              operator:
+                                                                type: string
+                                                                enum:
+                                                                  - In
+                                                                  - NotIn
+                                                                  - Exists
+                                                                  - DoesNotExist
+                                                                description: How the label is compared with the values
+                                                              values:
+                                                                description: Values for In, NotIn, Gt and Lt
+                                                                x-kubernetes-list-type: atomic
+                                                                maxItems: 64
+                                                                type: array
+                                                                items:
+                                                                  type: string
+                                                                  maxLength: 253
+                                                            required:
+                                                              - key
+                                                              - operator
+                                                    namespaces:
+                                                      description: "Their namespaces. Without it: that of the network"
+                                                      x-kubernetes-list-type: atomic
+                                                      maxItems: 16
+                                                      type: array
+                                                      items:
+                                                        type: string
+                                                        maxLength: 63
+                                                    namespaceSelector:
+                                                      description: Their namespaces, by label
+                                                      type: object
+                                                      properties:
+                                                        matchLabels:
+                                                          description: Labels with the values that they must have
+                                                          maxProperties: 16
+                                                          type: object
+                                                          additionalProperties:
+                                                            type: string
+                                                            maxLength: 63
+                                                        matchExpressions:
+                                                          description: Comparisons that must all hold
+                                                          x-kubernetes-list-type: atomic
+                                                          maxItems: 16
+                                                          type: array
+                                                          items:
+                                                            type: object
+                                                            properties:
+                                                              key:
+                                                                type: string
+                                                                minLength: 1
+                                                                maxLength: 317
+                                                                description: Name of the label
+                                                              operator:
+                                                                type: string
+                                                                enum:
+                                                                  - In
+                                                                  - NotIn
+                                                                  - Exists
+                                                                  - DoesNotExist
+                                                                description: How the label is compared with the values
+                                                              values:
+                                                                description: Values for In, NotIn, Gt and Lt
+                                                                x-kubernetes-list-type: atomic
+                                                                maxItems: 64
+                                                                type: array
+                                                                items:
+                                                                  type: string
+                                                                  maxLength: 253
+                                                            required:
+                                                              - key
+                                                              - operator
+                                                  required:
+                                                    - topologyKey
+                                                  description: The pods and the place
+                                              required:
+                                                - weight
+                                                - podAffinityTerm
+                                      podAntiAffinity:
+                                        description: Which pods they want to be away from
+                                        type: object
+                                        properties:
+                                          requiredDuringSchedulingIgnoredDuringExecution:
+                                            description: A pod that cannot have all of these waits
+                                            x-kubernetes-list-type: atomic
+                                            maxItems: 16
+                                            type: array
+                                            items:
+                                              type: object
+                                              properties:
+                                                topologyKey:
+                                                  type: string
+                                                  minLength: 1
+                                                  maxLength: 317
+                                                  description: Label of nodes that says what counts as one place
+                                                labelSelector:
+                                                  description: The pods that are meant
+                                                  type: object
+                                                  properties:
+                                                    matchLabels:
+                                                      description: Labels with the values that they must have
+                                                      maxProperties: 16
+                                                      type: object
+                                                      additionalProperties:
+                                                        type: string
+                                                        maxLength: 63
+                                                    matchExpressions:
+                                                      description: Comparisons that must all hold
+                                                      x-kubernetes-list-type: atomic
+                                                      maxItems: 16
+                                                      type: array
+                                                      items:
+                                                        type: object
+                                                        properties:
+                                                          key:
+                                                            type: string
+                                                            minLength: 1
+                                                            maxLength: 317
+                                                            description: Name of the label
+                                                          operator:
+                                                            type: string
+                                                            enum:
+                                                              - In
+                                                              - NotIn
+                                                              - Exists
+                                                              - DoesNotExist
+                                                            description: How the label is compared with the values
+                                                          values:
+                                                            description: Values for In, NotIn, Gt and Lt
+                                                            x-kubernetes-list-type: atomic
+                                                            maxItems: 64
+                                                            type: array
+                                                            items:
+                                                              type: string
+                                                              maxLength: 253
+                                                        required:
+                                                          - key
+                                                          - operator
+                                                namespaces:
+                                                  description: "Their namespaces. Without it: that of the network"
+                                                  x-kubernetes-list-type: atomic
+                                                  maxItems: 16
+                                                  type: array
+                                                  items:
+                                                    type: string
+                                                    maxLength: 63
+                                                namespaceSelector:
+                                                  description: Their namespaces, by label
+                                                  type: object
+                                                  properties:
+                                                    matchLabels:
+                                                      description: Labels with the values that they must have
+                                                      maxProperties: 16
+                                                      type: object
+                                                      additionalProperties:
+                                                        type: string
+                                                        maxLength: 63
+                                                    matchExpressions:
+                                                      description: Comparisons that must all hold
+                                                      x-kubernetes-list-type: atomic
+                                                      maxItems: 16
+                                                      type: array
+                                                      items:
+                                                        type: object
+                                                        properties:
+                                                          key:
+                                                            type: string
+                                                            minLength: 1
+                                                            maxLength: 317
+                                                            description: Name of the label
+                                                          operator:
+                                                            type: string
+                                                            enum:
+                                                              - In
+                                                              - NotIn
+                                                              - Exists
+                                                              - DoesNotExist
+                                                            description: How the label is compared with the values
+                                                          values:
+                                                            description: Values for In, NotIn, Gt and Lt
+                                                            x-kubernetes-list-type: atomic
+                                                            maxItems: 64
+                                                            type: array
+                                                            items:
+                                                              type: string
+                                                              maxLength: 253
+                                                        required:
+                                                          - key
+                                                          - operator
+                                              required:
+                                                - topologyKey
+                                          preferredDuringSchedulingIgnoredDuringExecution:
+                                            description: The scheduler looks for a node with most of these
+                                            x-kubernetes-list-type: atomic
+                                            maxItems: 16
+                                            type: array
+                                            items:
+                                              type: object
+                                              properties:
+                                                weight:
+                                                  type: integer
+                                                  minimum: 1
+                                                  maximum: 100
+                                                  description: How much it counts, from 1 to 100
+                                                podAffinityTerm:
+                                                  type: object
+                                                  properties:
+                                                    topologyKey:
+                                                      type: string
+                                                      minLength: 1
+                                                      maxLength: 317
+                                                      description: Label of nodes that says what counts as one place
+                                                    labelSelector:
+                                                      description: The pods that are meant
+                                                      type: object
+                                                      properties:
+                                                        matchLabels:
+                                                          description: Labels with the values that they must have
+                                                          maxProperties: 16
+                                                          type: object
+                                                          additionalProperties:
+                                                            type: string
+                                                            maxLength: 63
+                                                        matchExpressions:
+                                                          description: Comparisons that must all hold
+                                                          x-kubernetes-list-type: atomic
+                                                          maxItems: 16
+                                                          type: array
+                                                          items:
+                                                            type: object
+                                                            properties:
+                                                              key:
+                                                                type: string
+                                                                minLength: 1
+                                                                maxLength: 317
+                                                                description: Name of the label
+                                                              operator:
+                                                                type: string
+                                                                enum:
+                                                                  - In
+                                                                  - NotIn
+                                                                  - Exists
+                                                                  - DoesNotExist
+                                                                description: How the label is compared with the values
+                                                              values:
+                                                                description: Values for In, NotIn, Gt and Lt
+                                                                x-kubernetes-list-type: atomic
+                                                                maxItems: 64
+                                                                type: array
+                                                                items:
+                                                                  type: string
+                                                                  maxLength: 253
+                                                            required:
+                                                              - key
+                                                              - operator
+                                                    namespaces:
+                                                      description: "Their namespaces. Without it: that of the network"
+                                                      x-kubernetes-list-type: atomic
+                                                      maxItems: 16
+                                                      type: array
+                                                      items:
+                                                        type: string
+                                                        maxLength: 63
+                                                    namespaceSelector:
+                                                      description: Their namespaces, by label
+                                                      type: object
+                                                      properties:
+                                                        matchLabels:
+                                                          description: Labels with the values that they must have
+                                                          maxProperties: 16
+                                                          type: object
+                                                          additionalProperties:
+                                                            type: string
+                                                            maxLength: 63
+                                                        matchExpressions:
+                                                          description: Comparisons that must all hold
+                                                          x-kubernetes-list-type: atomic
+                                                          maxItems: 16
+                                                          type: array
+                                                          items:
+                                                            type: object
+                                                            properties:
+                                                              key:
+                                                                type: string
+                                                                minLength: 1
+                                                                maxLength: 317
+                                                                description: Name of the label
+                                                              operator:
+                                                                type: string
+                                                                enum:
+                                                                  - In
+                                                                  - NotIn
+                                                                  - Exists
+                                                                  - DoesNotExist
+                                                                description: How the label is compared with the values
+                                                              values:
+                                                                description: Values for In, NotIn, Gt and Lt
+                                                                x-kubernetes-list-type: atomic
+                                                                maxItems: 64
+                                                                type: array
+                                                                items:
+                                                                  type: string
+                                                                  maxLength: 253
+                                                            required:
+                                                              - key
+                                                              - operator
+                                                  required:
+                                                    - topologyKey
+                                                  description: The pods and the place
+                                              required:
+                                                - weight
+                                                - podAffinityTerm
+                                  tolerations:
+                                    default: []
+                                    description: Taints of nodes that the pods put up with
+                                    x-kubernetes-list-type: atomic
+                                    maxItems: 32
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        key:
+                                          description: "Taint that is tolerated. Without it: every taint"
+                                          type: string
+                                          maxLength: 317
+                                        operator:
+                                          description: "Whether the taint's value matters. Without it: Equal"
+                                          type: string
+                                          enum:
+                                            - Exists
+                                            - Equal
+                                        value:
+                                          description: Value of the taint, for Equal
+                                          type: string
+                                          maxLength: 63
+                                        effect:
+                                          description: "Effect that is tolerated. Without it: all"
+                                          type: string
+                                          enum:
+                                            - NoSchedule
+                                            - PreferNoSchedule
+                                            - NoExecute
+                                        tolerationSeconds:
+                                          description: "How long NoExecute is tolerated. Without it: for ever"
+                                          type: integer
+                                          minimum: 0
+                                  topologySpread:
+                                    description: "Over what the members of one role are spread evenly: nodes, zones, regions"
+                                    x-kubernetes-list-type: map
+                                    x-kubernetes-list-map-keys:
+                                      - topologyKey
+                                    default:
+                                      - topologyKey: kubernetes.io/hostname
+                                    maxItems: 8
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        maxSkew:
+                                          default: 1
+                                          description: By how many members the fullest place may be ahead of the emptiest
+                                          type: integer
+                                          minimum: 1
+                                          maximum: 100
+                                        topologyKey:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 317
+                                          description: Label of nodes that says what may fail at once, e.g. topology.kubernetes.io/zone
+                                          x-kubernetes-validations:
+                                            - rule: self.matches(r'^([a-z0-9.-]+/)?[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$')
+                                              message: must be the name of a label, e.g. kubernetes.io/hostname
+                                        whenUnsatisfiable:
+                                          default: ScheduleAnyway
+                                          description: Whether a pod that would break it is placed anyway, or waits
+                                          type: string
+                                          enum:
+                                            - ScheduleAnyway
+                                            - DoNotSchedule
+                                      required:
+                                        - topologyKey
+                                  priorityClassName:
+                                    default: ""
+                                    description: PriorityClass of the pods. Empty means the default of the cluster
+                                    type: string
+                                    maxLength: 253
+                              resources:
+                                description: CPU and memory of the group's pods
+                                type: object
+                                properties:
+                                  requests:
+                                    description: What the scheduler reserves for each pod
+                                    default:
+                                      cpu: 100m
+                                      memory: 128Mi
+                                    type: object
+                                    properties:
+                                      cpu:
+                                        description: CPU that a pod is promised
+                                        default: 100m
+                                        x-kubernetes-int-or-string: true
+                                        maxLength: 24
+                                        x-kubernetes-validations:
+                                          - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                            message: must be a quantity, e.g. 500m, "0.5" or 2
+                                      memory:
+                                        description: Memory that a pod is promised
+                                        default: 128Mi
+                                        x-kubernetes-int-or-string: true
+                                        maxLength: 24
+                                        x-kubernetes-validations:
+                                          - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                            message: must be a quantity, e.g. 512Mi, 0.5Gi or 1G
+                                  limits:
+                                    description: What each pod may use at most
+                                    default:
+                                      memory: 512Mi
+                                    type: object
+                                    properties:
+                                      cpu:
+                                        description: CPU that a pod may use at most. Without it there is no limit
+                                        x-kubernetes-int-or-string: true
+                                        maxLength: 24
+                                        x-kubernetes-validations:
+                                          - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                            message: must be a quantity, e.g. 500m, "0.5" or 2
+                                      memory:
+                                        description: Memory that a pod may use at most. The heap of the node is held to 70 % of it
+                                        default: 512Mi
+                                        x-kubernetes-int-or-string: true
+                                        maxLength: 24
+                                        x-kubernetes-validations:
+                                          - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('256Mi')) >= 0
+                                            message: must be a quantity of at least 256Mi, e.g. 512Mi, 0.5Gi or 1G
+                                x-kubernetes-validations:
+                                  - rule: "!isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) ||
+                                      quantity(string(self.requests.memory)).compareTo(quantity(str\
+                                      ing(self.limits.memory))) <= 0"
+                                    message: requests.memory must not be above limits.memory
+                                  - rule: "!has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) ||
+                                      !isQuantity(string(self.limits.cpu)) ||
+                                      quantity(string(self.requests.cpu)).compareTo(quantity(string\
+                                      (self.limits.cpu))) <= 0"
+                                    message: requests.cpu must not be above limits.cpu
+                              storage:
+                                description: The claims of the group. What is not given is as in spec.template
+                                type: object
+                                properties:
+                                  size:
+                                    description: Size of the claims
+                                    x-kubernetes-int-or-string: true
+                                    maxLength: 24
+                                    x-kubernetes-validations:
+                                      - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('512Mi')) >= 0
+                                        message: must be a quantity of at least 512Mi, e.g. 10Gi or 0.5Ti
+                                  className:
+                                    description: StorageClass of the claims
+                                    type: string
+                                    maxLength: 253
+                                    x-kubernetes-validations:
+                                      - rule: self.matches(r'^([a-z0-9]([a-z0-9.-]*[a-z0-9])?)?$')
+                                        message: must be the name of a StorageClass, e.g. fast
+                                      - rule: self == oldSelf
+                                        message: "template.storage.className must stay as it is: a claim cannot change its class"
+                        required:
+                          - name
+                        x-kubernetes-validations:
+                          - rule: (has(self.template) && has(self.template.storage) && has(self.template.storage.className)) ==
+                              (has(oldSelf.template) && has(oldSelf.template.storage) &&
+                              has(oldSelf.template.storage.className))
+                            message: "template.storage.className must stay as it is: a claim cannot change its class"
+                          - rule: self.name != 'val' || (self.tier == 'Bronze' && !(has(self.template) &&
+                              has(self.template.storage) && has(self.template.storage.className)))
+                            message: group val is Bronze and has the class of spec.template; make another group for another tier
+                              or class
                     members:
-                      default: []
                       description: Exceptions for single validators
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
@@ -353,14 +1255,75 @@ spec:
                                 message: must be the name of a validator, e.g. val-2
                             description: Name of the validator
                           state:
+                            default: Run
+                            description: Stop fences it, once the chain can spare it. It keeps its key, data and vote. Leave
+                              takes it off the chain for good. Another validator joins in its place,
+                              unless replicas is lowered
                             type: string
                             enum:
                               - Run
                               - Stop
-                            description: Stop fences it, once the chain can spare it. It keeps its key, data and vote
+                              - Leave
+                          resources:
+                            description: CPU and memory of this validator, in the place of those of its group
+                            type: object
+                            properties:
+                              requests:
+                                description: What the scheduler reserves for each pod
+                                default:
+                                  cpu: 100m
+                                  memory: 128Mi
+                                type: object
+                                properties:
+                                  cpu:
+                                    description: CPU that a pod is promised
+                                    default: 100m
+                                    x-kubernetes-int-or-string: true
+                                    maxLength: 24
+                                    x-kubernetes-validations:
+                                      - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                        message: must be a quantity, e.g. 500m, "0.5" or 2
+                                  memory:
+                                    description: Memory that a pod is promised
+                                    default: 128Mi
+                                    x-kubernetes-int-or-string: true
+                                    maxLength: 24
+                                    x-kubernetes-validations:
+                                      - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                        message: must be a quantity, e.g. 512Mi, 0.5Gi or 1G
+                              limits:
+                                description: What each pod may use at most
+                                default:
+                                  memory: 512Mi
+                                type: object
+                                properties:
+                                  cpu:
+                                    description: CPU that a pod may use at most. Without it there is no limit
+                                    x-kubernetes-int-or-string: true
+                                    maxLength: 24
+                                    x-kubernetes-validations:
+                                      - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
+                                        message: must be a quantity, e.g. 500m, "0.5" or 2
+                                  memory:
+                                    description: Memory that a pod may use at most. The heap of the node is held to 70 % of it
+                                    default: 512Mi
+                                    x-kubernetes-int-or-string: true
+                                    maxLength: 24
+                                    x-kubernetes-validations:
+                                      - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('256Mi')) >= 0
+                                        message: must be a quantity of at least 256Mi, e.g. 512Mi, 0.5Gi or 1G
+                            x-kubernetes-validations:
+                              - rule: "!isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) ||
+                                  quantity(string(self.requests.memory)).compareTo(quantity(string(\
+                                  self.limits.memory))) <= 0"
+                                message: requests.memory must not be above limits.memory
+                              - rule: "!has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) ||
+                                  !isQuantity(string(self.limits.cpu)) ||
+                                  quantity(string(self.requests.cpu)).compareTo(quantity(string(sel\
+                                  f.limits.cpu))) <= 0"
+                                message: requests.cpu must not be above limits.cpu
                         required:
                           - name
-                          - state
                     membership:
                       description: How validators join and leave a running chain
                       default: {}
@@ -426,17 +1389,19 @@ spec:
                             message: the name must not be "val", which is the group of the validators
                         description: Name of the group. Its members are NAME-0, NAME-1 and so on
                       replicas:
+                        description: Number of full nodes. They follow the chain and serve RPC, and do not vote. Without it
+                          the TimeCoinGroup NETWORK-NAME has the number, for `kubectl scale` or an
+                          autoscaler
                         type: integer
                         minimum: 0
                         maximum: 50
-                        description: Number of full nodes. They follow the chain and serve RPC, and do not vote
-                      startFrom:
-                        description: "Where a new member of the group begins. Snapshot: with the newest state of its peers,
-                          and without old blocks. Without it: Genesis"
+                      region:
+                        description: Its pods run on no node whose label topology.kubernetes.io/region names another region
                         type: string
-                        enum:
-                          - Genesis
-                          - Snapshot
+                        maxLength: 32
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$')
+                            message: must be the value of a label, e.g. eu-central-1
                       template:
                         description: Where this group differs. Each part that is given takes the place of the whole part in
                           spec.template
@@ -1279,9 +2244,15 @@ spec:
                                     message: must be the name of a StorageClass, e.g. fast
                                   - rule: self == oldSelf
                                     message: "template.storage.className must stay as it is: a claim cannot change its class"
+                      startFrom:
+                        description: "Where a new member of the group begins. Snapshot: with the newest state of its peers,
+                          and without old blocks. Without it: Genesis"
+                        type: string
+                        enum:
+                          - Genesis
+                          - Snapshot
                     required:
                       - name
-                      - replicas
                     x-kubernetes-validations:
                       - rule: (has(self.template) && has(self.template.storage) && has(self.template.storage.className)) ==
                           (has(oldSelf.template) && has(oldSelf.template.storage) &&
@@ -2513,8 +3484,8 @@ spec:
                               - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                                 message: a peer is either an ipBlock, or pods by podSelector and namespaceSelector
                 latency:
-                  description: Delays between the validators, as if they stood in these regions. It needs
-                    faultInjection. A change restarts nobody
+                  description: Delays between the validators, as if they stood in these regions, or in those of their
+                    groups. It needs faultInjection. A change restarts nobody
                   type: object
                   properties:
                     preset:
@@ -2743,7 +3714,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  maxItems: 17
+                  maxItems: 48
                   type: array
                   items:
                     type: object
@@ -2812,6 +3783,8 @@ spec:
                         - Degraded
                         - RollingBack
                         - RolledBack
+                        - AwaitingHeight
+                        - Switching
                     assigned:
                       description: Members that are to run another image than the stable one
                       x-kubernetes-list-type: atomic
@@ -2835,6 +3808,10 @@ spec:
                         required:
                           - image
                           - members
+                    stopHeight:
+                      description: Members with the stable image stop after this height
+                      type: integer
+                      minimum: 0
                     failure:
                       description: Why the upgrade was stopped
                       type: string
@@ -3076,12 +4053,12 @@ spec:
                   description: "Ready: Is the network as its spec wants it, and does it decide blocks? True while all
                     is well. Accepted: Can the spec be acted on, with what there is? True while all
                     is well. Quorate: Are blocks decided? True while all is well. FaultTolerant:
-                    Does the chain go on if one more validator fails, or one machine? True while all
-                    is well. Progressing: Is the operator bringing members to the current spec?
-                    False while all is well. DisruptionBlocked: Does a change wait because no member
-                    may be stopped now? False while all is well. ScaleRefused: Does something keep
-                    the chain from the number of validators that the spec asks for? False while all
-                    is well."
+                    Does the chain go on if one more validator fails, or one machine, or one region?
+                    True while all is well. Progressing: Is the operator bringing members to the
+                    current spec? False while all is well. DisruptionBlocked: Does a change wait
+                    because no member may be stopped now? False while all is well. ScaleRefused:
+                    Does something keep the chain from the number of validators that the spec asks
+                    for? False while all is well."
                   maxItems: 16
                   type: array
                   items:
@@ -3140,6 +4117,16 @@ spec:
               message: fewer than a third of the validators may be fenced; lift another fence first, or use
                 spec.suspend to stop all
               fieldPath: .spec.validators.members
+            - rule: "!has(self.spec.validators.groups) || self.spec.validators.groups.all(v,
+                self.spec.fullNodes.all(f, f.name != v.name))"
+              message: a group of validators must not have the name of a group of full nodes
+              fieldPath: .spec.validators.groups
+            - rule: "!has(self.spec.upgrade.atHeight) || (has(oldSelf.spec.upgrade.atHeight) &&
+                oldSelf.spec.upgrade.atHeight == self.spec.upgrade.atHeight) || !has(oldSelf.status)
+                || !has(oldSelf.status.chain) || !has(oldSelf.status.chain.height) ||
+                self.spec.upgrade.atHeight > oldSelf.status.chain.height"
+              message: the chain has passed this height; name one well above status.chain.height
+              fieldPath: .spec.upgrade.atHeight
             - rule: self.spec.template.storage.className == oldSelf.spec.template.storage.className ||
                 !has(oldSelf.status) || !has(oldSelf.status.chain)
               message: "spec.template.storage.className must stay as it is once the network has its genesis: a
@@ -3152,7 +4139,7 @@ spec:
                 self.spec.chain.genesis.create.faultInjection)"
               message: latency needs chain.genesis.create.faultInjection
               fieldPath: .spec.latency
-            - rule: self.spec.expose.rpc.servedBy == 'All' || self.spec.fullNodes.exists(group, group.replicas >
-                0)
+            - rule: self.spec.expose.rpc.servedBy == 'All' || self.spec.fullNodes.exists(group,
+                !has(group.replicas) || group.replicas > 0)
               message: servedBy FullNodes needs a group in fullNodes that has replicas
               fieldPath: .spec.expose.rpc.servedBy

@@ -8,6 +8,7 @@ import { encodeAddress } from "@timecoin/node/address";
 import { formatTime, parseTime } from "@timecoin/node/amount";
 import { coinLadder } from "@timecoin/node/devnet/coin-ladder";
 import { type GenesisFile, type GenesisPlan, parametersFor } from "@timecoin/node/genesis";
+import { BONDS_OF_TIER } from "@timecoin/node/types/tiers";
 import type { Manifest } from "../api/manifest.ts";
 import { durationMs } from "../api/quantity.ts";
 import { hasFaultInjection } from "./chaos-secret.ts";
@@ -43,11 +44,16 @@ export function genesisFileOf(
 export const isTreasuryFunded = ({ spec }: BuildContext["network"]): boolean =>
   spec.chain.profile !== "Mainnet" && spec.validators.membership.treasurySecretRef === undefined;
 
-/** A bond of 1,000 with its fee, for each validator that there may be; and small coins for `ready` and `exit`. */
-const TREASURY_COINS: readonly string[] = [
-  ...Array.from({ length: 100 }, () => "1010"),
-  ...Array.from({ length: 20 }, () => "10"),
-];
+/** A bond with its fee for each validator that there may be, in each tier; and small coins for `ready` and `exit`. */
+function treasuryCoins({ spec: { validators } }: BuildContext["network"]): readonly string[] {
+  const tiers = new Set(["Bronze" as const, ...(validators.groups ?? []).map(({ tier }) => tier)]);
+  const coins = (length: number, amount: number) => Array.from({ length }, () => String(amount));
+  return [
+    ...[...tiers].flatMap((tier) => coins(100, 1_010 * BONDS_OF_TIER[tier])),
+    ...coins(20, 10),
+  ];
+}
+
 /** A load takes 10 TIME for each of its coins, and pays a fee on the whole fund: enough for hundreds of runs. */
 const LOAD_FUND = "100000000";
 /** Joins and exits in 60 blocks: without it one, which is meant for chains whose validators know each other little. */
@@ -77,7 +83,7 @@ export function genesisPlanOf(
     },
     allocations: [
       ...allocations.flatMap(coinsOf),
-      ...(treasury === undefined ? [] : TREASURY_COINS).map((amount) => ({
+      ...(treasury === undefined ? [] : treasuryCoins(network)).map((amount) => ({
         address: treasury ?? NOBODY,
         amount,
       })),

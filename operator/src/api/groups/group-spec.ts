@@ -1,4 +1,5 @@
 /** The groups of a network's spec: of validators (docs/adr/0054), and of full nodes. */
+import { TIERS, type Tier } from "@timecoin/node/types/tiers";
 import { z } from "zod";
 import { mapByName, type Rule, rules, text } from "../schema-parts.ts";
 import { FIXED_CLASS, GroupTemplateSchema } from "../template-spec.ts";
@@ -47,12 +48,23 @@ const ValidatorGroupSchema = z
       .max(1_000)
       .default(1)
       .describe("Its share of validators.replicas. With 0 all its validators leave"),
+    tier: z
+      .enum(TIERS)
+      .default("Bronze")
+      .describe("Its validators lock 1, 10 or 100 bonds, and earn in that ratio. Each has one vote")
+      .meta(
+        rules({
+          rule: "self == oldSelf",
+          message:
+            "tier must stay as it is; add a group with the other tier, and give this one weight 0",
+        }),
+      ),
     ...SHARED_FIELDS,
   })
   .meta(
     rules(KEEPS_CLASS, {
-      rule: `self.name != '${VALIDATOR_GROUP}' || !${hasClass("self")}`,
-      message: `group ${VALIDATOR_GROUP} has the class of spec.template; give another class to another group`,
+      rule: `self.name != '${VALIDATOR_GROUP}' || (self.tier == 'Bronze' && !${hasClass("self")})`,
+      message: `group ${VALIDATOR_GROUP} is Bronze and has the class of spec.template; make another group for another tier or class`,
     }),
   );
 
@@ -101,8 +113,13 @@ export const GROUP_NAMES_DIFFER: Required<Rule> = {
   fieldPath: ".spec.validators.groups",
 };
 
+type WithGroups = { readonly groups?: z.output<typeof ValidatorGroupsSchema> };
+
+export const tierOfGroup = ({ groups }: WithGroups, group: string): Tier =>
+  groups?.find(({ name }) => name === group)?.tier ?? "Bronze";
+
 /** The region of the validators of a group; undefined where it has none. */
 export const regionOfGroup = (
-  { groups }: { readonly groups?: z.output<typeof ValidatorGroupsSchema> },
+  { groups }: WithGroups,
   group: string | undefined,
 ): string | undefined => groups?.find(({ name }) => name === group)?.region;

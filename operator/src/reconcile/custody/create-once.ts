@@ -10,6 +10,7 @@ import {
   genesisValidatorOf,
   parseGenesis,
 } from "@timecoin/node/genesis";
+import { tierOfGroup } from "../../api/groups/group-spec.ts";
 import type { BuildContext, GenesisFacts } from "../../desired/context.ts";
 import {
   genesisConfigMap,
@@ -84,11 +85,12 @@ async function createGenesis(
   const validators = await genesisValidators(options, gathered, members);
   if (validators === undefined) return;
   await makeTreasury(options, context);
+  const treasury = await fundedTreasury(options, context);
   const file = genesisFileOf(context, {
     nonce: toHex(options.randomBytes(32)),
     timeMs: options.clock.epochMs(),
-    validators,
-    treasury: await fundedTreasury(options, context),
+    validators: validators.map((entry) => withTier(gathered.facts, entry, treasury)),
+    treasury,
     load: await loadAddress(options, gathered),
   });
   const parsed = parseGenesis(file);
@@ -111,6 +113,17 @@ async function createGenesis(
     action: "CreateGenesis",
     note: `genesis ${hash} of ${validators.length} validators`,
   });
+}
+
+/** Above Bronze a validator of the genesis has a bond, and that needs an owner. */
+function withTier(
+  { network, members }: Facts,
+  entry: GenesisFile["validators"][number],
+  owner: string | undefined,
+): GenesisFile["validators"][number] {
+  const group = members.find(({ member }) => member.name === entry.name)?.member.group ?? "";
+  const tier = tierOfGroup(network.spec.validators, group);
+  return tier === "Bronze" ? entry : { ...entry, tier, owner };
 }
 
 /** Its address, where a new genesis has coins for it. */

@@ -55,6 +55,19 @@ it("replaces the validator that is to leave within its group", async () => {
   expect(bench.cluster.evicted).toEqual(["demo-val-1-0"]);
 });
 
+it("gives the tier of its group to a validator of the genesis, and to one that joins", async () => {
+  const groups = [{ name: "a" }, { name: "b", tier: "Gold" as const }];
+  await settled({ groups });
+  await settled({ replicas: 6, groups });
+  await settled({
+    replicas: 7,
+    groups: [...groups.map((each) => ({ ...each, weight: 3 })), { name: "c", tier: "Silver" }],
+  });
+  const list = await bench.cluster.chainOf("demo")?.client().call("getvalidators", {});
+  const tiers = (list as { members: { tier: string }[] }).members.map(({ tier }) => tier);
+  expect(tiers.toSorted().join()).toBe("Bronze,Bronze,Bronze,Gold,Gold,Gold,Silver");
+});
+
 it("writes nothing of a validator whose group was taken out too early", async () => {
   await settled({ groups: [{ name: "eu", template: { storage: { size: "1Gi" } } }] });
   const objects = () => [

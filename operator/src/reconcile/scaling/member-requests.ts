@@ -13,6 +13,7 @@ import {
 import { ask, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
 import { type Asking, backOf, prepareTransfer } from "@timecoin/node/send-transfer";
 import { CodedError, type ErrorCode } from "@timecoin/node/types/errors";
+import { bondOfTier, type Tier } from "@timecoin/node/types/tiers";
 import { z } from "zod";
 import type { GenesisFacts } from "../../desired/context.ts";
 import type { Standing } from "../../plan/facts.ts";
@@ -35,6 +36,8 @@ export interface MemberRequest {
   readonly publicKey: string;
   readonly seeds: MemberSeeds & { readonly validatorSeed: Uint8Array };
   readonly treasury: Treasury;
+  /** For `register`. Without it: Bronze. */
+  readonly tier?: Tier;
   readonly genesis: GenesisFacts;
 }
 
@@ -118,14 +121,17 @@ async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<str
   return txid;
 }
 
-function askingFor({ kind, seeds, newSeed, treasury }: MemberRequest, bond: bigint): Asking {
+function askingFor(
+  { kind, seeds, newSeed, treasury, tier = "Bronze" }: MemberRequest,
+  bond: bigint,
+): Asking {
   const validator = signerOf(seeds.validatorSeed);
   if (kind === "Register") {
     const node = signerOf(seeds.nodeSeed);
     const owner = keyHashOf(treasury.key.publicKey);
     return {
-      locked: bond,
-      payloadFor: (place) => registerPayload(validator, node, { ...place, owner }),
+      locked: bondOfTier(tier, bond),
+      payloadFor: (place) => registerPayload(validator, node, { ...place, owner, tier }),
     };
   }
   if (newSeed !== undefined)

@@ -2,6 +2,7 @@
  * Takes the step that the plan has chosen (plan/scaling.ts). The network is read afresh first: what was decided on
  * an older spec, or before a member was stopped, is not done.
  */
+import { tierOfGroup } from "../../api/groups/group-spec.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { Decision } from "../../plan/plan.ts";
@@ -112,6 +113,7 @@ async function request(
       publicKey,
       seeds: { validatorSeed, nodeSeed },
       treasury,
+      tier: tierOfGroup(network.spec.validators, subject.member.group),
       genesis,
     });
   } finally {
