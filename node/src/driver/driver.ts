@@ -21,6 +21,7 @@ import type { DriverOptions } from "./driver-options.ts";
 import type { CatchUp } from "./effects/catch-up.ts";
 import type { Effects } from "./effects/effects.ts";
 import type { PeerBook } from "./peers/peer-book.ts";
+import { isCurrent } from "./timing/pacing.ts";
 import type { Written } from "./watches/block-repair.ts";
 import { type Course, connectParts, type Intake, type Links, type Watches } from "./wiring.ts";
 
@@ -173,12 +174,14 @@ export class Driver {
 
   /** A peer has said where it is, or the head has moved. */
   #compare(): void {
-    const { chain, hold, signer } = this.#options;
+    const { chain, hold, signer, clock, pacing } = this.#options;
     const height = chain.head.height + 1;
     const waited = !hold.mayBegin(height);
     const powerUpTo = this.#watches.reports.powerUpTo(chain.head.height);
     hold.compared(powerUpTo);
-    if (!chain.mayHaveVoted && hold.neverVoted(powerUpTo)) signer?.beginAsNew();
+    // An old head names an old set. A quorum of that set may have lost its disks together with this node.
+    const isAtTip = isCurrent(pacing, clock.nowMs() - chain.head.timestampMs);
+    if (isAtTip && !chain.mayHaveVoted && hold.neverVoted(powerUpTo)) signer?.beginAsNew();
     if (waited && hold.mayBegin(height)) this.#begin();
     this.#effects.releaseSigns();
   }

@@ -181,6 +181,21 @@ describe("a validator that joins", () => {
     expect(heightsOf(network, "joiner")).toEqual(before);
   });
 
+  it("is not taken for new where it loses its disk together with a quorum of the genesis", () => {
+    const world = networkWithJoiner();
+    const { network, joiner } = world;
+    network.start();
+    network.untilHeight(3);
+    joined(world);
+    network.run(15_000);
+    for (const node of network.nodes) node.crash();
+    const wiped = [network.at(0), network.at(1), network.at(2), joiner];
+    for (const node of wiped) node.wipe();
+    network.start(...wiped);
+    network.run(5_000);
+    expect(joiner.signer?.isLost).toBe(true);
+  });
+
   it("does not stop the chain where its node never ran, and is refused where it is not registered", () => {
     const world = networkWithJoiner();
     const { network, joiner, key } = world;

@@ -36,7 +36,7 @@ import { Reach } from "./peers/reach.ts";
 import { TxRelay } from "./peers/transactions/tx-relay.ts";
 import { Warnings } from "./peers/warnings.ts";
 import { guardedClock } from "./timing/guarded-clock.ts";
-import { Pace } from "./timing/pacing.ts";
+import { isCurrent, Pace } from "./timing/pacing.ts";
 import { Timing } from "./timing/timing.ts";
 import { BlockRepair, type Written } from "./watches/block-repair.ts";
 import { ClockGuard } from "./watches/clock-guard.ts";
@@ -50,9 +50,6 @@ import { Standstill } from "./watches/standstill.ts";
 
 /** A share of the round's T_propose: how long a peer has for the transactions that a compact proposal lacks. */
 const ANSWER_SHARE = 1 / 3;
-
-/** A head that is older than this and two empty blocks may lie behind the chain. */
-const CURRENT_MS = 10_000;
 
 /** What the parts call the driver for. */
 export interface DriverCalls {
@@ -286,7 +283,6 @@ function openWork(
   { voters, inbound }: { readonly voters: VoterLinks; readonly inbound: () => Inbound },
 ) {
   const { peers, outbound, punish, forwarding } = links;
-  const currentMs = CURRENT_MS + 2 * pacing.emptyBlockIntervalMs;
   const order = new WorkOrder({
     clock,
     voters,
@@ -306,7 +302,7 @@ function openWork(
     punish,
     inVain: (peer, holdMs, points) => order.inVain(peer, holdMs, points),
     isFinal: (txid) => store.transaction(txid) !== undefined,
-    isCurrent: () => clock.nowMs() - chain.head.timestampMs < currentMs,
+    isCurrent: () => isCurrent(pacing, clock.nowMs() - chain.head.timestampMs),
     onAdmitted: () => course.pace.hurry(),
   });
   return { order, relay };

@@ -232,6 +232,7 @@ describe("file signer", () => {
 
   it.each([
     ["the old key's state was lost", 9, {}],
+    ["the old key's state is of another chain", undefined, { genesisHash: new Uint8Array(32) }],
     ["the chain data shows a signature of it", undefined, { seenHeight: () => 12, minHeight: 12 }],
   ])("knows nothing of a new key where %s", (_case, forgotten, options) => {
     const disk = diskWithKey();

@@ -160,8 +160,8 @@ function openState(options: SignStateOptions, publicKey: Uint8Array, disk: Disk)
   const formerKey = options.formerKey?.(publicKey);
   const isFormer = (one: SignState): boolean =>
     formerKey !== undefined && equalBytes(one.publicKey, formerKey);
-  const ofOtherKey =
-    stored !== undefined && equalBytes(stored.genesisHash, genesisHash) && !isFormer(stored);
+  const isOfChain = stored !== undefined && equalBytes(stored.genesisHash, genesisHash);
+  const ofOtherKey = isOfChain && !isFormer(stored);
   if (!isBack && (ofOtherKey || seenHeight > 0)) {
     if (minHeight === 0 || minHeight < seenHeight) {
       throw signStateMissing(statePath, ofOtherKey, seenHeight);
@@ -169,8 +169,8 @@ function openState(options: SignStateOptions, publicKey: Uint8Array, disk: Disk)
   }
   if (stored !== undefined) keepAside(statePath, stored, disk);
   if (isBack) return begin({ ...earlier, minHeight: Math.max(minHeight, earlier.minHeight) });
-  // The whole state of the key before it is still here. So nothing was lost, and the new key has not signed here.
-  const isNext = stored !== undefined && isFormer(stored) && stored.last !== "unknown";
+  // The whole state of the key before it is still here. So the new key has not signed in this directory.
+  const isNext = isOfChain && isFormer(stored) && stored.last !== "unknown";
   if (isNext && seenHeight === 0) return begin({ ...own, minHeight, last: "none" });
   return begin({ ...own, minHeight, last: "unknown" });
 

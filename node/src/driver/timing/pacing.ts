@@ -26,6 +26,12 @@ export interface PacingParams {
   readonly emptyBlockIntervalMs: number;
 }
 
+const CURRENT_MS = 10_000;
+
+/** Whether a head of this age is about as new as the chain. An older one may lie far behind it. */
+export const isCurrent = ({ emptyBlockIntervalMs }: PacingParams, headAgeMs: number): boolean =>
+  headAgeMs < CURRENT_MS + 2 * emptyBlockIntervalMs;
+
 /** Milliseconds from now until the next height may start; `sinceStartMs` = age of the last start. */
 export function startDelayMs(
   params: PacingParams,

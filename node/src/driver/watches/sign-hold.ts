@@ -4,7 +4,7 @@
 // - by a node whose sign state was lost, until `holdHeights` past the last block it had to learn. A block
 //   that its own consensus decided ends the learning only where q - 1 others say that they are no further:
 //   old votes can be replayed, by its own log too. It has lost nothing where no block has given its key a vote
-//   yet while a quorum of others is no further: a key votes once in its life, from one height on;
+//   yet, its head is new, and a quorum of others is no further: a key votes once in its life, from one height on;
 // - by any node before f + 1 others have said that they are no further: all its disks may be old copies;
 // - at a height whose log does not hold the last signature: the node may have forgotten a lock;
 // - while its own signatures are found above its memory: an older copy, or a second process with the key;
