@@ -154,7 +154,8 @@ function container({ network }: BuildContext, input: PodInput, flags: readonly s
     name: "timed",
     image: imageOf(network, member.name),
     imagePullPolicy: image.pullPolicy,
-    args: ["run", "--config", CONFIG_FILE, ...flags, ...stop],
+    // The flags of one start come last: there the check for drift looks for them.
+    args: ["run", "--config", CONFIG_FILE, ...stop, ...flags],
     env: [{ name: "NODE_OPTIONS", value: `--max-old-space-size=${heapMib}` }],
     ports: Object.entries(ports).map(([name, containerPort]) => ({ name, containerPort })),
     resources: { requests, limits },

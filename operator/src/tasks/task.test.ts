@@ -1,8 +1,13 @@
 // Both controllers on the fake API server. The pretended cluster lets every worker pass, unless a test ends it first.
+
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { genesisOf, networkOf } from "../../test/facts-fixture.ts";
 import { OperatorBench } from "../../test/operator-bench.ts";
 import { TaskBench, type TaskFields } from "../../test/task-bench.ts";
+import { validatorNamed } from "../desired/names.ts";
+import { podTemplate } from "../desired/pod-template.ts";
 import { KINDS } from "../kube/kinds.ts";
+import { isStray } from "../reconcile/drift/drift.ts";
 import { taskReconcile } from "./task.ts";
 
 const backup = { claimName: "saved" };
@@ -269,4 +274,32 @@ it("a quorum is recovered with the fewest validators, wherever the operator dies
   await tasks.finishDying();
   expect(bench.cluster.evicted).toEqual(["demo-val-1-0"]);
   expect(bench.condition("Quorate").status).toBe("True");
+});
+
+it("a pod that trusts a block is no stray, also where it is set to stop at a height", () => {
+  const network = networkOf({ status: { upgrade: { stable: "old:1", stopHeight: 9 } } });
+  const context = { network, operator: { namespace: undefined, clusterDomain: "cluster.local" } };
+  const identity = { publicKey: undefined, keyHash: "", nodeID: "" };
+  const input = {
+    member: validatorNamed("val-0"),
+    identity,
+    genesis: genesisOf(4),
+    isFirstStart: false,
+    restarts: {},
+  };
+  const { template } = podTemplate(context, { ...input, trust: "1:aa" });
+  const pod = {
+    apiVersion: "v1",
+    kind: "Pod",
+    ...template,
+    metadata: { labels: { "controller-revision-hash": "a" } },
+  };
+  const statefulSet = {
+    apiVersion: "apps/v1",
+    kind: "StatefulSet",
+    metadata: {},
+    spec: { ...podTemplate(context, input) },
+    status: { updateRevision: "b" },
+  };
+  expect(isStray(pod, statefulSet)).toBe(false);
 });
