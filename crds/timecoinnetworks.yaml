@@ -307,10 +307,102 @@ spec:
                                 required:
                                   - address
                                   - amount
+                            externalValidators:
+                              description: Validators of the genesis that others run. Each entry is what `time-cli genesis member`
+                                writes
+                              x-kubernetes-list-type: map
+                              x-kubernetes-list-map-keys:
+                                - name
+                              maxItems: 100
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  name:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 63
+                                    description: Its name in the genesis
+                                  publicKey:
+                                    type: string
+                                    maxLength: 64
+                                    x-kubernetes-validations:
+                                      - rule: self.matches(r'^[0-9a-f]{64}$')
+                                        message: must be 64 lowercase hex digits
+                                    description: Public key of its votes
+                                  nodeKey:
+                                    type: string
+                                    maxLength: 64
+                                    x-kubernetes-validations:
+                                      - rule: self.matches(r'^[0-9a-f]{64}$')
+                                        message: must be 64 lowercase hex digits
+                                    description: Public key of its peer links
+                                  possession:
+                                    type: string
+                                    maxLength: 128
+                                    x-kubernetes-validations:
+                                      - rule: self.matches(r'^[0-9a-f]{128}$')
+                                        message: must be 128 lowercase hex digits
+                                    description: Proof that it has the validator key
+                                  nodePossession:
+                                    type: string
+                                    maxLength: 128
+                                    x-kubernetes-validations:
+                                      - rule: self.matches(r'^[0-9a-f]{128}$')
+                                        message: must be 128 lowercase hex digits
+                                    description: Proof that it has the node key
+                                  owner:
+                                    description: Address that owns its bond
+                                    type: string
+                                    maxLength: 38
+                                  tier:
+                                    description: Size of its bond and of its rewards
+                                    type: string
+                                    enum:
+                                      - Bronze
+                                      - Silver
+                                      - Gold
+                                required:
+                                  - name
+                                  - publicKey
+                                  - nodeKey
+                                  - possession
+                                  - nodePossession
                           x-kubernetes-validations:
                             - rule: "!has(self.blockInterval) || duration(self.blockInterval) <=
                                 duration(self.emptyBlockInterval)"
                               message: blockInterval must not be above emptyBlockInterval
+                        from:
+                          description: The genesis of a chain that exists already. With it, create is not used
+                          type: object
+                          properties:
+                            configMapRef:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                                  description: Name of the ConfigMap
+                                key:
+                                  default: genesis.json
+                                  description: The file in it
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 253
+                              required:
+                                - name
+                              description: Where the file is, in the same namespace. The operator copies it once
+                            sha256:
+                              type: string
+                              maxLength: 64
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[0-9a-f]{64}$')
+                                  message: must be 64 lowercase hex digits
+                              description: SHA-256 of the file, as sha256sum prints it
+                          required:
+                            - configMapRef
+                            - sha256
                   required:
                     - id
                     - profile
@@ -1324,9 +1416,18 @@ spec:
                           - name
                     membership:
                       description: How validators join and leave a running chain
-                      default: {}
+                      default:
+                        mode: Treasury
                       type: object
                       properties:
+                        mode:
+                          default: Treasury
+                          description: "Who sends register, ready and exit. Treasury: the operator. Manual: you, and
+                            ScaleRefused says which is due"
+                          type: string
+                          enum:
+                            - Treasury
+                            - Manual
                         treasurySecretRef:
                           description: Secret whose treasury.json is the key that pays for joins and leaves. Without it the
                             operator makes NETWORK-treasury, and gives it coins in a new genesis of
@@ -1341,16 +1442,25 @@ spec:
                           required:
                             - name
                     keys:
-                      description: The keys of the members. The operator makes each once and never again
+                      description: The keys of the members. Each is made once and never again
                       x-kubernetes-validations:
-                        - rule: self == oldSelf
+                        - rule: self.deletionPolicy == oldSelf.deletionPolicy
                           message: keys.deletionPolicy cannot change, because the operator never writes to a key Secret. To
                             keep the keys, delete the network with --cascade=orphan and apply it
                             again with Retain
                       default:
+                        source: Generate
                         deletionPolicy: Retain
                       type: object
                       properties:
+                        source:
+                          default: Generate
+                          description: Who makes the keys of validators. With Import the operator makes none, and waits for
+                            each Secret NETWORK-MEMBER-keys
+                          type: string
+                          enum:
+                            - Generate
+                            - Import
                         deletionPolicy:
                           default: Retain
                           description: What happens to the key Secrets when the network is deleted. Keys that it has taken
@@ -1361,10 +1471,6 @@ spec:
                             - Delete
                   required:
                     - replicas
-                  x-kubernetes-validations:
-                    - rule: self.replicas >= 4 || self.allowNoFaultTolerance
-                      message: replicas must be at least 4, because fewer tolerate no fault; set allowNoFaultTolerance to
-                        accept that
                   description: The members that vote
                 fullNodes:
                   description: Groups of full nodes
@@ -3348,6 +3454,130 @@ spec:
                             x-kubernetes-validations:
                               - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                                 message: a peer is either an ipBlock, or pods by podSelector and namespaceSelector
+                    p2p:
+                      description: How other nodes reach the members. Without it the members only dial out
+                      type: object
+                      properties:
+                        from:
+                          maxItems: 32
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              podSelector:
+                                description: "Pods by label. Without namespaceSelector: of the network's own namespace"
+                                type: object
+                                properties:
+                                  matchLabels:
+                                    description: Labels with the values that they must have
+                                    maxProperties: 16
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                                      maxLength: 63
+                                  matchExpressions:
+                                    description: Comparisons that must all hold
+                                    x-kubernetes-list-type: atomic
+                                    maxItems: 16
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        key:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 317
+                                          description: Name of the label
+                                        operator:
+                                          type: string
+                                          enum:
+                                            - In
+                                            - NotIn
+                                            - Exists
+                                            - DoesNotExist
+                                          description: How the label is compared with the values
+                                        values:
+                                          description: Values for In, NotIn, Gt and Lt
+                                          x-kubernetes-list-type: atomic
+                                          maxItems: 64
+                                          type: array
+                                          items:
+                                            type: string
+                                            maxLength: 253
+                                      required:
+                                        - key
+                                        - operator
+                              namespaceSelector:
+                                description: Namespaces by label. {} means all
+                                type: object
+                                properties:
+                                  matchLabels:
+                                    description: Labels with the values that they must have
+                                    maxProperties: 16
+                                    type: object
+                                    additionalProperties:
+                                      type: string
+                                      maxLength: 63
+                                  matchExpressions:
+                                    description: Comparisons that must all hold
+                                    x-kubernetes-list-type: atomic
+                                    maxItems: 16
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        key:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 317
+                                          description: Name of the label
+                                        operator:
+                                          type: string
+                                          enum:
+                                            - In
+                                            - NotIn
+                                            - Exists
+                                            - DoesNotExist
+                                          description: How the label is compared with the values
+                                        values:
+                                          description: Values for In, NotIn, Gt and Lt
+                                          x-kubernetes-list-type: atomic
+                                          maxItems: 64
+                                          type: array
+                                          items:
+                                            type: string
+                                            maxLength: 253
+                                      required:
+                                        - key
+                                        - operator
+                              ipBlock:
+                                description: Addresses outside of the cluster
+                                type: object
+                                properties:
+                                  cidr:
+                                    type: string
+                                    maxLength: 43
+                                    x-kubernetes-validations:
+                                      - rule: self.matches(r'^[0-9a-fA-F.:]+\/[0-9]{1,3}$')
+                                        message: must be a range of addresses, e.g. 192.0.2.0/24
+                                    description: Range of addresses
+                                  except:
+                                    description: Ranges within it that are left out
+                                    x-kubernetes-list-type: atomic
+                                    maxItems: 16
+                                    type: array
+                                    items:
+                                      type: string
+                                      maxLength: 43
+                                required:
+                                  - cidr
+                            x-kubernetes-validations:
+                              - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
+                                message: a peer is either an ipBlock, or pods by podSelector and namespaceSelector
+                          description: Who may dial the members besides each other
+                          x-kubernetes-list-type: atomic
+                      required:
+                        - from
                     metrics:
                       description: How metrics are read
                       default:
@@ -3481,6 +3711,18 @@ spec:
                             x-kubernetes-validations:
                               - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                                 message: a peer is either an ipBlock, or pods by podSelector and namespaceSelector
+                externalPeers:
+                  description: Nodes outside of this network that every member dials, NODEID@HOST:PORT each. A change
+                    restarts the members
+                  x-kubernetes-list-type: atomic
+                  maxItems: 16
+                  type: array
+                  items:
+                    type: string
+                    maxLength: 300
+                    x-kubernetes-validations:
+                      - rule: self.matches(r'^[0-9a-f]{40}@([a-z0-9][a-z0-9.-]*|\[[0-9a-f:]+\]):[1-9][0-9]{0,4}$')
+                        message: must be NODEID@HOST:PORT, with a node id of 40 hex digits
                 latency:
                   description: Delays between the validators, as if they stood in these regions, or in those of their
                     groups. It needs faultInjection. A change restarts nobody
@@ -3594,6 +3836,29 @@ spec:
                     template.storage.deletionPolicy to Delete, or validators.keys.deletionPolicy to
                     Retain. To change the latter, delete the network with --cascade=orphan and apply
                     it again"
+                - rule: "self.validators.replicas + (has(self.chain.genesis.create.externalValidators) ?
+                    self.chain.genesis.create.externalValidators.size() : 0) >= 4 ||
+                    self.validators.allowNoFaultTolerance || has(self.chain.genesis.from)"
+                  message: replicas must be at least 4, because fewer tolerate no fault; set allowNoFaultTolerance to
+                    accept that. External validators count, too
+                  fieldPath: .validators
+                - rule: "!has(self.chain.genesis.from) || (self.chain.genesis.create.allocations.size() +
+                    (has(self.chain.genesis.create.externalValidators) ?
+                    self.chain.genesis.create.externalValidators.size() : 0) == 0 &&
+                    !has(self.chain.genesis.create.blockInterval) &&
+                    !(has(self.chain.genesis.create.faultInjection) &&
+                    self.chain.genesis.create.faultInjection) &&
+                    self.chain.genesis.create.emptyBlockInterval == '1s')"
+                  message: "a genesis is either created or taken from a ConfigMap: remove create or from"
+                  fieldPath: .chain.genesis
+                - rule: "!has(self.chain.genesis.from) || self.validators.keys.source == 'Import'"
+                  message: a genesis from a ConfigMap needs validators.keys.source Import
+                  fieldPath: .validators.keys.source
+                - rule: "!(has(self.chain.genesis.create.faultInjection) && self.chain.genesis.create.faultInjection)
+                    || (has(self.chain.genesis.create.externalValidators) ?
+                    self.chain.genesis.create.externalValidators.size() : 0) == 0"
+                  message: faultInjection needs a chain without external validators
+                  fieldPath: .chain.genesis.create.faultInjection
             status:
               type: object
               properties:
@@ -4110,6 +4375,10 @@ spec:
             - rule: "!has(self.spec.ttl) || self.spec.chain.profile != 'Mainnet'"
               message: a Mainnet must not have a ttl
               fieldPath: .spec.ttl
+            - rule: "!has(self.spec.chain.genesis.from) || self.spec.chain.genesis.from.configMapRef.name !=
+                self.metadata.name + '-genesis'"
+              message: "the operator keeps its own copy in NETWORK-genesis: give your ConfigMap another name"
+              fieldPath: .spec.chain.genesis.from.configMapRef.name
             - rule: 3 * self.spec.validators.members.filter(m, m.state == 'Stop').size() <
                 self.spec.validators.replicas
               message: fewer than a third of the validators may be fenced; lift another fence first, or use

@@ -59,7 +59,11 @@ describe("the charts", () => {
         .filter((role) => role?.kind === "ClusterRole")
         .flatMap((role) => role?.rules.flatMap(({ resources }) => resources) ?? []);
     };
-    expect(await clusterWide()).toEqual(["storageclasses"]);
+    expect(await clusterWide()).toEqual([
+      "storageclasses",
+      "timecoinkeyreservations",
+      "namespaces",
+    ]);
     expect(await clusterWide("--set", "watchNamespace=*")).toContain("secrets");
   });
 
@@ -96,7 +100,7 @@ describe("the charts", () => {
     const crds = rendered
       .split(/^---$/m)
       .filter((text) => text.includes("kind: CustomResourceDefinition"));
-    expect(crds).toHaveLength(3);
+    expect(crds).toHaveLength(6);
     for (const crd of crds) expect(crd).toContain("helm.sh/resource-policy: keep");
   });
 

@@ -76,6 +76,7 @@ export function buildOperator(options: OperatorOptions): Operator {
       reflectors,
       clock,
       operatorClass: config.operatorClass,
+      watchNamespace: namespace,
       randomBytes: (sizeBytes) => new Uint8Array(randomBytes(sizeBytes)),
       observer: metrics,
       operator: { namespace: config.ownNamespace, clusterDomain: config.clusterDomain },

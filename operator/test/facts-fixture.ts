@@ -135,6 +135,7 @@ export const CHAIN: ChainFacts = {
   height: HEIGHT,
   others: 0,
   othersSigning: 0,
+  othersSigningNow: 0,
   minValidators: 4,
   setChanges: 0,
   maxSetChanges: 20,

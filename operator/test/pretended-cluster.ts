@@ -41,6 +41,8 @@ export class PretendedCluster implements NodeProbe {
   readonly evicted: string[] = [];
   /** Beats in which too few voting members ran for a block, by network. */
   readonly stalls: string[] = [];
+  /** Validators that run outside of the cluster, by public key: whether each signs. */
+  readonly outsiders = new Map<string, boolean>();
   #addresses = 0;
 
   constructor(fake: FakeApiServer) {
@@ -101,6 +103,8 @@ export class PretendedCluster implements NodeProbe {
     const chain = this.chainOf(network);
     if (chain === undefined) return;
     const running = new Set(this.#runningKeys(network, chain.head.height));
+    for (const [key, signs] of this.outsiders)
+      if (signs) running.add(toHex(keyHashOf(fromHex(key))));
     const voters = chain.voters.map((key) => toHex(keyHashOf(fromHex(key))));
     const signing = voters.filter((key) => running.has(key)).length;
     if (signing > (2 * voters.length) / 3) chain.grow();
@@ -142,7 +146,7 @@ export class PretendedCluster implements NodeProbe {
       lastSignedHeight: votes && height > 0 && !isStateLost ? height : undefined,
       isStateLost,
       membersHash: await chain.membersHash(),
-      signedRecently: chain.voters,
+      signedRecently: chain.voters.filter((key) => this.outsiders.get(key) !== false),
     };
   }
 

@@ -74,6 +74,13 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [get]
+# One validator key in one place. A reservation is free once the namespace of its holder is gone.
+- apiGroups: [timecoin.dev]
+  resources: [timecoinkeyreservations]
+  verbs: [get, list, watch, create, patch, delete]
+- apiGroups: [""]
+  resources: [namespaces]
+  verbs: [get]
 # Whether a new network has room. Without this right a quota shows when it refuses an object.
 - apiGroups: [""]
   resources: [resourcequotas]

@@ -35,26 +35,32 @@ subjects:
     namespace: {{ .Release.Namespace }}
 {{- if $scoped }}
 ---
-# StorageClasses are in no namespace: whether the one of a network exists.
+# What is in no namespace: StorageClasses, reservations of validator keys, and whether a namespace exists.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
-  name: {{ .Release.Namespace }}-{{ .Release.Name }}-storageclasses
+  name: {{ .Release.Namespace }}-{{ .Release.Name }}-cluster-wide
   labels: {{- include "timecoin-operator.labels" . | nindent 4 }}
 rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]
     verbs: [get]
+  - apiGroups: [timecoin.dev]
+    resources: [timecoinkeyreservations]
+    verbs: [get, list, watch, create, patch, delete]
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
-  name: {{ .Release.Namespace }}-{{ .Release.Name }}-storageclasses
+  name: {{ .Release.Namespace }}-{{ .Release.Name }}-cluster-wide
   labels: {{- include "timecoin-operator.labels" . | nindent 4 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
-  name: {{ .Release.Namespace }}-{{ .Release.Name }}-storageclasses
+  name: {{ .Release.Namespace }}-{{ .Release.Name }}-cluster-wide
 subjects:
   - kind: ServiceAccount
     name: {{ .Release.Name }}

@@ -1,7 +1,7 @@
 // What a page of docs/operations tells a person to do, run as it stands there: the tests of the guides, and the
 // benchmark that needs a way out of a drain.
 
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { run } from "../run-command.ts";
@@ -27,6 +27,10 @@ export interface GuideRun {
   /** How many blocks of commands are run; one if absent. */
   readonly blocks?: number;
   readonly height?: number;
+  /** A folder with the files and programs that the reader has at hand. */
+  readonly atHand?: string;
+  /** Shell variables that the page asks the reader to set. */
+  readonly variables?: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
 }
 
@@ -34,10 +38,21 @@ export interface GuideRun {
 export async function followGuide(
   { cluster, namespace }: KubeAccess,
   heading: string,
-  { page = "recovery", member, tag = "", task = "", height = 0, blocks = 1, timeoutMs }: GuideRun,
+  {
+    page = "recovery",
+    member,
+    tag = "",
+    task = "",
+    height = 0,
+    blocks = 1,
+    atHand,
+    variables,
+    timeoutMs,
+  }: GuideRun,
 ): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "timecoin-guide-"));
   try {
+    if (atHand !== undefined) cpSync(atHand, folder, { recursive: true });
     const { kubectlPath, kubeconfigPath, context } = cluster;
     const flags = `--kubeconfig '${kubeconfigPath}' --context '${context}' -n ${namespace}`;
     const script = join(folder, "kubectl");
@@ -52,7 +67,7 @@ export async function followGuide(
     writeFileSync(script, `${lines.join("\n")}\n`);
     chmodSync(script, 0o755);
     const commands = `set -eu\nNETWORK=demo MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${commandsOf(page, heading, blocks)}`;
-    const env = { PATH: `${folder}:${process.env["PATH"]}` };
+    const env = { ...variables, PATH: `${folder}:${process.env["PATH"]}` };
     return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs })).stdout;
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -79,6 +79,7 @@ const CRDS = [
   "timecoingroups",
   "timecoinchaos",
   "timecointasks",
+  "timecoinkeyreservations",
 ];
 
 function releaseKey(): string {

@@ -105,5 +105,11 @@ const MetricsSchema = z.object({
 
 export const ExposeSchema = z.object({
   rpc: RpcSchema.prefault({}).describe("How clients reach RPC"),
+  p2p: z
+    .object({
+      from: peers.describe("Who may dial the members besides each other").meta(atomic),
+    })
+    .optional()
+    .describe("How other nodes reach the members. Without it the members only dial out"),
   metrics: MetricsSchema.prefault({}).describe("How metrics are read"),
 });

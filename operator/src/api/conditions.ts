@@ -17,7 +17,7 @@ interface ConditionLaw {
 
 const SPEC_FAULTS = {
   InvalidSpec:
-    "The chain cannot be begun with these parameters or coins, the latency map is wrong, a group that has validators is missing, or this operator cannot read a field. Correct the spec in place.",
+    "The chain cannot be begun with these parameters or coins, the genesis that it names is missing or does not fit, the latency map is wrong, a group that has validators is missing, or this operator cannot read a field. Correct the spec in place.",
   Refused:
     "The API server, a quota or a missing object stands against it, or a call has failed for half a minute. The message has the server's words.",
 } as const;
@@ -70,8 +70,10 @@ export const NETWORK_CONDITIONS = {
         "A claim or key of a member that has never started is being deleted. The member begins once it is gone.",
       GenesisMismatch:
         "The genesis is gone or unreadable, or it or a claim is of another chain. The message says what to restore.",
-      DuplicateKey: "Two members hold one key.",
-      KeyMissing: "The key of a validator is gone or damaged. Restore its Secret.",
+      DuplicateKey:
+        "Two members hold one key, in this network or in two networks of one chain. The message names both.",
+      KeyMissing:
+        "The key of a validator is gone, damaged, or not imported yet. The message names its Secret.",
       StateLost: "The claim of a validator is gone, and with it what it has signed. Restore it.",
     },
   },
@@ -147,6 +149,12 @@ export const NETWORK_CONDITIONS = {
     reasons: {
       None: "Nothing does, or not for long.",
       BelowMinimum: "The chain lets no more validators leave. Ask for more of them.",
+      KeyMissing: "The key of the next validator is not imported yet.",
+      KeyUnusable: "The imported key of the next validator cannot be used. The message says why.",
+      AwaitingRegistration:
+        "membership.mode is Manual, and the chain does not count the key of a member yet. The message has the command.",
+      AwaitingExit:
+        "membership.mode is Manual, and a member that is to leave still has its place. The message has the command.",
       TreasuryMissing: "The Secret of the treasury is not there, or has no key.",
       TreasuryEmpty: "The treasury cannot pay. The message says how much to pay to which address.",
       ChainRefused: "The chain refused the request. The message has its words.",

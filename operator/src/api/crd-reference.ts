@@ -17,7 +17,7 @@ const isSchema = (value: unknown): value is Schema =>
 /** The page as Markdown. */
 export function crdReference(): string {
   const sections = DEFINITIONS.map(({ kind, shortNames, description, spec, status, rules }) => {
-    const rows = [...rowsOf(spec, "spec"), ...rowsOf(status, "status")];
+    const rows = [...rowsOf(spec, "spec"), ...rowsOf(status ?? {}, "status")];
     const lines = rows.map(
       ({ path, type, fallback, meaning, refusals }) =>
         `| \`${path}\` | ${type} | ${fallback} | ${meaning} | ${refusals.join("; ")} |`,

@@ -35,7 +35,7 @@ describe("generated files", () => {
 describe("structural schemas", () => {
   it.each(DEFINITIONS)("$kind is structural and bounded", (definition) => {
     expect(structuralFaults(definition.spec)).toEqual([]);
-    expect(structuralFaults(definition.status)).toEqual([]);
+    expect(definition.status ? structuralFaults(definition.status) : []).toEqual([]);
   });
 
   it.each([
@@ -54,7 +54,7 @@ describe("structural schemas", () => {
   it.each(DEFINITIONS)("$kind says of every field what it means", ({ spec, status }) => {
     expect([
       ...fieldsWithoutMeaning(spec, "spec"),
-      ...fieldsWithoutMeaning(status, "status"),
+      ...fieldsWithoutMeaning(status ?? {}, "status"),
     ]).toEqual([]);
   });
 

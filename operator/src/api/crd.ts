@@ -7,6 +7,8 @@ import { stringify } from "yaml";
 import { CHAOS_KIND, ChaosSpecSchema, ChaosStatusSchema, MAX_CHAOS_NAME } from "./chaos.ts";
 import { GROUP_KIND, GROUP_RULES, GroupSpecSchema, GroupStatusSchema } from "./groups/group.ts";
 import { GROUP_NAMES_DIFFER } from "./groups/group-spec.ts";
+import { SOURCE_IS_NO_CHILD } from "./keys/elsewhere-spec.ts";
+import { NAMED_BY_ITS_KEY, RESERVATION_KIND, ReservationSpecSchema } from "./keys/reservation.ts";
 import { FENCES_LEAVE_A_QUORUM, NO_TTL_ON_MAINNET } from "./lifecycle-spec.ts";
 import { MAX_NETWORK_NAME, NetworkSpecSchema } from "./network-spec.ts";
 import { NetworkStatusSchema } from "./network-status.ts";
@@ -29,7 +31,9 @@ interface Definition {
   readonly shortNames: readonly string[];
   readonly description: string;
   readonly spec: Schema;
-  readonly status: Schema;
+  readonly status?: Schema;
+  /** Its objects are in no namespace. */
+  readonly scope?: "Cluster";
   /** Rules over the whole object. Each names its field: else users read "<nil>" in front of the message. */
   readonly rules: readonly Required<Rule>[];
   readonly columns: readonly Column[];
@@ -73,6 +77,7 @@ export const DEFINITIONS: readonly Definition[] = [
     rules: [
       fixedWithGenesis("chain", "another chain is another network"),
       NO_TTL_ON_MAINNET,
+      SOURCE_IS_NO_CHILD,
       FENCES_LEAVE_A_QUORUM,
       GROUP_NAMES_DIFFER,
       HEIGHT_LIES_AHEAD,
@@ -180,12 +185,30 @@ export const DEFINITIONS: readonly Definition[] = [
       age,
     ],
   },
+  {
+    kind: RESERVATION_KIND,
+    plural: "timecoinkeyreservations",
+    shortNames: ["tckey"],
+    description:
+      "The one member in the cluster that may sign with a validator key on a chain. The operator writes it.",
+    scope: "Cluster",
+    spec: structuralSchemaOf(ReservationSpecSchema),
+    rules: [NAMED_BY_ITS_KEY],
+    columns: [
+      { name: "Namespace", type: "string", jsonPath: ".spec.holder.namespace" },
+      { name: "Network", type: "string", jsonPath: ".spec.holder.network" },
+      { name: "Member", type: "string", jsonPath: ".spec.holder.member" },
+      age,
+    ],
+  },
 ];
 
 /** The CRD object of a definition; throws RangeError where its schema is not structural. */
 export function crdOf(definition: Definition): Schema {
   const { kind, plural, shortNames, description, spec, status, rules, columns, scale } = definition;
-  const faults = [...structuralFaults(spec, "spec"), ...structuralFaults(status, "status")];
+  const parts = { spec, ...(status === undefined ? {} : { status }) };
+  const faults = Object.entries(parts).flatMap(([name, part]) => structuralFaults(part, name));
+  const subresources = { status: {}, ...(scale === undefined ? {} : { scale }) };
   if (faults.length > 0) throw new RangeError(`${kind}: ${faults.join("; ")}`);
   const schema = {
     type: "object",
@@ -194,8 +217,7 @@ export function crdOf(definition: Definition): Schema {
       apiVersion: { type: "string" },
       kind: { type: "string" },
       metadata: { type: "object", properties: { name: { type: "string" } } },
-      spec,
-      status,
+      ...parts,
     },
     required: ["spec"],
     ...(rules.length === 0 ? {} : { "x-kubernetes-validations": rules }),
@@ -206,14 +228,14 @@ export function crdOf(definition: Definition): Schema {
     metadata: { name: `${plural}.${GROUP}` },
     spec: {
       group: GROUP,
-      scope: "Namespaced",
+      scope: definition.scope ?? "Namespaced",
       names: { kind, listKind: `${kind}List`, plural, singular: kind.toLowerCase(), shortNames },
       versions: [
         {
           name: VERSION,
           served: true,
           storage: true,
-          subresources: { status: {}, ...(scale === undefined ? {} : { scale }) },
+          ...(status === undefined ? {} : { subresources }),
           additionalPrinterColumns: columns,
           schema: { openAPIV3Schema: schema },
         },

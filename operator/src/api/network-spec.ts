@@ -7,6 +7,13 @@
 import { z } from "zod";
 import { ExposeSchema } from "./access-spec.ts";
 import { FullNodeGroupSchema, ValidatorGroupsSchema } from "./groups/group-spec.ts";
+import {
+  ELSEWHERE_RULES,
+  ExternalPeersSchema,
+  ExternalValidatorsSchema,
+  GenesisFromSchema,
+  MembershipModeSchema,
+} from "./keys/elsewhere-spec.ts";
 import { LIFECYCLE_FIELDS, MemberStatesSchema } from "./lifecycle-spec.ts";
 import { ChaosPolicySchema, LatencySchema } from "./network-chaos.ts";
 import { duration, mapByName, rules, text } from "./schema-parts.ts";
@@ -93,6 +100,7 @@ const GenesisCreateSchema = z
       .default([])
       .describe("The coins that exist from the first block on")
       .meta({ "x-kubernetes-list-type": "atomic" }),
+    externalValidators: ExternalValidatorsSchema,
   })
   .meta(
     rules({
@@ -129,6 +137,7 @@ const ChainSchema = z
     genesis: z
       .object({
         create: GenesisCreateSchema.prefault({}).describe("The parameters of a new genesis"),
+        from: GenesisFromSchema,
       })
       .prefault({})
       .describe("Where the genesis comes from"),
@@ -153,6 +162,7 @@ const ValidatorsSchema = z
     members: MemberStatesSchema,
     membership: z
       .object({
+        mode: MembershipModeSchema,
         treasurySecretRef: z
           .object({ name: z.string().min(1).max(253).describe("Name of the Secret") })
           .optional()
@@ -164,6 +174,12 @@ const ValidatorsSchema = z
       .describe("How validators join and leave a running chain"),
     keys: z
       .object({
+        source: z
+          .enum(["Generate", "Import"])
+          .default("Generate")
+          .describe(
+            "Who makes the keys of validators. With Import the operator makes none, and waits for each Secret NETWORK-MEMBER-keys",
+          ),
         deletionPolicy: z
           .enum(["Retain", "Delete"])
           .default("Retain")
@@ -172,22 +188,15 @@ const ValidatorsSchema = z
           ),
       })
       .prefault({})
-      .describe("The keys of the members. The operator makes each once and never again")
+      .describe("The keys of the members. Each is made once and never again")
       .meta(
         rules({
-          rule: "self == oldSelf",
+          rule: "self.deletionPolicy == oldSelf.deletionPolicy",
           message:
             "keys.deletionPolicy cannot change, because the operator never writes to a key Secret. To keep the keys, delete the network with --cascade=orphan and apply it again with Retain",
         }),
       ),
   })
-  .meta(
-    rules({
-      rule: "self.replicas >= 4 || self.allowNoFaultTolerance",
-      message:
-        "replicas must be at least 4, because fewer tolerate no fault; set allowNoFaultTolerance to accept that",
-    }),
-  )
   .describe("The members that vote");
 
 export const NetworkSpecSchema = z
@@ -215,6 +224,7 @@ export const NetworkSpecSchema = z
       "What the pods and claims of all members look like",
     ),
     expose: ExposeSchema.prefault({}).describe("Who reaches the members from outside"),
+    externalPeers: ExternalPeersSchema,
     latency: LatencySchema,
     chaos: ChaosPolicySchema,
     logLevel: z
@@ -231,11 +241,14 @@ export const NetworkSpecSchema = z
       .meta({ format: "date-time" }),
   })
   .meta(
-    rules({
-      rule: "self.validators.keys.deletionPolicy == 'Retain' || self.template.storage.deletionPolicy == 'Delete'",
-      message:
-        "claims cannot be kept without the keys that they belong to: set template.storage.deletionPolicy to Delete, or validators.keys.deletionPolicy to Retain. To change the latter, delete the network with --cascade=orphan and apply it again",
-    }),
+    rules(
+      {
+        rule: "self.validators.keys.deletionPolicy == 'Retain' || self.template.storage.deletionPolicy == 'Delete'",
+        message:
+          "claims cannot be kept without the keys that they belong to: set template.storage.deletionPolicy to Delete, or validators.keys.deletionPolicy to Retain. To change the latter, delete the network with --cascade=orphan and apply it again",
+      },
+      ...ELSEWHERE_RULES,
+    ),
   );
 
 export type NetworkSpec = z.output<typeof NetworkSpecSchema>;

@@ -30,7 +30,7 @@ export interface ValidatorBudgetInput {
 export function validatorBudget(context: BuildContext, input: ValidatorBudgetInput): Manifest {
   const { active, needed, readyNotSigning, kept, keptSigning, idle, withoutVote } = input;
   const wanted = Math.max(needed, active - idle.length - 1) + readyNotSigning - keptSigning;
-  const minAvailable = Math.min(active - kept.length - idle.length, wanted);
+  const minAvailable = Math.min(active - kept.length - idle.length, Math.max(0, wanted));
   const others = [...kept, ...idle, ...withoutVote];
   return budget(context, validatorBudgetName(context.network.name), {
     bound: { minAvailable },

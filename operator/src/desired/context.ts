@@ -39,6 +39,10 @@ export interface GenesisFacts {
   readonly chainId: string;
   /** Those of the chain's beginning. */
   readonly validators: readonly GenesisValidatorFacts[];
+  /** The members at the network's beginning, where those are not all of `validators` (docs/adr/0053). */
+  readonly firstMembers?: readonly GenesisValidatorFacts[] | undefined;
+  /** Given with `firstMembers`: the spec does not say it of a genesis from elsewhere. */
+  readonly emptyBlockIntervalMs?: number;
   readonly roster: Roster;
   /** UID of the claim that each validator had when the genesis was made, by member name. */
   readonly firstClaims: Readonly<Record<string, string>>;

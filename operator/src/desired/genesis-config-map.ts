@@ -15,9 +15,12 @@ import { hasFaultInjection } from "./chaos-secret.ts";
 import { type BuildContext, type GenesisFacts, ownedUnless } from "./context.ts";
 import { GENESIS_HASH_ANNOTATION, networkLabels, ROSTER_ANNOTATION } from "./labels.ts";
 import { genesisName } from "./names.ts";
+import { firstRoster, formatRoster } from "./roster.ts";
 
 export const GENESIS_KEY = "genesis.json";
 export const FIRST_CLAIMS_KEY = "first-claims.json";
+/** In the form of a roster. Only where the chain has validators outside of the network. */
+export const FIRST_MEMBERS_KEY = "first-members.json";
 
 /** Stands for the treasury before it has a key. */
 const NOBODY = encodeAddress(new Uint8Array(20), "testnet");
@@ -68,16 +71,17 @@ export function genesisPlanOf(
 ): GenesisPlan {
   const { id, profile, genesis } = network.spec.chain;
   const { blockInterval, emptyBlockInterval, allocations } = genesis.create;
+  const total = network.spec.validators.replicas + (genesis.create.externalValidators?.length ?? 0);
   return {
     chainId: id,
     profile,
     nonce: "0".repeat(64),
     timeMs: 1,
     parameters: {
-      ...parametersFor(network.spec.validators.replicas),
+      ...parametersFor(total),
       ...(blockInterval === undefined ? {} : { minBlockMs: durationMs(blockInterval) }),
       emptyBlockIntervalMs: durationMs(emptyBlockInterval),
-      minValidators: Math.min(LEAST_VALIDATORS, network.spec.validators.replicas),
+      minValidators: Math.min(LEAST_VALIDATORS, total),
       ...(profile === "Mainnet" ? {} : { setChangesPerEpoch: SET_CHANGES_PER_EPOCH }),
       ...(hasFaultInjection(network) ? { faultInjection: true } : {}),
     },
@@ -109,11 +113,13 @@ export function genesisConfigMap(
     readonly text: string;
     readonly hash: string;
     readonly firstClaims: GenesisFacts["firstClaims"];
+    readonly firstMembers?: GenesisFacts["firstMembers"];
     /** Text of the roster; absent while the members are those of the genesis. */
     readonly rosterText?: string | undefined;
   },
 ): Manifest {
   const { network } = context;
+  const { firstMembers } = genesis;
   const retained = network.spec.template.storage.deletionPolicy === "Retain";
   return {
     apiVersion: "v1",
@@ -132,6 +138,7 @@ export function genesisConfigMap(
     data: {
       [GENESIS_KEY]: genesis.text,
       [FIRST_CLAIMS_KEY]: `${JSON.stringify(genesis.firstClaims)}\n`,
+      ...(firstMembers && { [FIRST_MEMBERS_KEY]: `${formatRoster(firstRoster(firstMembers))}\n` }),
     },
   };
 }

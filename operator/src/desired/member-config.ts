@@ -2,7 +2,8 @@
  * A member's configuration file. Its peers are up to eight genesis validators, a function of the
  * genesis and the member alone: members that join or leave later change nothing in it, and fifty names
  * in fifty pods at once would drown the cluster's DNS. The node learns all others from its peers.
- * A validator that joins later begins with the lowest numbers, because those leave last.
+ * A validator that joins later begins with the lowest numbers, because those leave last. All members also dial
+ * the external peers of the spec.
  */
 
 import { RUNNER_FILES } from "@timecoin/node/chaos-runner";
@@ -30,7 +31,7 @@ const CLUSTER_RANGES = [
 
 /** The validators that a member dials first: those after it in genesis order, round the ring. */
 export function firstPeersOf(genesis: GenesisFacts, member: Member): GenesisFacts["validators"] {
-  const { validators } = genesis;
+  const validators = genesis.firstMembers ?? genesis.validators;
   const own = validators.findIndex(({ name }) => name === member.name);
   const others = member.role === "Validator" ? 0 : member.index;
   const start = own === -1 ? others : own + 1;
@@ -48,7 +49,7 @@ function nodeConfigOf(
   genesis: GenesisFacts,
 ): NodeConfigInput {
   const { p2p } = portsOf(network.spec.chain.profile);
-  const { logLevel } = network.spec;
+  const { logLevel, externalPeers = [] } = network.spec;
   const { clusterDomain } = operator;
   const place = { network: network.name, namespace: network.namespace, clusterDomain };
   const host = (member: string) => hostName({ ...place, member });
@@ -63,9 +64,13 @@ function nodeConfigOf(
     p2p: {
       host: "0.0.0.0",
       advertise: `${host(member.name)}:${p2p}`,
-      peers: firstPeersOf(genesis, member).map(
-        (peer) => `${peer.nodeID}@${host(peer.name)}:${p2p}`,
-      ),
+      peers: [
+        ...firstPeersOf(genesis, member).map((peer) => `${peer.nodeID}@${host(peer.name)}:${p2p}`),
+        // The old address of a validator that has moved in is of no use.
+        ...externalPeers.filter(
+          (peer) => !genesis.firstMembers?.some(({ nodeID }) => peer.startsWith(nodeID)),
+        ),
+      ],
       clusterRanges: CLUSTER_RANGES,
     },
     rpc: { host: "0.0.0.0" },

@@ -25,6 +25,13 @@ export const KINDS = Object.freeze({
   Ingress: kindOf("networking.k8s.io", "v1", "ingresses", "Ingress"),
   Lease: kindOf("coordination.k8s.io", "v1", "leases", "Lease"),
   StorageClass: clusterKindOf("storage.k8s.io", "v1", "storageclasses", "StorageClass"),
+  Namespace: clusterKindOf("", "v1", "namespaces", "Namespace"),
+  TimeCoinKeyReservation: clusterKindOf(
+    "timecoin.dev",
+    "v1alpha1",
+    "timecoinkeyreservations",
+    "TimeCoinKeyReservation",
+  ),
   Event: kindOf("events.k8s.io", "v1", "events", "Event"),
   TimeCoinNetwork: kindOf("timecoin.dev", "v1alpha1", "timecoinnetworks", "TimeCoinNetwork"),
   TimeCoinGroup: kindOf("timecoin.dev", "v1alpha1", "timecoingroups", "TimeCoinGroup"),

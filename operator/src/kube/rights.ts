@@ -44,6 +44,8 @@ export const RIGHTS: readonly Right[] = [
   { kind: KINDS.NetworkPolicy, verbs: KEEP },
   { kind: KINDS.Ingress, verbs: OWN },
   { kind: KINDS.StorageClass, verbs: ["get"] },
+  { kind: KINDS.TimeCoinKeyReservation, verbs: OWN },
+  { kind: KINDS.Namespace, verbs: ["get"] },
   { kind: KINDS.ResourceQuota, verbs: ["list"] },
   { kind: KINDS.Event, verbs: ["create", "patch"] },
 ];

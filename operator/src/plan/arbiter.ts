@@ -11,6 +11,7 @@ import { isAtRisk, riskVerdict } from "./at-risk.ts";
 import { experimentInTheWay, heldDown, wantedReserve } from "./experiments.ts";
 import { type Facts, FRESH_MS, isStopped, isVoter, type MemberFacts } from "./facts.ts";
 import { healthOf, signingMembers, validAnswer } from "./health.ts";
+import { isShared } from "./keys/elsewhere.ts";
 import { neededBeside, reserveOf } from "./quorum.ts";
 
 export type Ruling =
@@ -32,6 +33,12 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   const task = taskInTheWay(facts.network);
   if (task !== undefined) return blocked("TaskRunning", task);
   if (!isVoter(subject)) return { allowed: true };
+  if (isShared(facts.network)) {
+    // It has never reached the chain, and the change may be what it needs for that.
+    if (validAnswer(facts, subject, FRESH_MS)?.height === 0) return { allowed: true };
+    if (facts.chain === undefined)
+      return blocked("ProbeUnanswered", "too few members tell who votes");
+  }
   const validators = facts.members.filter(isVoter);
   const others = votersBeside(facts, subject);
   const fresh = others.filter((other) => validAnswer(facts, other, FRESH_MS) !== undefined);
@@ -58,7 +65,7 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
 export function freshSignersBeside(facts: Facts, subject: MemberFacts): number {
   const signing = signingMembers(facts, FRESH_MS);
   const here = votersBeside(facts, subject).filter(({ member }) => signing.has(member.name));
-  return here.length + (facts.chain?.othersSigning ?? 0);
+  return here.length + (facts.chain?.othersSigningNow ?? 0);
 }
 
 /** A pod that is stopping or has crashed may have given an answer just before. So may one that a fault takes down. */

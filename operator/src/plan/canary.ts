@@ -2,11 +2,13 @@
  * What speaks against a new image: a member that fails with it, or a chain that has become slower. The pace is
  * read from a witness, a validator that does not run the image. Called by upgrade.ts.
  */
+
 import { durationMs } from "../api/quantity.ts";
 import type { Pace, Reading } from "../api/upgrade-status.ts";
 import { type Facts, isVoter, type MemberFacts, STALE_MS } from "./facts.ts";
 import { isIdle } from "./failing.ts";
 import { type Health, validAnswer } from "./health.ts";
+import { emptyBlockMsOf } from "./keys/elsewhere.ts";
 
 /** How a member fails whose pod has the new image; undefined where it does not. */
 export function faultOf(facts: Facts, health: Health, subject: MemberFacts): string | undefined {
@@ -75,12 +77,12 @@ const isSlower = (beforeMs: number, nowMs: number) =>
   nowMs >= 1.5 * beforeMs && nowMs >= beforeMs + 25;
 
 /** In what the chain is slower than before; undefined where it is not. */
-export function slowdownOf({ network }: Facts, before: Pace, now: Pace): string | undefined {
+export function slowdownOf(facts: Facts, before: Pace, now: Pace): string | undefined {
   if (before.finalityMs !== undefined && isSlower(before.finalityMs, now.finalityMs ?? 0)) {
     return `transactions are final after ${now.finalityMs} ms instead of ${before.finalityMs} ms`;
   }
   // A chain whose load ends has fewer blocks, and is not slower.
-  const idleMs = durationMs(network.spec.chain.genesis.create.emptyBlockInterval);
+  const idleMs = emptyBlockMsOf(facts);
   if (!isSlower(Math.max(idleMs, before.intervalMs), now.intervalMs)) return undefined;
   return `a block takes ${now.intervalMs} ms instead of ${before.intervalMs} ms`;
 }

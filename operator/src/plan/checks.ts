@@ -13,6 +13,9 @@ import {
   orphanedWorkloads,
 } from "./custody.ts";
 import { type Facts, isValidator } from "./facts.ts";
+import { membersKnown } from "./keys/elsewhere.ts";
+import { keysImported } from "./keys/imported.ts";
+import { keysReserved } from "./keys/reservations.ts";
 import { isUnbegun, specFault } from "./spec-checks.ts";
 
 type Check = (facts: Facts) => Verdict | undefined;
@@ -156,12 +159,15 @@ const CHECKS: readonly Check[] = [
   earlierNetworkGone,
   genesisReadable,
   genesisThere,
+  membersKnown,
   keysDistinct,
   keysThere,
   keysOfGenesis,
+  keysReserved,
   stateThere,
   claimsOfThisChain,
   specFault,
+  keysImported,
   nothingLingers,
 ];
 

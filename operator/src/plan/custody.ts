@@ -18,6 +18,7 @@ import {
   STALE_MS,
 } from "./facts.ts";
 import { validAnswer } from "./health.ts";
+import { importsKeys } from "./keys/imported.ts";
 
 export type GenesisDecision =
   /** Nothing to do, or nothing that may be done now. */
@@ -82,11 +83,12 @@ export function orphanedWorkloads(facts: Facts): readonly MemberFacts[] {
   return facts.members.filter(isValidator).filter(({ workload }) => workload !== undefined);
 }
 
-/** Members whose keys are to be made. Never a validator's once there is a genesis. */
+/** Members whose keys are to be made. Never a validator's once there is a genesis, or where keys are imported. */
 export function keysToCreate(facts: Facts): readonly MemberFacts[] {
   return facts.members.filter((member) => {
     if (member.identity.state !== "Missing") return false;
     if (!isValidator(member)) return true;
+    if (importsKeys(facts.network)) return false;
     return facts.genesis.state === "Missing" && !hasLostGenesis(facts);
   });
 }

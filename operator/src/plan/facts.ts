@@ -5,6 +5,7 @@
  */
 
 import type { TimeCoinChaos } from "../api/chaos.ts";
+import type { ChainKey, Holder } from "../api/keys/reservation.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import type { NodeStatus } from "../api/node.ts";
@@ -141,6 +142,8 @@ export interface ChainFacts {
   /** Validators that vote and are no members here, and how many of them sign. */
   readonly others: number;
   readonly othersSigning: number;
+  /** By answers younger than FRESH_MS. */
+  readonly othersSigningNow: number;
   readonly minValidators: number;
   /** Joins and exits in this epoch, and how many there may be. */
   readonly setChanges: number;
@@ -183,6 +186,17 @@ export type GenesisState =
     }
   | { readonly state: "Invalid"; readonly uid: string; readonly reason: string };
 
+/** Whose the key is that a validator's next pod would have (docs/adr/0052). */
+export interface ReservationFacts {
+  readonly key: ChainKey;
+  /** Inherited: it is reserved for this member of an earlier network of the same name. */
+  readonly state: "Held" | "Free" | "Inherited" | "Taken";
+  /** Who has taken it; undefined where the reservation cannot be read. */
+  readonly holder?: Holder | undefined;
+  /** The member has a StatefulSet, and a pod with this key. */
+  readonly isInUse: boolean;
+}
+
 export interface Facts {
   readonly nowMs: number;
   readonly network: TimeCoinNetwork;
@@ -190,8 +204,12 @@ export interface Facts {
   readonly chain: ChainFacts | undefined;
   /** What the API server said against the objects that are to be made next; undefined for nothing. */
   readonly refusal: string | undefined;
+  /** Why the genesis that spec.chain.genesis.from names cannot be taken. */
+  readonly sourceFault?: string | undefined;
   /** The members that the network should have, validators first. */
   readonly members: readonly MemberFacts[];
+  /** By member name, of validators that could run now. The plugin does not know them. */
+  readonly reservations?: ReadonlyMap<string, ReservationFacts>;
   readonly checks: readonly CheckFacts[];
   /** Objects of an earlier network of this name, which Kubernetes is about to remove with it. */
   readonly leftovers: readonly string[];

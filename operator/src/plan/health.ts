@@ -4,7 +4,6 @@
  * them must be honest.
  */
 import type { Verdict } from "../api/condition.ts";
-import { durationMs } from "../api/quantity.ts";
 import {
   type Facts,
   isValidator,
@@ -14,6 +13,7 @@ import {
   STALE_MS,
 } from "./facts.ts";
 import { crowdedRegion } from "./groups/regions.ts";
+import { emptyBlockMsOf, isShared, othersOf } from "./keys/elsewhere.ts";
 import { quorumOf, reserveOf, toleratedFaults } from "./quorum.ts";
 
 export interface Health {
@@ -75,8 +75,8 @@ function signs(facts: Facts, member: MemberFacts): boolean {
 
 export function healthOf(facts: Facts): Health {
   const validators = facts.members.filter(isVoter);
-  const { others = 0, othersSigning = 0 } = facts.chain ?? {};
-  const total = validators.length + others;
+  const othersSigning = facts.chain?.othersSigning ?? 0;
+  const total = validators.length + othersOf(facts);
   return {
     total,
     needed: quorumOf(total),
@@ -133,7 +133,7 @@ export function quorateVerdict(facts: Facts, health: Health, patienceMs = 0): Ve
   const { answered, needed, total } = health;
   const notYet = notStarted(facts, health);
   if (notYet !== undefined) return notYet;
-  const intervalMs = durationMs(facts.network.spec.chain.genesis.create.emptyBlockInterval);
+  const intervalMs = emptyBlockMsOf(facts);
   const limitMs = 2 * intervalMs + 3_000 + patienceMs;
   const ageMs = credibleCommitAgeMs(facts);
   if (ageMs !== undefined && ageMs <= limitMs) {
@@ -141,12 +141,15 @@ export function quorateVerdict(facts: Facts, health: Health, patienceMs = 0): Ve
     return { status: "True", reason: "CommitsFresh", message };
   }
   // Nobody here can ask validators that are no members.
-  const { others = 0 } = facts.chain ?? {};
-  if (answered + others < needed) {
+  if (ageMs === undefined && isShared(facts.network)) {
+    const message = `too few members answer to tell whether blocks are decided${whyPodsWait(facts)}`;
+    return { status: "Unknown", reason: "ProbesUnanswered", message };
+  }
+  if (answered + othersOf(facts) < needed) {
     const message = `${answered} of ${total} validators answer, ${needed} are needed to judge${whyPodsWait(facts)}`;
     return { status: "Unknown", reason: "ProbesUnanswered", message };
   }
-  const message = `no block was decided for ${limitMs} ms${whoWaits(facts)}`;
+  const message = `no block was decided for ${limitMs} ms${whoWaits(facts)}${whereToLook(facts)}`;
   return { status: "False", reason: "NoRecentCommit", message };
 }
 
@@ -158,7 +161,7 @@ export function standsStill(facts: Facts, health: Health): boolean {
   if (told === undefined || told.status === "True") return false;
   if (facts.nowMs - Date.parse(told.lastTransitionTime) < PATIENCE_MS) return false;
   const ready = facts.members.filter((each) => isVoter(each) && each.pod?.ready === true).length;
-  return told.status === "False" || ready + (facts.chain?.others ?? 0) < health.needed;
+  return told.status === "False" || ready + othersOf(facts) < health.needed;
 }
 
 /** A chain of which no block was ever seen. */
@@ -167,8 +170,14 @@ function notStarted(facts: Facts, { height }: Health): Verdict | undefined {
   const no = (message: string): Verdict => ({ status: "False", reason: "NotStarted", message });
   if (chainHash(facts) === undefined && !hasRun) return no("the chain has no genesis yet");
   if ((height ?? facts.network.status.chain?.height ?? 0) > 0) return undefined;
-  return no(`no block was decided yet${whyPodsWait(facts)}${whoWaits(facts)}`);
+  return no(`no block was decided yet${whyPodsWait(facts)}${whoWaits(facts)}${whereToLook(facts)}`);
 }
+
+/** The members cannot tell a chain that stands from one that they do not reach. */
+const whereToLook = ({ network }: Facts): string =>
+  isShared(network)
+    ? "; or the members have not caught up with the external validators: check spec.externalPeers"
+    : "";
 
 /** The validators that do not know what their keys have signed, and so wait for blocks. */
 const lostStates = (facts: Facts) =>
@@ -181,7 +190,7 @@ function whoWaits(facts: Facts): string {
   const lost = lostStates(facts);
   if (lost.length === 0) return "";
   const names = lost.map(({ member }) => member.name).join(", ");
-  const total = facts.members.filter(isVoter).length;
+  const total = facts.members.filter(isVoter).length + othersOf(facts);
   const rest = total - lost.length;
   const wait = `; the sign states of ${names} are lost, so they wait for blocks`;
   if (rest >= quorumOf(total)) return wait;
@@ -196,17 +205,17 @@ function whyPodsWait(facts: Facts): string {
   return `; ${waiting.length} pods wait, ${first.pod.name} for ${first.pod.waiting}`;
 }
 
-/** The commit age that f + 1 validators report or better: one of them is honest. */
+/** The commit age that f + 1 validators report or better: one of them is honest. Of a shared chain every member is a witness. */
 function credibleCommitAgeMs(facts: Facts): number | undefined {
-  const validators = facts.members.filter(isVoter);
-  const ages = validators
+  const witnesses = isShared(facts.network) ? facts.members : facts.members.filter(isVoter);
+  const ages = witnesses
     .map((member) => validAnswer(facts, member, STALE_MS))
     .map((answer) =>
       answer?.commitAgeMs === undefined ? undefined : answer.ageMs + answer.commitAgeMs,
     )
     .filter((age) => age !== undefined)
     .toSorted((a, b) => a - b);
-  return ages[toleratedFaults(validators.length)];
+  return ages[toleratedFaults(witnesses.length)];
 }
 
 /** The condition FaultTolerant. */

@@ -33,6 +33,7 @@ import {
   toldQuorate,
 } from "./health.ts";
 import { planAtHeight } from "./height/at-height.ts";
+import { withReservations } from "./keys/reservations.ts";
 import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle.ts";
 import { canEverStopOne } from "./quorum.ts";
 import { type Eviction, outdatedMembers, planRollout, type RolloutDecision } from "./rollout.ts";
@@ -75,7 +76,7 @@ const BUSY_MS = 1_000;
 const HELD_MS = 30_000;
 
 export const plan = (facts: Facts): Decision =>
-  withTask(facts, withLifecycle(facts, planRunning(facts)));
+  withReservations(facts, withTask(facts, withLifecycle(facts, planRunning(facts))));
 
 function planRunning(all: Facts): Decision {
   const health = healthOf(all);
@@ -98,7 +99,9 @@ function planRunning(all: Facts): Decision {
       : withheld(facts, fault);
   const progressing =
     fault ?? withUpgrade(progressingVerdict(facts, rollout.disruptions, scaling), upgrade);
-  const isBusy = progressing.status === "True" || quorate.status !== "True";
+  // No watch tells of a new Secret, and each look costs a request for every key that is missing.
+  const awaitsKeys = accepted.reason === "KeyMissing" && isUnbegun(facts);
+  const isBusy = !awaitsKeys && (progressing.status === "True" || quorate.status !== "True");
   const restMs = isBusy ? BUSY_MS : REST_MS;
   const missing = fault === undefined ? namesOf(facts.members.filter(mayStart)) : [];
   const isHeld = fault !== undefined && isUnbegun(facts);

@@ -12,6 +12,7 @@ import { experimentInTheWay, wantedReserve, wantedValidators } from "./experimen
 import { type Facts, isValidator, isVoter, type MemberFacts, type Standing } from "./facts.ts";
 import { excessOf, isToLeave } from "./groups/shares.ts";
 import { type Health, signersOf } from "./health.ts";
+import { leftToAPerson } from "./keys/by-hand.ts";
 import { neededBeside } from "./quorum.ts";
 
 /** What a validator asks the chain for: `register`, `ready` or `exit`. */
@@ -82,7 +83,7 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
     text,
     refused = NOT_REFUSED,
     needsFreshAnswers = false,
-  } = unlessAtRisk(facts, next);
+  } = unlessByHand(facts, unlessAtRisk(facts, keepingOne(validators, next)));
   const voting = validators.filter(isVoter).length;
   const isLeaving = validators.some(({ standing }) => standing === "Leaving");
   return {
@@ -92,6 +93,21 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
     isSetChanging: isLeaving || step?.kind === "Begin" || step?.kind === "Exit",
     needsFreshAnswers,
   };
+}
+
+/** A network keeps one validator, through which it sees the chain. So the next one comes before the last one goes. */
+function keepingOne(validators: readonly MemberFacts[], next: Plan): Plan {
+  const [last, ...more] = validators;
+  if (next.step?.kind !== "Remove" || last === undefined || more.length > 0) return next;
+  const text = `${last.member.name} has no vote, and is removed once another validator is there`;
+  return { step: { kind: "Add", group: last.member.group }, text };
+}
+
+function unlessByHand(facts: Facts, next: Plan): Plan {
+  const refused = leftToAPerson(facts, next.step);
+  return refused === undefined
+    ? next
+    : { ...next, step: undefined, text: refused.message, refused };
 }
 
 /** No step is taken for a member whose data would go with its pod. */

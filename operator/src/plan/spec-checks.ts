@@ -13,6 +13,7 @@ import { hasLostGenesis } from "./custody.ts";
 import { type Facts, isValidator, type MemberFacts } from "./facts.ts";
 import { latencyFault } from "./groups/regions.ts";
 import { lacksGroup, missingGroupFault, placesOf } from "./groups/shares.ts";
+import { externalsFault } from "./keys/elsewhere.ts";
 
 /** Nothing of this network runs or ran: it has no genesis, and nothing is there of a lost one. */
 export const isUnbegun = (facts: Facts): boolean =>
@@ -57,7 +58,9 @@ const inWordsOfTheSpec = (reason: string): string =>
 /** Why the spec cannot be acted on; undefined where it can. */
 export function specFault(facts: Facts): Verdict | undefined {
   if (isUnbegun(facts)) {
-    const fault = chainFault(facts.network);
+    if (facts.sourceFault !== undefined)
+      return refused("InvalidSpec", `spec.chain.genesis.from: ${facts.sourceFault}`);
+    const fault = chainFault(facts.network) ?? externalsFault(facts);
     if (fault !== undefined) {
       return refused("InvalidSpec", `spec.chain.genesis.create: ${fault}; correct it in place`);
     }
@@ -75,7 +78,8 @@ export function specFault(facts: Facts): Verdict | undefined {
 
 /** A tier in a genesis is a bond that the genesis makes out of nothing, like the coins of the treasury. */
 function tierFault(facts: Facts): string | undefined {
-  const { validators } = facts.network.spec;
+  const { validators, chain } = facts.network.spec;
+  if (chain.genesis.from !== undefined) return undefined;
   if (!isUnbegun(facts) || isTreasuryFunded(facts.network)) return undefined;
   const group = placesOf(validators).find((name) => tierOfGroup(validators, name) !== "Bronze");
   if (group === undefined) return undefined;

@@ -18,6 +18,10 @@ export const PLUGIN_ERRORS = {
     "The output file cannot be made. An existing one is never overwritten.",
     "Name a new file in a directory that you may write to.",
   ),
+  PLUGIN_KEY_FILE: entry(
+    "A key file cannot be read, or is not the key that is needed. Nothing was made.",
+    "Name the files that the node's configuration has as validatorKeyFile and nodeKeyFile. `time-cli keys inspect FILE` checks one.",
+  ),
   PLUGIN_EXISTS: entry(
     "An experiment of this name is there already. Nothing was started.",
     "If it is over, --replace deletes it with its report. Otherwise wait for it, abort it, or take another name.",

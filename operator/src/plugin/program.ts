@@ -11,6 +11,7 @@ import { runChaos } from "./chaos-run.ts";
 import { completionsOf } from "./completion.ts";
 import { diagnose } from "./diagnose.ts";
 import { PluginError } from "./errors.ts";
+import { importKeys } from "./import-keys.ts";
 import { exportKey, showKeys } from "./keys.ts";
 import type { Kubectl, Target } from "./kubectl.ts";
 import type { Output } from "./output.ts";
@@ -31,7 +32,9 @@ interface Given extends Proposal, Target {
   readonly json?: true;
   readonly lift?: true;
   readonly export?: string;
-  readonly nodeKey?: true;
+  /** A switch of `keys`, and a file of `import`. */
+  readonly nodeKey?: true | string;
+  readonly validatorKey?: string;
   readonly out?: string;
   readonly tail?: string;
   readonly follow?: true;
@@ -93,6 +96,16 @@ const COMMANDS: readonly Row[] = [
       file === undefined
         ? showKeys(view, member)
         : exportKey(view, member, { file, isNodeKey: nodeKey === true }),
+  },
+  {
+    usage: "import <network> <member>",
+    what: "make the Secret of a validator from its key files; stop every other node with these keys first",
+    options: [
+      new Option("--validator-key <file>", "the key that signs votes").makeOptionMandatory(),
+      new Option("--node-key <file>", "the key of the peer links").makeOptionMandatory(),
+    ],
+    run: (view, { member = "", validatorKey = "", nodeKey }) =>
+      importKeys(view, member, { validator: validatorKey, node: String(nodeKey) }),
   },
   {
     usage: "logs <network> [member]",

@@ -133,7 +133,8 @@ function whyApplied(live: KubeObject | undefined, hasDrifted: boolean): string {
   return hasDrifted ? "somebody changed it" : "its intent changed";
 }
 
-async function applyOne(
+/** Makes or changes one object of the network, where there is need. */
+export async function applyOne(
   options: ReconcileOptions,
   network: NetworkObject,
   manifest: Manifest,

@@ -24,6 +24,9 @@ import { wordsOfFailedPass } from "./failures/failed-pass.ts";
 import { Refusals } from "./failures/refusals.ts";
 import type { Attention } from "./gather/collector.ts";
 import { type Gathered, gather, targetsOf } from "./gather/gather.ts";
+import { sourceFaultOf } from "./keys/genesis-source.ts";
+import { releaseOfDeleted } from "./keys/release.ts";
+import { keepReservations, reservationsOf } from "./keys/reserve.ts";
 import type { NetworkObject, ReconcileOptions } from "./options.ts";
 import { prune } from "./prune.ts";
 import { writeNetworkStatus, writeNodeStatuses, writeUnjudged } from "./report.ts";
@@ -45,7 +48,7 @@ export function networkReconcile(options: ReconcileOptions): Reconcile {
     options.observer.forgotten(key);
     if (isOurs && object !== undefined && !parsed.ok)
       await tellUnreadable(options, { network, object }, parsed.reason);
-    return {};
+    return object === undefined ? releaseOfDeleted(options, key) : {};
   };
 }
 
@@ -118,7 +121,9 @@ async function judgeBy(options: ReconcileOptions, seen: Gathered): Promise<Judge
   // A new operator asks before it judges: until then silence would look like an outage.
   if (!options.collector.hasAsked(seen.key)) return undefined;
   const refusal = await options.specTrial.refusalOf(options, seen);
-  const gathered = { ...seen, facts: { ...seen.facts, refusal } };
+  const reservations = reservationsOf(options.reflectors, seen);
+  const sourceFault = await sourceFaultOf(options, seen.facts);
+  const gathered = { ...seen, facts: { ...seen.facts, refusal, reservations, sourceFault } };
   return { gathered, decision: plan(gathered.facts) };
 }
 
@@ -140,6 +145,7 @@ async function act(options: ReconcileOptions, gathered: Gathered, work: Work): P
     await attempt("make the genesis", () => settleGenesis(options, gathered, work));
   }
   await attempt("note a rotated key", () => followRotations(options, gathered, object));
+  await attempt("reserve keys", () => keepReservations(options, gathered));
   const hasToken = await attempt("make the admin token", () => keepChaosSecret(options, gathered));
   const mayStop = (await applyShared(options, gathered, work)) && hasToken;
   // A member that an experiment could not evict keeps its replica.

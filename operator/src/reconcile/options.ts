@@ -27,6 +27,8 @@ export interface GivenOptions extends Omit<GatherOptions, "custody" | "genesisRe
   readonly events: { record(event: EventInput): void };
   readonly observer: NetworkObserver;
   readonly operatorClass: string;
+  /** The one namespace that is served; undefined for all. */
+  readonly watchNamespace?: string | undefined;
   /** Bytes of a cryptographic source. */
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
 }

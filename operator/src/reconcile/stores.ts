@@ -1,12 +1,20 @@
 /**
- * What the operator watches: networks, experiments, tasks, and of every other kind only what carries its label. Secrets
- * are not among them: a watch would need the right to list every Secret. Built by main.ts and by tests.
+ * What the operator watches: networks, experiments, tasks, reservations of keys, and of every other kind only what
+ * carries its label. Secrets are not among them: a watch would need the right to list every Secret. Built by main.ts
+ * and by tests.
  */
 
 import type { Logger } from "pino";
 import { parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
+import { holderOf } from "../api/keys/reservation.ts";
 import { parseTask, type TimeCoinTask } from "../api/task/task.ts";
-import { MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL, RUNNER_LABEL } from "../desired/labels.ts";
+import {
+  KEY_LABEL,
+  MANAGED_BY,
+  MANAGED_BY_LABEL,
+  NETWORK_LABEL,
+  RUNNER_LABEL,
+} from "../desired/labels.ts";
 import type { Clock, Random } from "../kube/clock.ts";
 import type { Source } from "../kube/controller/controller.ts";
 import { Reflector } from "../kube/controller/reflector.ts";
@@ -31,13 +39,20 @@ export const WATCHED = [
   "PodDisruptionBudget",
   "NetworkPolicy",
   "Ingress",
+  "TimeCoinKeyReservation",
 ] as const satisfies readonly (keyof typeof KINDS)[];
 
 export type WatchedKind = (typeof WATCHED)[number];
-export type ChildKind = Exclude<WatchedKind, "TimeCoinNetwork" | "TimeCoinChaos" | "TimeCoinTask">;
-/** The operator makes objects of these kinds; users make the others. */
+export type ChildKind = Exclude<
+  WatchedKind,
+  "TimeCoinNetwork" | "TimeCoinChaos" | "TimeCoinTask" | "TimeCoinKeyReservation"
+>;
+/** The operator makes objects of these kinds in the namespace of a network. */
 export const isChildKind = (kind: WatchedKind): kind is ChildKind =>
-  kind !== "TimeCoinNetwork" && kind !== "TimeCoinChaos" && kind !== "TimeCoinTask";
+  kind !== "TimeCoinNetwork" &&
+  kind !== "TimeCoinChaos" &&
+  kind !== "TimeCoinTask" &&
+  kind !== "TimeCoinKeyReservation";
 /** What a network is made of. */
 export const CHILD_KINDS = WATCHED.filter(isChildKind);
 export type Reflectors = Readonly<Record<WatchedKind, Reflector>>;
@@ -56,11 +71,14 @@ export function makeReflectors(input: ReflectorInput): Reflectors {
   const entries = WATCHED.map((name) => {
     const scope = {
       kind: KINDS[name],
-      ...(namespace === undefined ? {} : { namespace }),
+      ...(namespace === undefined || KINDS[name].clusterScoped ? {} : { namespace }),
       ...(isChildKind(name) ? { labelSelector: `${MANAGED_BY_LABEL}=${MANAGED_BY}` } : {}),
     };
     const keepsOwners = isChildKind(name);
-    const store = new ObjectStore({ labels: [NETWORK_LABEL, RUNNER_LABEL], keepsOwners });
+    const store = new ObjectStore({
+      labels: [NETWORK_LABEL, RUNNER_LABEL, KEY_LABEL],
+      keepsOwners,
+    });
     return [name, new Reflector({ ...rest, scope, store })] as const;
   });
   return Object.fromEntries(entries) as Record<WatchedKind, Reflector>;
@@ -72,7 +90,12 @@ export function sourcesOf(reflectors: Reflectors): Source[] {
     reflector: reflectors[name],
     keysOf: isChildKind(name)
       ? networkKey
-      : { TimeCoinNetwork: ownKey, TimeCoinChaos: targetKey, TimeCoinTask: taskKey }[name],
+      : {
+          TimeCoinNetwork: ownKey,
+          TimeCoinChaos: targetKey,
+          TimeCoinTask: taskKey,
+          TimeCoinKeyReservation: holderKey,
+        }[name],
   }));
 }
 
@@ -81,6 +104,11 @@ const ownKey = ({ metadata }: KubeObject) => [`${metadata.namespace}/${metadata.
 function networkKey({ metadata }: KubeObject): readonly string[] {
   const network = metadata.labels?.[NETWORK_LABEL];
   return network === undefined ? [] : [`${metadata.namespace}/${network}`];
+}
+
+function holderKey(reservation: KubeObject): readonly string[] {
+  const holder = holderOf(reservation);
+  return holder === undefined ? [] : [`${holder.namespace}/${holder.network}`];
 }
 
 /** The network of an experiment, from when it is known until the verdict. */

@@ -48,7 +48,10 @@ function rotationOf({ facts, findings: { listed }, subject }: Scene): Proposal {
     return waiting(`the key of ${name} is not known`);
   if (listed.formerKey !== undefined) return refused(rotatedBefore(name));
   const next = withNextKey(member);
-  const [before, after] = [member, next].map((each) => keysName(facts.network.name, each));
+  const before = keysName(facts.network.name, member);
+  const after = keysName(facts.network.name, next);
+  const { keys, membership } = facts.network.spec.validators;
+  if (keys.source === "Import" || membership.mode === "Manual") return refused(byHand(after));
   return {
     members: [name],
     keyNumber: next.keyNumber,
@@ -63,6 +66,9 @@ function rotationOf({ facts, findings: { listed }, subject }: Scene): Proposal {
     ],
   };
 }
+
+const byHand = (secret: string) =>
+  `the operator makes no key under Import, and sends no request under Manual. Make Secret ${secret} with a new validator.json and the same node.json. Then run time-cli validator rotate. The operator gives the member its new key`;
 
 const rotatedBefore = (name: string) =>
   `${name} has changed its key before. The chain allows the next change once evidence against the old key counts no more`;

@@ -43,6 +43,32 @@ it("the member keeps its old key until its own node has the block with the chang
   expectNewKeyVotes();
 });
 
+it.each([{ keys: { source: "Import" } }, { membership: { mode: "Manual" } }] as const)(
+  "no key is made and no request is sent with %j",
+  async (fields) => {
+    bench.applyNetwork({ spec: { validators: { replicas: 4, ...fields } } });
+    await tasks.turns(6);
+    expect(tasks.state()).toContain("Make Secret demo-val-2-keys-2");
+    expect([bench.object("Secret", "demo-val-2-keys-2"), chain()?.requests]).toEqual([
+      undefined,
+      [],
+    ]);
+  },
+);
+
+it("the old key is reserved until its pod is gone, and the new one before its pod is there", async () => {
+  const unreserved: string[] = [];
+  const reserved = () => bench.names("TimeCoinKeyReservation").map((name) => name.split(".")[1]);
+  bench.fake.table.subscribe(() => {
+    const key = bench.object("Pod", "demo-val-2-0")?.metadata.labels?.["timecoin.dev/public-key"];
+    if (key !== undefined && !reserved().includes(key)) unreserved.push(key);
+  });
+  await tasks.finish();
+  await bench.converge();
+  expectNewKeyVotes();
+  expect([unreserved, reserved().length]).toEqual([[], 4]);
+});
+
 it("the chain is not told while the others cannot spare the member", async () => {
   await tasks.until(() => bench.object("Secret", "demo-val-2-keys-2") !== undefined);
   bench.cluster.lostStates.add("demo-val-0-0");

@@ -43,7 +43,10 @@ export function networkPolicy(context: BuildContext): Manifest {
       policyTypes: ["Ingress"],
       ingress: [
         {
-          from: [{ podSelector: { matchLabels: networkSelector(network.name) } }],
+          from: [
+            { podSelector: { matchLabels: networkSelector(network.name) } },
+            ...(network.spec.expose.p2p?.from ?? []).map(withoutEmpty),
+          ],
           ports: tcp(ports.p2p),
         },
         { ...rpcClients(network.spec.expose.rpc, operatorPods), ports: tcp(ports.rpc) },

@@ -23,11 +23,14 @@ import { TerminalError } from "../../kube/controller/controller.ts";
 import { isAlreadyExists, isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { type Facts, isValidator } from "../../plan/facts.ts";
+import { isShared } from "../../plan/keys/elsewhere.ts";
 import type { Decision } from "../../plan/plan.ts";
 import { eachLimited } from "../each-limited.ts";
 import { loadAddress } from "../experiments.ts";
 import { contextOf, type Gathered } from "../gather/gather.ts";
+import { validatorsIn } from "../gather/genesis-reader.ts";
 import { claimFactsOf, runsAnything } from "../gather/read.ts";
+import { copyGenesis } from "../keys/genesis-source.ts";
 import type { NetworkObject, ReconcileOptions } from "../options.ts";
 import { readIfThere } from "../read-if-there.ts";
 import { makeTreasury, openTreasury } from "../scaling/treasury.ts";
@@ -81,15 +84,21 @@ async function createGenesis(
   object: NetworkObject,
 ): Promise<void> {
   const context = contextOf(options, gathered);
+  const { from, create } = context.network.spec.chain.genesis;
+  if (from !== undefined) return copyGenesis(options, gathered, { from, object });
   const members = await newestKeys(options, gathered);
-  const validators = await genesisValidators(options, gathered, members);
-  if (validators === undefined) return;
+  const own = await genesisValidators(options, gathered, members);
+  if (own === undefined) return;
   await makeTreasury(options, context);
   const treasury = await fundedTreasury(options, context);
+  const validators = [
+    ...own.map((entry) => withTier(gathered.facts, entry, treasury)),
+    ...(create.externalValidators ?? []),
+  ];
   const file = genesisFileOf(context, {
     nonce: toHex(options.randomBytes(32)),
     timeMs: options.clock.epochMs(),
-    validators: validators.map((entry) => withTier(gathered.facts, entry, treasury)),
+    validators,
     treasury,
     load: await loadAddress(options, gathered),
   });
@@ -100,7 +109,16 @@ async function createGenesis(
   try {
     const firstClaims = claimUidsOf(gathered.facts);
     const rosterText = rosterTextOf(parsed.value, members);
-    const configMap = genesisConfigMap(context, { text, hash, firstClaims, rosterText });
+    const firstMembers = isShared(context.network)
+      ? validatorsIn(parsed.value).slice(0, own.length)
+      : undefined;
+    const configMap = genesisConfigMap(context, {
+      text,
+      hash,
+      firstClaims,
+      firstMembers,
+      rosterText,
+    });
     await options.http.create(KINDS.ConfigMap, configMap);
   } catch (error) {
     if (isAlreadyExists(error)) return; // another leader was first: its genesis counts
@@ -186,6 +204,8 @@ async function removeGenesis(
   await ignoreMissing(options.http.delete(ref, { uid: genesis.genesis.uid }));
   // Else an old claim that somebody restores would bring it back.
   options.genesisReader.forget(network);
+  // A chain that lives elsewhere has not ended. Its genesis is copied again, for the members of this spec.
+  if (network.spec.chain.genesis.from !== undefined) return;
   options.events.record({
     regarding: object,
     type: "Warning",

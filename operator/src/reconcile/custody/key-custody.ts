@@ -144,14 +144,14 @@ export function wipe({ validatorSeed, nodeSeed }: MemberSeeds): void {
   nodeSeed.fill(0);
 }
 
-function filesOf({ validatorSeed, nodeSeed }: MemberSeeds): KeyFiles {
+export function filesOf({ validatorSeed, nodeSeed }: MemberSeeds): KeyFiles {
   return {
     ...(validatorSeed === undefined ? {} : { validator: formatSeed(validatorSeed) }),
     node: formatSeed(nodeSeed),
   };
 }
 
-function identityOfSeeds({ validatorSeed, nodeSeed }: MemberSeeds): Identity {
+export function identityOfSeeds({ validatorSeed, nodeSeed }: MemberSeeds): Identity {
   const nodeKey = generateKeyPair(nodeSeed).publicKey;
   if (validatorSeed === undefined) {
     return { publicKey: undefined, keyHash: toHex(keyHashOf(nodeKey)), nodeID: nodeIdOf(nodeKey) };

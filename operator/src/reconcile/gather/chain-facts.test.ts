@@ -38,7 +38,7 @@ it("counts validators of others, who sign where more than a third of the members
   const own = [0, 1, 2].map((i) => ({ publicKey: keyOf(i), from: 1 }));
   const rotated = { publicKey: "bb".repeat(32), formerKey: keyOf(3), from: 1 };
   const list = listOf([...own, rotated, { publicKey: stranger, from: 1 }]);
-  const seen = (times: number) => [0, 1, 2, 3].map((i) => (i < times ? [stranger] : []));
+  const seen = (times: number) => () => [0, 1, 2, 3].map((i) => (i < times ? [stranger] : []));
   expect(chainFactsOf(genesis, list, seen(2))).toMatchObject({ others: 1, othersSigning: 1 });
   expect(chainFactsOf(genesis, list, seen(1))).toMatchObject({ others: 1, othersSigning: 0 });
 });

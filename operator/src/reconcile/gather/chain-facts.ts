@@ -1,5 +1,11 @@
 /** The chain's list of validators as the plan looks at it. A list of another chain counts as none. */
-import type { ChainFacts, GenesisState, Standing } from "../../plan/facts.ts";
+import {
+  type ChainFacts,
+  FRESH_MS,
+  type GenesisState,
+  STALE_MS,
+  type Standing,
+} from "../../plan/facts.ts";
 import { standingOf, votersIn } from "../../plan/membership.ts";
 import { toleratedFaults } from "../../plan/quorum.ts";
 import type { KnownList } from "./validator-list.ts";
@@ -19,11 +25,11 @@ export function standingsOf(
   );
 }
 
-/** `signedRecently`: by member, the validators in the last certificates. */
+/** `signedRecently`: by member, the validators in the last certificates, by answers up to an age. */
 export function chainFactsOf(
   state: GenesisState,
   list: KnownList | undefined,
-  signedRecently: readonly (readonly string[])[],
+  signedRecently: (maxAgeMs: number) => readonly (readonly string[])[],
 ): ChainFacts | undefined {
   if (state.state !== "Present" || list?.genesisHash !== state.genesis.hash) return undefined;
   const own = new Set(state.genesis.roster.validators.map(({ publicKey }) => publicKey));
@@ -31,14 +37,18 @@ export function chainFactsOf(
   const others = votersIn(list)
     .filter(({ publicKey, formerKey = "" }) => !own.has(publicKey) && !own.has(formerKey))
     .map(({ publicKey }) => publicKey);
-  const believed = toleratedFaults(signedRecently.length) + 1;
-  const signs = (key: string) =>
-    signedRecently.filter((keys) => keys.includes(key)).length >= believed;
+  const signing = (maxAgeMs: number): number => {
+    const told = signedRecently(maxAgeMs);
+    const believed = toleratedFaults(told.length) + 1;
+    return others.filter((key) => told.filter((keys) => keys.includes(key)).length >= believed)
+      .length;
+  };
   const { height, minValidators, setChanges, maxSetChanges, nextEpoch } = list;
   return {
     height,
     others: others.length,
-    othersSigning: others.filter(signs).length,
+    othersSigning: signing(STALE_MS),
+    othersSigningNow: signing(FRESH_MS),
     minValidators,
     setChanges,
     maxSetChanges,

@@ -188,10 +188,13 @@ export class NodeCollector {
     return this.#networks.get(networkKey)?.list;
   }
 
-  /** What each member says of who signed the last blocks. */
-  signedRecently(networkKey: string): readonly (readonly string[])[] {
+  /** What each member says of who signed the last blocks. An answer older than `maxAgeMs` names nobody. */
+  signedRecently(networkKey: string, maxAgeMs: number): readonly (readonly string[])[] {
+    const sinceMs = this.#options.clock.monotonicMs() - maxAgeMs;
     const answers = this.#networks.get(networkKey)?.answers.values() ?? [];
-    return [...answers].map(({ status }) => status?.signedRecently ?? []);
+    return [...answers].map(({ status, askedAtMs }) =>
+      askedAtMs < sinceMs ? [] : (status?.signedRecently ?? []),
+    );
   }
 
   /** A client for the member with the most blocks, among those that agree on the validators. Undefined while too few agree. */

@@ -69,11 +69,11 @@ export async function foundRoster(
   network: TimeCoinNetwork,
   { genesis, live }: { readonly genesis: GenesisFacts; readonly live: Live },
 ): Promise<Roster | { readonly keyless: Member } | undefined> {
-  const joined = foundBeside(genesis.validators, live, "Validator").filter(({ name }) => {
+  const joined = foundBeside(genesis.roster.validators, live, "Validator").filter(({ name }) => {
     const claim = live.claims.get(claimName(network.name, name));
     return claim?.metadata.annotations?.[SIGNS_FOR_ANNOTATION] === genesis.hash;
   });
-  const changed = [...genesis.validators.map(({ name }) => validatorNamed(name)), ...joined]
+  const changed = [...genesis.roster.validators.map(({ name }) => validatorNamed(name)), ...joined]
     .map((member) => ({
       ...member,
       keyNumber: keyNumberIn(live.statefulSets.get(workloadName(network.name, member.name))),

@@ -167,7 +167,7 @@ export function factsFrom(options: FactSources, found: Found): Omit<Gathered, "g
     nowMs: options.clock.epochMs(),
     network,
     genesis,
-    chain: chainFactsOf(genesis, list, options.collector.signedRecently(key)),
+    chain: chainFactsOf(genesis, list, (ageMs) => options.collector.signedRecently(key, ageMs)),
     refusal: undefined,
     members: members.map((member) => memberFacts(read, member)),
     checks: checkFactsOf(live.pods.values()),

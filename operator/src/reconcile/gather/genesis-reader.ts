@@ -4,27 +4,33 @@
  * network is remembered with its text, so that one that is deleted can be put back. Bound: 200 networks.
  */
 
+import { createHash } from "node:crypto";
 import { toHex } from "@timecoin/node/codec/hex";
-import { genesisHashOf, parseGenesis } from "@timecoin/node/genesis";
+import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/node/genesis";
 import { nodeIdOf } from "@timecoin/node/keys";
 import { LRUCache } from "lru-cache";
 import { z } from "zod";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { durationMs } from "../../api/quantity.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
-import { FIRST_CLAIMS_KEY, GENESIS_KEY } from "../../desired/genesis-config-map.ts";
+import {
+  FIRST_CLAIMS_KEY,
+  FIRST_MEMBERS_KEY,
+  GENESIS_KEY,
+} from "../../desired/genesis-config-map.ts";
 import { ROSTER_ANNOTATION } from "../../desired/labels.ts";
 import { claimName } from "../../desired/names.ts";
 import { firstRoster, parseRoster } from "../../desired/roster.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import type { GenesisState } from "../../plan/facts.ts";
+import { isShared } from "../../plan/keys/elsewhere.ts";
 import { claimFactsOf } from "./read.ts";
 
 const MAX_KEPT = 200;
 
 type Network = Pick<TimeCoinNetwork, "namespace" | "name" | "spec" | "status">;
 
-export interface SeenGenesis extends Pick<GenesisFacts, "hash" | "firstClaims"> {
+export interface SeenGenesis extends Pick<GenesisFacts, "hash" | "firstClaims" | "firstMembers"> {
   readonly text: string;
   /** The annotation with the roster; undefined where nobody has joined or left. */
   readonly rosterText: string | undefined;
@@ -35,7 +41,12 @@ type Terms = Readonly<Record<"profile" | "faultInjection" | "emptyBlockInterval"
 
 type Parsed =
   | Extract<GenesisState, { readonly state: "Invalid" }>
-  | { readonly state: "Present"; readonly genesis: GenesisFacts; readonly terms: Terms };
+  | {
+      readonly state: "Present";
+      readonly genesis: GenesisFacts;
+      readonly terms: Terms;
+      readonly file: { readonly sha256: string; readonly emptyBlockIntervalMs: number };
+    };
 
 const termsOf = (profile: string, hasFaults: boolean, emptyBlockIntervalMs: number): Terms => ({
   profile,
@@ -49,11 +60,17 @@ const termsOf = (profile: string, hasFaults: boolean, emptyBlockIntervalMs: numb
  */
 function mismatchOf(
   { spec: { chain }, status }: Network,
-  { genesis, terms }: Extract<Parsed, { readonly state: "Present" }>,
+  { genesis, terms, file }: Extract<Parsed, { readonly state: "Present" }>,
 ): string | undefined {
   if (status.chain?.genesisHash === genesis.hash) return undefined;
   const { faultInjection = false, emptyBlockInterval } = chain.genesis.create;
-  const wanted = termsOf(chain.profile, faultInjection, durationMs(emptyBlockInterval));
+  const { from } = chain.genesis;
+  if (from !== undefined && from.sha256 !== file.sha256)
+    return `its SHA-256 is ${file.sha256}, and spec.chain.genesis.from says ${from.sha256}. ${mendOf({ status })}`;
+  const wanted =
+    from === undefined
+      ? termsOf(chain.profile, faultInjection, durationMs(emptyBlockInterval))
+      : { ...terms, profile: chain.profile };
   const field = (Object.keys(terms) as (keyof Terms)[]).find((key) => terms[key] !== wanted[key]);
   if (field === undefined) return undefined;
   return `it has ${field} ${terms[field]}, and spec.chain says ${wanted[field]}. ${mendOf({ status })}`;
@@ -85,6 +102,31 @@ function otherChainOf(
   if (2 * others.length <= chains.length) return undefined;
   return `it is that of chain ${hash}, and most claims of its validators hold the data of chain ${others[0]}. Delete this ConfigMap, and restore the genesis of the claims`;
 }
+
+/** The genesis with the network's own first members. Where a restored one does not name them, the spec tells who is none. */
+function asSeenBy(
+  network: Network,
+  { genesis, file }: Extract<Parsed, { readonly state: "Present" }>,
+): GenesisFacts {
+  if (genesis.firstMembers === undefined && !isShared(network)) return genesis;
+  const { from, create } = network.spec.chain.genesis;
+  const external = new Set(create.externalValidators?.map(({ publicKey }) => publicKey));
+  const firstMembers =
+    genesis.firstMembers ??
+    genesis.validators.filter(({ publicKey }) => from === undefined && !external.has(publicKey));
+  const { emptyBlockIntervalMs } = file;
+  return { ...genesis, firstMembers, emptyBlockIntervalMs, roster: firstRoster(firstMembers) };
+}
+
+export const sha256Of = (text: string): string => createHash("sha256").update(text).digest("hex");
+
+/** The validators of a genesis, by their public halves. */
+export const validatorsIn = ({ validators }: Genesis): GenesisFacts["validators"] =>
+  validators.map(({ name, publicKey, nodeKey }) => ({
+    name,
+    publicKey: toHex(publicKey),
+    nodeID: nodeIdOf(nodeKey),
+  }));
 
 /** What is there of a network. */
 interface Found {
@@ -126,11 +168,12 @@ export class GenesisReader {
     }
     const reason = mismatchOf(network, state) ?? otherChainOf(network, state.genesis, claims);
     if (reason !== undefined) return { state: "Invalid", uid, reason };
-    const { hash, firstClaims } = state.genesis;
+    const own = asSeenBy(network, state);
+    const { hash, firstClaims, firstMembers } = own;
     const text = configMap.data?.[GENESIS_KEY] ?? "";
     const rosterText = this.#rosterText(network, hash, configMap) ?? foundRoster;
-    this.#last.set(placeOf(network), { text, hash, firstClaims, rosterText });
-    const genesis = { ...state.genesis, roster: parseRoster(rosterText) ?? state.genesis.roster };
+    this.#last.set(placeOf(network), { text, hash, firstClaims, firstMembers, rosterText });
+    const genesis = { ...own, roster: parseRoster(rosterText) ?? own.roster };
     const isDeleting = configMap.metadata.deletionTimestamp !== undefined;
     const hasData = [...claims.values()].some((claim) => claimFactsOf(claim).signsFor === hash);
     return { state: "Present", genesis, hasData, ...(isDeleting ? { deleting: true } : {}) };
@@ -170,19 +213,18 @@ function parsedState(uid: string, data: NonNullable<KubeObject["data"]>): Parsed
   const parsed = parseGenesis(data[GENESIS_KEY] ?? "");
   if (!parsed.ok) return { state: "Invalid", uid, reason: parsed.reason };
   const { chainId, profile, parameters } = parsed.value;
-  const validators = parsed.value.validators.map(({ name, publicKey, nodeKey }) => ({
-    name,
-    publicKey: toHex(publicKey),
-    nodeID: nodeIdOf(nodeKey),
-  }));
+  const validators = validatorsIn(parsed.value);
+  const { emptyBlockIntervalMs } = parameters;
   return {
     state: "Present",
-    terms: termsOf(profile, parameters.faultInjection, parameters.emptyBlockIntervalMs),
+    file: { sha256: sha256Of(data[GENESIS_KEY] ?? ""), emptyBlockIntervalMs },
+    terms: termsOf(profile, parameters.faultInjection, emptyBlockIntervalMs),
     genesis: {
       uid,
       hash: toHex(genesisHashOf(parsed.value)),
       chainId,
       validators,
+      firstMembers: parseRoster(data[FIRST_MEMBERS_KEY])?.validators,
       roster: firstRoster(validators),
       firstClaims: firstClaimsOf(data[FIRST_CLAIMS_KEY]),
     },

@@ -20,21 +20,24 @@ import { formatRoster, withJoined, withoutMember } from "../../desired/roster.ts
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
+import { importsKeys } from "../../plan/keys/imported.ts";
 import { wouldLoseClaim } from "../evict.ts";
 import { contextOf, type Gathered } from "../gather/gather.ts";
-import type { ReconcileOptions } from "../options.ts";
+import { prepareImported } from "../keys/imported-newcomer.ts";
+import type { NetworkObject, ReconcileOptions } from "../options.ts";
 import { readIfThere } from "../read-if-there.ts";
 
-/** Makes the key of the next number and notes it. Returns the name of the new member. */
+/** Makes or finds the key of the next number, and notes it. Returns the name of the new member. */
 export async function addValidator(
   options: ReconcileOptions,
   gathered: Gathered,
   genesis: GenesisFacts,
-  group: string,
+  { group, object }: { readonly group: string; readonly object: NetworkObject },
 ): Promise<string> {
   const { network } = gathered.facts;
   const member = validatorNamed(`${VALIDATOR_GROUP}-${genesis.roster.nextNumber}`, group);
-  await options.custody.create(contextOf(options, gathered), member);
+  if (importsKeys(network)) await prepareImported(options, gathered, { member, genesis, object });
+  else await options.custody.create(contextOf(options, gathered), member);
   const known = await options.custody.identityOf(network, member);
   if (known.state !== "Present" || known.identity.publicKey === undefined) {
     const reason = known.state === "Damaged" ? known.reason : "cannot be read";

@@ -34,7 +34,10 @@ export async function takeScaleStep(
   const tell = (reason: string, note: string) =>
     options.events.record({ regarding: object, type: "Normal", reason, action: "Scale", note });
   if (scale.kind === "Add") {
-    const name = await addValidator(options, gathered, genesis.genesis, scale.group);
+    const name = await addValidator(options, gathered, genesis.genesis, {
+      group: scale.group,
+      object,
+    });
     tell("ValidatorAdded", `${name} has its key: it starts, and joins once it has caught up`);
     return;
   }

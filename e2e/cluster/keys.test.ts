@@ -1,0 +1,208 @@
+// What docs/operations/keys.md and joining-a-network.md tell a person to do, on one chain. Three members and a bare
+// pod begin it in another namespace. The bare validator moves into a network of its own. A copy of that gets no pod.
+
+import { createHash } from "node:crypto";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { followGuide } from "../tools/network/guides.ts";
+import { KubeAccess } from "../tools/network/kube-access.ts";
+import { NetworkHandle } from "../tools/network/network-handle.ts";
+import type { InstalledProduct } from "../tools/network/operator-release.ts";
+import { fromRoot } from "../tools/network/product-images.ts";
+import { run } from "../tools/run-command.ts";
+import { waitFor } from "../tools/wait-for.ts";
+import { smallNetwork, useCluster } from "./setup.ts";
+
+const ELSEWHERE = "keys-elsewhere";
+const WAIT_MS = 120_000;
+const JOIN = "Validators of a chain that lives elsewhere";
+
+/** A validator that no operator knows. */
+const barePod = ({ repository, tag }: InstalledProduct, peer: string) => ({
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name: "bare" },
+  spec: {
+    containers: [
+      {
+        name: "timed",
+        image: `${repository}:${tag}`,
+        args: [
+          "run",
+          "--init",
+          "--profile=Devnet",
+          "--data-dir=/data",
+          "--genesis-file=/files/genesis.json",
+          "--keys-validator-key-file=/files/validator-key.json",
+          "--keys-node-key-file=/files/node-key.json",
+          "--ops-host=0.0.0.0",
+          `--p2p-peers=${peer}`,
+        ],
+        volumeMounts: ["data", "files"].map((name) => ({ name, mountPath: `/${name}` })),
+      },
+    ],
+    securityContext: { fsGroup: 1000 },
+    volumes: [
+      { name: "data", emptyDir: {} },
+      { name: "files", secret: { secretName: "bare", defaultMode: 0o440 } },
+    ],
+  },
+});
+
+const until = (what: string, holds: () => Promise<boolean>) =>
+  waitFor(what, WAIT_MS, async () =>
+    (await holds()) ? { done: undefined } : { waiting: "not yet" },
+  );
+
+const signers = (network: NetworkHandle, count: number) =>
+  until(`${network.name} counts ${count} of 4 that sign`, async () => {
+    const quorum = (await network.object())?.status?.["quorum"] as
+      | Record<string, number>
+      | undefined;
+    return quorum?.["total"] === 4 && quorum["signing"] === count;
+  });
+
+describe("keys and chains from elsewhere", () => {
+  const fixture = useCluster("keys");
+  const atHand = mkdtempSync(join(tmpdir(), "timecoin-keys-"));
+  const variables: Record<string, string> = { CHAIN: "home", PROFILE: "Devnet" };
+  const far = () => new KubeAccess(fixture().kube.cluster, ELSEWHERE);
+  const home = () => new NetworkHandle(far(), "home");
+  const demo = (kube = fixture().kube) => new NetworkHandle(kube, "demo");
+  const follow = (page: string, heading: string, kube = fixture().kube) => {
+    const { tag } = fixture().product;
+    return followGuide(kube, heading, {
+      page,
+      member: "val-0",
+      tag,
+      atHand,
+      variables,
+      timeoutMs: WAIT_MS,
+    });
+  };
+
+  beforeAll(async () => {
+    await far().ensureNamespace();
+    const cli = join(atHand, "time-cli");
+    const program = `'${process.execPath}' '${fromRoot("node/src/time-cli.ts")}'`;
+    writeFileSync(cli, `#!/bin/sh\nexec ${program} "$@"\n`, { mode: 0o755 });
+    for (const file of ["validator-key.json", "node-key.json"])
+      await run(cli, ["keys", "generate", file], { cwd: atHand, timeoutMs: WAIT_MS });
+    variables["IMAGE"] = fixture().product.repository;
+  });
+  afterAll(async () => {
+    rmSync(atHand, { recursive: true });
+    await far().run(["delete", "namespace", ELSEWHERE, "--ignore-not-found"], {
+      timeoutMs: WAIT_MS,
+    });
+  });
+
+  const from = { configMapRef: { name: "given" }, sha256: "0".repeat(64) };
+  const imported = { replicas: 1, keys: { source: "Import" } };
+  it.each([
+    ["needs validators.keys.source Import", { from }, { replicas: 1 }],
+    ["remove create or from", { from, create: { blockInterval: "1s" } }, imported],
+    ["another name", { from: { ...from, configMapRef: { name: "bad-genesis" } } }, imported],
+    ["must be at least 4", {}, imported],
+  ])("the API server refuses a spec and says: %s", async (words, genesis, validators) => {
+    const { kube, product } = fixture();
+    const chain = { id: "bad", profile: "Devnet", genesis };
+    const input = JSON.stringify(smallNetwork("bad", product, { chain, validators }));
+    const tried = await kube.run(["create", "--dry-run=server", "-f", "-"], {
+      input,
+      allowFailure: true,
+    });
+    expect(tried.stderr).toContain(words);
+  });
+
+  it("begins a chain with a validator that somebody else runs", async () => {
+    const { product } = fixture();
+    const entry: unknown = JSON.parse(
+      await follow("joining-a-network", "A new chain with validators of others"),
+    );
+    await far().apply(
+      smallNetwork("home", product, {
+        chain: {
+          id: "home",
+          profile: "Devnet",
+          genesis: { create: { externalValidators: [entry] } },
+        },
+        validators: { replicas: 3 },
+        expose: { p2p: { from: [{ namespaceSelector: {} }] } },
+      }),
+    );
+    await home().waitForCondition("Ready", "True", WAIT_MS);
+    const genesis = (await far().find("configmap", "home-genesis"))?.data?.["genesis.json"] ?? "";
+    writeFileSync(join(atHand, "genesis.json"), genesis);
+    const nodeID = (await far().find("tcnode", "home-val-0"))?.status?.["nodeID"] as string;
+    const peer = `${nodeID}@home-val-0-0.home-p2p.${ELSEWHERE}.svc.cluster.local.:24100`;
+    const sha256 = createHash("sha256").update(readFileSync(join(atHand, "genesis.json")));
+    Object.assign(variables, { PEER: peer, SHA256: sha256.digest("hex") });
+    const budget = async () => (await far().find("pdb", "home-validators"))?.spec?.["minAvailable"];
+    expect(await budget()).toBe(3);
+    await far().run(["create", "secret", "generic", "bare", `--from-file=${atHand}`]);
+    await far().apply(barePod(product, peer));
+    await until("a drain may take one member", async () => (await budget()) === 2);
+  });
+
+  it("moves that validator into a network of its own, where it waits before it signs", async () => {
+    const lives = await home().lives();
+    await follow("joining-a-network", JOIN);
+    expect((await demo().condition("Accepted"))?.message).toContain("kubectl timecoin import");
+    const before = (await home().nodeStatus("bare")).self.lastSignedHeight;
+    expect(before).toBeGreaterThan(0);
+    await far().run(["delete", "pod", "bare"], { timeoutMs: WAIT_MS });
+    await follow("keys", "Move a validator into the cluster");
+    const { self, validators } = await demo().nodeStatus("demo-val-0-0");
+    expect(self.signsFrom).toBeGreaterThan(before + 10);
+    expect(validators.ejected).toEqual([]);
+    await demo().waitForCondition("Ready", "True", WAIT_MS);
+    await signers(demo(), 4);
+    expect(await home().lives()).toEqual(lives);
+  });
+
+  it("restarts its one validator, because the three of others sign", async () => {
+    const { kube } = fixture();
+    const uid = async () => (await kube.find("pod", "demo-val-0-0"))?.metadata.uid;
+    const before = await uid();
+    await kube.run(["rollout", "restart", "statefulset/demo-val-0"]);
+    await until("it has a new pod", async () => ![before, undefined].includes(await uid()));
+    await demo().waitForRest(WAIT_MS);
+  });
+
+  it("starts no second pod with the key until the first network is gone", async () => {
+    const { kube } = fixture();
+    expect(await follow("keys", "One key in one place")).toMatch(/keys +demo +val-0/);
+    await follow("joining-a-network", JOIN, far());
+    await follow("keys", "Import a key", far());
+    const accepted = () => demo(far()).condition("Accepted");
+    await until("the copy is refused", async () => (await accepted())?.reason === "DuplicateKey");
+    const message = (await accepted())?.message ?? "";
+    expect(message).toContain("val-0 of network keys/demo");
+    const patch = JSON.stringify({ spec: { holder: { namespace: ELSEWHERE } } });
+    const name = message.split(" ").at(-1) ?? "";
+    const tried = await kube.run(["patch", "tckey", name, "--type=merge", "-p", patch], {
+      allowFailure: true,
+    });
+    expect(tried.stderr).toContain("cannot change");
+    const hasWorkload = async () => (await far().find("statefulset", "demo-val-0")) !== undefined;
+    await until(
+      "its full node has a workload",
+      async () => (await far().find("statefulset", "demo-rpc-0")) !== undefined,
+    );
+    expect(await hasWorkload()).toBe(false);
+    await kube.run(["delete", "tcn", "demo"]);
+    await until("the copy has its workload", hasWorkload);
+    expect(await kube.find("pod", "demo-val-0-0")).toBeUndefined();
+  });
+
+  it("leaves no reservation of a deleted namespace", async () => {
+    await far().run(["delete", "namespace", ELSEWHERE, "--wait=false"]);
+    await until("all are released", async () => {
+      const all = await fixture().kube.list("tckey");
+      return !all.some(({ spec }) => JSON.stringify(spec).includes(ELSEWHERE));
+    });
+  });
+});

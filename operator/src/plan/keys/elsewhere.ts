@@ -1,0 +1,52 @@
+/**
+ * A chain that has validators outside of the network. They count for every quorum, and nothing is ever done to them
+ * (docs/adr/0053).
+ */
+import { parseGenesis } from "@timecoin/node/genesis";
+import type { Verdict } from "../../api/condition.ts";
+import { durationMs } from "../../api/quantity.ts";
+import { genesisPlanOf } from "../../desired/genesis-config-map.ts";
+import { genesisName } from "../../desired/names.ts";
+import { type Facts, isValidator } from "../facts.ts";
+
+/** Whether the spec says that others run validators of this chain. */
+export function isShared({ spec }: Pick<Facts["network"], "spec">): boolean {
+  const { from, create } = spec.chain.genesis;
+  return from !== undefined || (create.externalValidators ?? []).length > 0;
+}
+
+/** How many validators vote and are no members. By the genesis, until the chain has told. */
+export function othersOf({ chain, genesis, network }: Facts): number {
+  if (chain !== undefined) return chain.others;
+  if (!isShared(network)) return 0;
+  if (genesis.state !== "Present")
+    return network.spec.chain.genesis.create.externalValidators?.length ?? 0;
+  const own = new Set(genesis.genesis.roster.validators.map(({ publicKey }) => publicKey));
+  return genesis.genesis.validators.filter(({ publicKey }) => !own.has(publicKey)).length;
+}
+
+export function emptyBlockMsOf({ genesis, network }: Facts): number {
+  const ofGenesis = genesis.state === "Present" ? genesis.genesis.emptyBlockIntervalMs : undefined;
+  return ofGenesis ?? durationMs(network.spec.chain.genesis.create.emptyBlockInterval);
+}
+
+/** Why no genesis can be made with the external validators of the spec; undefined where one can. */
+export function externalsFault({ network, members }: Facts): string | undefined {
+  const { externalValidators: validators = [] } = network.spec.chain.genesis.create;
+  if (validators.length === 0) return undefined;
+  for (const { member, identity } of members.filter(isValidator)) {
+    const ownKey = identity.state === "Present" ? identity.identity.publicKey : undefined;
+    const twin = validators.find((each) => each.name === member.name || each.publicKey === ownKey);
+    if (twin !== undefined)
+      return `externalValidators: ${twin.name} has the name or the key of member ${member.name}`;
+  }
+  const parsed = parseGenesis({ ...genesisPlanOf(network), validators });
+  return parsed.ok ? undefined : parsed.reason.replaceAll("validators[", "externalValidators[");
+}
+
+/** The check of Accepted: a genesis from elsewhere does not say who the members are, so its copy must. */
+export function membersKnown({ genesis, network }: Facts): Verdict | undefined {
+  if (genesis.state !== "Present" || genesis.genesis.roster.validators.length > 0) return undefined;
+  const message = `ConfigMap ${genesisName(network.name)} does not say which validators are members here. Delete the network, this ConfigMap and the claims, and apply the network again. The members then take the chain from their peers`;
+  return { status: "False", reason: "GenesisMismatch", message };
+}

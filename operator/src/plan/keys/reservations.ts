@@ -1,0 +1,37 @@
+/**
+ * One key in one place: a validator gets no pod before its key is reserved for it. No pod is ever stopped for a
+ * reservation (docs/adr/0052). Called by plan.ts and checks.ts.
+ */
+import type { Verdict } from "../../api/condition.ts";
+import { reservationName } from "../../api/keys/reservation.ts";
+import type { Facts } from "../facts.ts";
+import type { Decision } from "../plan.ts";
+
+/** The decision without the workloads that would give a pod a key which is not reserved for it. */
+export function withReservations(facts: Facts, decision: Decision): Decision {
+  const mayWrite = (name: string): boolean => {
+    const reservation = facts.reservations?.get(name);
+    if (reservation === undefined || reservation.state === "Held" || reservation.isInUse)
+      return true;
+    const subject = facts.members.find(({ member }) => member.name === name);
+    return facts.network.spec.suspend && subject?.workload !== undefined;
+  };
+  return { ...decision, applyWorkloads: decision.applyWorkloads.filter(mayWrite) };
+}
+
+/** The check of Accepted: whether somebody else in the cluster has the key of a validator. */
+export function keysReserved({ reservations }: Facts): Verdict | undefined {
+  const [first, ...more] = [...(reservations ?? [])].filter(([, { state }]) => state === "Taken");
+  if (first === undefined) return undefined;
+  const [name, { key, holder, isInUse }] = first;
+  const who =
+    holder === undefined
+      ? "somebody else"
+      : `${holder.member} of network ${holder.namespace}/${holder.network}`;
+  const effect = isInUse
+    ? `Both may sign, and the chain ejects a validator that signs twice. Delete one of the two networks now`
+    : `${name} gets no pod until that member's StatefulSet and pod are gone. If they are gone and no operator serves that network any more: kubectl delete tckey ${reservationName(key)}`;
+  const rest = more.length === 0 ? "" : ` (${more.length} more keys are taken, too)`;
+  const message = `${who} has the key of ${name} on this chain${rest}. ${effect}`;
+  return { status: "False", reason: "DuplicateKey", message };
+}

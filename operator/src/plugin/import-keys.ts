@@ -1,0 +1,49 @@
+/** `import`: makes the Secret of a validator from two key files. The keys reach kubectl on its standard input only. */
+import { readFileSync } from "node:fs";
+import { loadSeed } from "@timecoin/node/key-file";
+import { keysSecret } from "../desired/keys-secret.ts";
+import { validatorNamed } from "../desired/names.ts";
+import { filesOf, identityOfSeeds } from "../reconcile/custody/key-custody.ts";
+import { PluginError } from "./errors.ts";
+import type { Output } from "./output.ts";
+import type { View } from "./view.ts";
+
+export async function importKeys(
+  { kubectl, network }: View,
+  name: string,
+  paths: { readonly validator: string; readonly node: string },
+): Promise<Output> {
+  if (network.spec.validators.keys.source !== "Import") {
+    const words = `network ${network.name} makes its own keys: set spec.validators.keys.source to Import first`;
+    throw new PluginError("PLUGIN_USAGE", words);
+  }
+  if (!/^[a-z][a-z0-9]*-(0|[1-9]\d*)$/.test(name))
+    throw new PluginError("PLUGIN_USAGE", `${name} is no name of a validator, such as val-0`);
+  const seeds = { validatorSeed: seedIn(paths.validator), nodeSeed: seedIn(paths.node) };
+  if (Buffer.compare(seeds.validatorSeed, seeds.nodeSeed) === 0)
+    throw new PluginError("PLUGIN_KEY_FILE", "the validator key and the node key are the same");
+  const identity = identityOfSeeds(seeds);
+  const context = { network, operator: { namespace: undefined, clusterDomain: "" } };
+  const secret = keysSecret(context, validatorNamed(name), { files: filesOf(seeds), identity });
+  await kubectl.run(["create", "--filename=-"], { input: JSON.stringify(secret) });
+  const { keyHash: fingerprint, nodeID } = identity;
+  return {
+    value: { secret: secret.metadata.name, fingerprint, nodeID },
+    lines: [
+      `made Secret ${secret.metadata.name}: validator key ${fingerprint}, node id ${nodeID}`,
+      "Never start another node with these keys.",
+    ],
+  };
+}
+
+function seedIn(path: string): Uint8Array {
+  let text: string;
+  try {
+    text = readFileSync(path, "utf8");
+  } catch (error) {
+    throw new PluginError("PLUGIN_KEY_FILE", (error as Error).message);
+  }
+  const loaded = loadSeed(text, path);
+  if (!loaded.ok) throw new PluginError("PLUGIN_KEY_FILE", loaded.reason);
+  return loaded.value.seed;
+}

@@ -1,0 +1,104 @@
+/**
+ * The genesis that `spec.chain.genesis.from` names (docs/adr/0053). It is checked while the spec can still be
+ * corrected, and then copied into the network's own ConfigMap. The copy names no first claims, so no validator begins a
+ * new sign state.
+ */
+import { toHex } from "@timecoin/node/codec/hex";
+import { genesisHashOf, parseGenesis } from "@timecoin/node/genesis";
+import type { GenesisFacts } from "../../desired/context.ts";
+import { genesisConfigMap } from "../../desired/genesis-config-map.ts";
+import { keysName, namedGroupOf } from "../../desired/names.ts";
+import { firstRoster, formatRoster } from "../../desired/roster.ts";
+import { TerminalError } from "../../kube/controller/controller.ts";
+import { isAlreadyExists } from "../../kube/errors.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import { type Facts, isValidator } from "../../plan/facts.ts";
+import { nodeKeyFault } from "../../plan/keys/imported.ts";
+import { isUnbegun } from "../../plan/spec-checks.ts";
+import { contextOf, type Gathered } from "../gather/gather.ts";
+import { sha256Of, validatorsIn } from "../gather/genesis-reader.ts";
+import type { NetworkObject, ReconcileOptions } from "../options.ts";
+import { readIfThere } from "../read-if-there.ts";
+
+type Source = { readonly text: string; readonly hash: string } | { readonly fault: string };
+type From = NonNullable<Facts["network"]["spec"]["chain"]["genesis"]["from"]>;
+
+async function readSource({ http }: ReconcileOptions, facts: Facts, from: From): Promise<Source> {
+  const { namespace, name: network, spec } = facts.network;
+  const { name, key } = from.configMapRef;
+  const text = (await readIfThere(http, { kind: KINDS.ConfigMap, namespace, name }))?.data?.[key];
+  const file = `${key} of ConfigMap ${name}`;
+  if (text === undefined)
+    return {
+      fault: `${file} is not there. Run: kubectl create configmap ${name} -n ${namespace} --from-file=${key}=FILE`,
+    };
+  // The hash that was found is not told: nobody shall copy it into the spec unchecked.
+  if (sha256Of(text) !== from.sha256)
+    return {
+      fault: `${file} has another SHA-256 than the spec says. Check both with whoever runs the chain`,
+    };
+  const parsed = parseGenesis(text);
+  if (!parsed.ok) return { fault: `${file} is no genesis: ${parsed.reason}` };
+  const { chainId, profile } = parsed.value;
+  if (chainId !== spec.chain.id || profile !== spec.chain.profile)
+    return {
+      fault: `${file} has the id ${chainId} and the profile ${profile}. Write these into spec.chain`,
+    };
+  const validators = validatorsIn(parsed.value);
+  for (const { member, identity } of facts.members) {
+    const fault =
+      identity.state === "Present" ? nodeKeyFault(validators, identity.identity) : undefined;
+    if (fault !== undefined)
+      return {
+        fault: `Secret ${keysName(network, member)} ${fault}. Delete it, and import the right keys`,
+      };
+  }
+  return { text, hash: toHex(genesisHashOf(parsed.value)) };
+}
+
+/** Why a network that has no genesis yet cannot take the one of its spec; undefined where nothing is against it. */
+export async function sourceFaultOf(
+  options: ReconcileOptions,
+  facts: Facts,
+): Promise<string | undefined> {
+  const { from } = facts.network.spec.chain.genesis;
+  if (from === undefined || !isUnbegun(facts)) return undefined;
+  const source = await readSource(options, facts, from);
+  return "fault" in source ? source.fault : undefined;
+}
+
+/** The validators of the network with the keys that their Secrets have now. */
+const firstMembersOf = ({ members }: Facts): GenesisFacts["validators"] =>
+  members.filter(isValidator).flatMap(({ member, identity }) => {
+    if (identity.state !== "Present") return [];
+    const { publicKey = "", nodeID } = identity.identity;
+    return [{ name: member.name, publicKey, nodeID, group: namedGroupOf(member) }];
+  });
+
+export async function copyGenesis(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  { from, object }: { readonly from: From; readonly object: NetworkObject },
+): Promise<void> {
+  const source = await readSource(options, gathered.facts, from);
+  if ("fault" in source) throw new TerminalError(source.fault);
+  const firstMembers = firstMembersOf(gathered.facts);
+  const rosterText = formatRoster(firstRoster(firstMembers));
+  const genesis = { ...source, firstClaims: {}, firstMembers, rosterText };
+  try {
+    await options.http.create(
+      KINDS.ConfigMap,
+      genesisConfigMap(contextOf(options, gathered), genesis),
+    );
+  } catch (error) {
+    if (isAlreadyExists(error)) return; // another leader was first
+    throw error;
+  }
+  options.events.record({
+    regarding: object,
+    type: "Normal",
+    reason: "GenesisCopied",
+    action: "CreateGenesis",
+    note: `genesis ${source.hash} is taken from ConfigMap ${from.configMapRef.name}`,
+  });
+}

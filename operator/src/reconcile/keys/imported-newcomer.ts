@@ -1,0 +1,58 @@
+/**
+ * What comes before a validator with an imported key becomes a member of a running network (docs/adr/0053). Its key
+ * may vote already. So its claim is made first: a voting member without a claim has lost it. Called by
+ * scaling/roster-steps.ts.
+ */
+import type { GenesisFacts, Identity } from "../../desired/context.ts";
+import { memberManifests } from "../../desired/desired.ts";
+import { keysName, type Member } from "../../desired/names.ts";
+import { howToImport, nodeKeyFault } from "../../plan/keys/imported.ts";
+import { standingOf } from "../../plan/membership.ts";
+import { applyOne } from "../apply.ts";
+import { contextOf, type Gathered } from "../gather/gather.ts";
+import type { NetworkObject, ReconcileOptions } from "../options.ts";
+import { ScaleRefusal } from "../scaling/scale-refusal.ts";
+
+interface Newcomer {
+  readonly member: Member;
+  readonly genesis: GenesisFacts;
+  readonly object: NetworkObject;
+}
+
+/** @throws ScaleRefusal where the key is not there, or cannot be used. */
+export async function prepareImported(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  { member, genesis, object }: Newcomer,
+): Promise<void> {
+  const { network } = gathered.facts;
+  const known = await options.custody.identityOf(network, member, 0);
+  if (known.state === "Missing" || known.state === "Unknown")
+    throw new ScaleRefusal("KeyMissing", howToImport(network, member.name));
+  const fault =
+    known.state === "Damaged" ? known.reason : faultOf(options, gathered, genesis, known.identity);
+  if (fault !== undefined) {
+    const words = `Secret ${keysName(network.name, member)} ${fault}. Delete it, and import another key`;
+    throw new ScaleRefusal("KeyUnusable", words);
+  }
+  const { claim } = memberManifests(contextOf(options, gathered), member, "");
+  await applyOne(options, object, claim);
+}
+
+function faultOf(
+  { collector }: ReconcileOptions,
+  { key }: Gathered,
+  genesis: GenesisFacts,
+  identity: Identity,
+): string | undefined {
+  const { publicKey = "", nodeID, keyHash } = identity;
+  const twin = genesis.roster.validators.find(
+    (each) => each.publicKey === publicKey || each.nodeID === nodeID,
+  );
+  if (twin !== undefined) return `has a key of ${twin.name}`;
+  const list = collector.listOf(key);
+  const standing = list && standingOf(list, publicKey, genesis);
+  if (standing === "Left" || standing === "Leaving" || standing === "Ejected")
+    return `has key ${keyHash}, which has left the chain or was ejected, and never votes again`;
+  return nodeKeyFault(genesis.validators, identity);
+}

@@ -1,0 +1,147 @@
+/**
+ * Reserves the keys of a network's validators (docs/adr/0052). A reservation is made by a create, so of two networks
+ * one wins. The plan lets a pod exist once the cache shows the reservation. At rest nothing is sent.
+ */
+import {
+  type ChainKey,
+  type Holder,
+  holderOf,
+  RESERVATION_KIND,
+  reservationName,
+} from "../../api/keys/reservation.ts";
+import { API_VERSION, type TimeCoinNetwork } from "../../api/network.ts";
+import { KEY_LABEL, MEMBER_LABEL, NETWORK_LABEL } from "../../desired/labels.ts";
+import { podName, workloadName } from "../../desired/names.ts";
+import { isAlreadyExists } from "../../kube/errors.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import type { ReservationFacts } from "../../plan/facts.ts";
+import { eachLimited } from "../each-limited.ts";
+import type { Gathered } from "../gather/gather.ts";
+import type { ReconcileOptions } from "../options.ts";
+import type { Reflectors } from "../stores.ts";
+import { keyOf, mayHave } from "./mounted-key.ts";
+import {
+  CLASS_ANNOTATION,
+  releaseUnused,
+  releaseWithoutNamespace,
+  unlessOvertaken,
+} from "./release.ts";
+
+/** On a reservation: the network object that has relied on it last. */
+const NETWORK_UID_ANNOTATION = "timecoin.dev/network-uid";
+const PARALLEL = 8;
+
+/** By member name, from the caches alone. */
+export function reservationsOf(
+  reflectors: Reflectors,
+  { facts: { network }, workloads, live }: Gathered,
+): ReadonlyMap<string, ReservationFacts> {
+  const found = new Map<string, ReservationFacts>();
+  for (const [member, { statefulSet }] of workloads) {
+    const key = keyOf(statefulSet);
+    if (key === undefined) continue;
+    const isInUse =
+      live.statefulSets.has(workloadName(network.name, member)) &&
+      mayHave(live.pods.get(podName(network.name, member)), reservationName(key));
+    found.set(member, { key, isInUse, ...stateOf(reflectors, key, { network, member }) });
+  }
+  return found;
+}
+
+function stateOf(
+  reflectors: Reflectors,
+  key: ChainKey,
+  { network, member }: { readonly network: TimeCoinNetwork; readonly member: string },
+): Pick<ReservationFacts, "state" | "holder"> {
+  const isSelf = (holder: Holder | undefined) =>
+    holder?.namespace === network.namespace &&
+    holder.network === network.name &&
+    holder.member === member;
+  const reservation = reflectors.TimeCoinKeyReservation.store.get(reservationName(key));
+  if (reservation === undefined) {
+    // A pod that runs without a reservation goes first: it is of an older operator, or somebody deleted its reservation.
+    const holder = podsWith(reflectors, key).find((each) => !isSelf(each));
+    return holder === undefined ? { state: "Free" } : { state: "Taken", holder };
+  }
+  const holder = holderOf(reservation);
+  if (!isSelf(holder)) return { state: "Taken", holder };
+  const isOwn = reservation.metadata.annotations?.[NETWORK_UID_ANNOTATION] === network.uid;
+  return { state: isOwn ? "Held" : "Inherited" };
+}
+
+/** The members whose pods have the key, in all namespaces that this operator serves. */
+const podsWith = ({ Pod }: Reflectors, key: ChainKey): readonly Holder[] =>
+  Pod.store
+    .byLabel(KEY_LABEL, key.fingerprint)
+    .filter((pod) => keyOf(pod)?.genesisHash === key.genesisHash)
+    .map(({ metadata: { namespace = "", labels = {} } }) => ({
+      namespace,
+      network: labels[NETWORK_LABEL] ?? "",
+      member: labels[MEMBER_LABEL] ?? "",
+    }));
+
+/** Reserves the keys that the validators need, and releases those that they need no more. */
+export async function keepReservations(
+  options: ReconcileOptions,
+  gathered: Gathered,
+): Promise<void> {
+  const { network, reservations = new Map<string, ReservationFacts>(), members } = gathered.facts;
+  await eachLimited([...reservations], PARALLEL, async ([member, { key, state }]) => {
+    const stored = options.reflectors.TimeCoinKeyReservation.store.get(reservationName(key));
+    if (state === "Free") await reserve(options, network, { key, member });
+    if (state === "Inherited" && stored !== undefined) await inherit(options, network, stored);
+    if (state === "Taken" && stored !== undefined) await releaseWithoutNamespace(options, stored);
+  });
+  await releaseUnused(options, network, ({ metadata }, holder) => {
+    const wanted = reservations.get(holder.member);
+    // A member whose Secret or genesis is lost keeps what it has.
+    if (wanted === undefined) return !members.some(({ member }) => member.name === holder.member);
+    return reservationName(wanted.key) !== metadata.name;
+  });
+}
+
+const annotationsOf = ({ uid, spec }: TimeCoinNetwork) => ({
+  [NETWORK_UID_ANNOTATION]: uid,
+  [CLASS_ANNOTATION]: spec.operatorClass,
+});
+
+async function reserve(
+  { http, journal }: ReconcileOptions,
+  network: TimeCoinNetwork,
+  { key, member }: { readonly key: ChainKey; readonly member: string },
+): Promise<void> {
+  const { namespace, name } = network;
+  try {
+    await http.create(KINDS.TimeCoinKeyReservation, {
+      apiVersion: API_VERSION,
+      kind: RESERVATION_KIND,
+      metadata: {
+        name: reservationName(key),
+        labels: { [NETWORK_LABEL]: name },
+        annotations: annotationsOf(network),
+      },
+      spec: { ...key, holder: { namespace, network: name, member } },
+    });
+  } catch (error) {
+    if (isAlreadyExists(error)) return; // the cache will show whose it is
+    throw error;
+  }
+  const reason = `no pod may have key ${key.fingerprint} without a reservation`;
+  journal.did("reserved a key", { network: `${namespace}/${name}`, member, reason });
+}
+
+/** The write gives it a new version. So a release that was decided for the earlier network fails. */
+async function inherit(
+  { http }: ReconcileOptions,
+  network: TimeCoinNetwork,
+  reservation: KubeObject,
+): Promise<void> {
+  const holder = holderOf(reservation);
+  if (holder?.namespace !== network.namespace || holder.network !== network.name) return;
+  const { name = "", resourceVersion } = reservation.metadata;
+  const metadata = { resourceVersion, annotations: annotationsOf(network) };
+  await unlessOvertaken(
+    http.mergePatch({ kind: KINDS.TimeCoinKeyReservation, name }, { metadata }),
+  );
+}
