@@ -80,3 +80,26 @@ it.each(["2.0.1", "1.4.0"])("gets out of an image that crashes with %s", async (
   expect(tags()).toEqual([tag]);
   expect(height()).toBeGreaterThan(last);
 });
+
+it("gets out of an image that runs and decides nothing, by a corrected one and a suspension", async () => {
+  const last = height() + 60;
+  const apply = async (tag: string, suspend = false) => {
+    const image = { repository: "registry.example/timed", tag };
+    bench.applyNetwork({ spec: { fullNodes, image, suspend, upgrade: { atHeight: last } } });
+    for (let i = 0; i < 90; i++) {
+      bench.cluster.lostStates.clear();
+      if (tags().includes("silent"))
+        for (const { name } of members()) bench.cluster.lostStates.add(name);
+      bench.cluster.turn();
+      await bench.pass();
+    }
+  };
+  await apply("silent");
+  expect([height(), tags()]).toEqual([last, ["silent"]]);
+  await apply("2.0.1");
+  expect([height(), tags()]).toEqual([last, ["silent"]]);
+  await apply("2.0.1", true);
+  await apply("2.0.1");
+  expect([bench.condition("Progressing").reason, tags()]).toEqual(["Complete", ["2.0.1"]]);
+  expect(height()).toBeGreaterThan(last);
+});
