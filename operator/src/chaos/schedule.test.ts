@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { ExperimentBench } from "../../test/experiment-bench.ts";
 import { OperatorBench } from "../../test/operator-bench.ts";
+import { KINDS } from "../kube/kinds.ts";
 import type { JsonObject } from "../kube/types.ts";
 
 /** A full hour, in minutes since 1970. */
@@ -81,6 +82,18 @@ it("tells the last verdict, and keeps the newest runs of each verdict", async ()
     ["True", "False", "True", "True"],
     [20, 40],
   ]);
+});
+
+it("takes no object of another namespace for its run, whichever owner that names", async () => {
+  apply();
+  await at(10);
+  const object = bench.object("TimeCoinChaos", `s-${HOUR + 10}`);
+  if (object === undefined) throw new Error("no run");
+  const metadata = { ...object.metadata, name: "zzz", namespace: "other", uid: "stranger" };
+  const stranger = { ...object, metadata, status: { verdict: "Passed" } };
+  bench.fake.table.put({ kind: KINDS.TimeCoinChaos, object: stranger, ownership: new Map() });
+  await at(11);
+  expect(chaos.conditionOf("s", "Passed")?.reason).toBe("NoVerdict");
 });
 
 it("says so where a run cannot be created", async () => {

@@ -62,10 +62,14 @@ export async function scheduleState(
   });
 }
 
-/** The newest first. */
-const runsOf = ({ reflectors }: ChaosOptions, { uid }: TimeCoinChaos): readonly TimeCoinChaos[] =>
+/** The newest first. An object of another namespace can name any owner. */
+const runsOf = (
+  { reflectors }: ChaosOptions,
+  { uid, namespace }: TimeCoinChaos,
+): readonly TimeCoinChaos[] =>
   reflectors.TimeCoinChaos.store
     .all()
+    .filter(({ metadata }) => metadata.namespace === namespace)
     .filter(({ metadata }) => metadata.ownerReferences?.[0]?.uid === uid)
     .flatMap((object) => parseChaos(object) ?? [])
     .toSorted((a, b) => b.name.localeCompare(a.name));

@@ -11,7 +11,7 @@ import { CHILD_KINDS, type Reflectors } from "../stores.ts";
 const MAX_REMEMBERED = 10_000;
 
 export class Losses {
-  /** UIDs of what has left the stores, by the network's UID, kind and name. */
+  /** UIDs of what has left the stores, by namespace, the network's UID, kind and name. */
   readonly #gone = new LRUCache<string, string>({ max: MAX_REMEMBERED });
   /** UIDs of what the operator deletes itself. */
   readonly #meant = new LRUCache<string, true>({ max: MAX_REMEMBERED });
@@ -25,7 +25,7 @@ export class Losses {
         // What goes with an earlier network of this name is no loss of the present one.
         const owner =
           ownerReferences?.[0] ?? networks.get(`${namespace}/${labels?.[NETWORK_LABEL]}`)?.metadata;
-        this.#gone.set(`${owner?.uid} ${kind} ${name}`, uid);
+        this.#gone.set(`${namespace} ${owner?.uid} ${kind} ${name}`, uid);
       });
     }
   }
@@ -37,7 +37,7 @@ export class Losses {
 
   /** Whether the child that was made just now takes the place of a lost one. True once for each loss. */
   wasLost(network: KubeObject, kind: string, name: string): boolean {
-    const key = `${network.metadata.uid} ${kind} ${name}`;
+    const key = `${network.metadata.namespace} ${network.metadata.uid} ${kind} ${name}`;
     const uid = this.#gone.get(key);
     this.#gone.delete(key);
     return uid !== undefined && !this.#meant.has(uid);
