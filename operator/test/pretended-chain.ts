@@ -37,6 +37,8 @@ export class PretendedChain {
   readonly #facts: NodeFacts;
   /** Requests of validators that were taken in so far, by kind and key. */
   readonly requests: Transaction[] = [];
+  /** Keys that the nodes show as ejected. The ledger knows nothing of it. */
+  readonly ejected = new Set<string>();
 
   constructor(genesisText: string) {
     const parsed = parseGenesis(genesisText);
@@ -56,7 +58,7 @@ export class PretendedChain {
       genesisHash: hash,
       store: this.#store,
       mempool: this.#mempool,
-      head: () => this.head,
+      head: () => this.#shownHead(),
       submit: (transaction) => this.#submit(transaction),
     };
   }
@@ -119,6 +121,16 @@ export class PretendedChain {
   async membersHash(): Promise<string> {
     const list = ListSchema.parse(await this.#call("getvalidators", {}));
     return membersDigest(list.members);
+  }
+
+  #shownHead(): ChainHead {
+    const { validatorState } = this.head;
+    const members = validatorState.members.map((member) =>
+      this.ejected.has(toHex(member.validator.publicKey))
+        ? { ...member, convictedAt: 1, until: 2 }
+        : member,
+    );
+    return { ...this.head, validatorState: { ...validatorState, members } };
   }
 
   async #call(name: string, params: object): Promise<unknown> {

@@ -96,6 +96,35 @@ it("takes a guest away after its experiment, and adds no more than the steps say
   expect([voters(), bench.names("StatefulSet").length]).toEqual([4, 4]);
 });
 
+/** A guest joins, val-0 is ejected, and the experiment ends. */
+async function ejectBesideGuest(validators: number): Promise<void> {
+  await start(validators, "Join");
+  const chain = bench.cluster.chainOf("demo");
+  const own = String(bench.object("TimeCoinNode", "demo-val-0")?.status?.["publicKey"]);
+  await ask(JOIN, [], 40);
+  chain?.ejected.add(own);
+  await chaos.beats("a", 3);
+  bench.remove("TimeCoinChaos", "a");
+  await chaos.beats("a", 20);
+}
+
+const workloads = (...numbers: readonly number[]) => numbers.map((number) => `demo-val-${number}`);
+
+it("takes the guest away, and not a validator of the network that was ejected", async () => {
+  await ejectBesideGuest(5);
+  expect(bench.names("StatefulSet")).toEqual(workloads(0, 1, 2, 3, 4));
+});
+
+it("keeps a guest that the chain needs until the ejected one is replaced, and says so", async () => {
+  await ejectBesideGuest(4);
+  expect(await afterAMinute("ScaleRefused")).toBe("BelowMinimum");
+  expect(bench.condition("ScaleRefused").message).toContain("val-4 stays until the ejected ones");
+  const members = [{ name: "val-0", state: "Leave" } as const];
+  applyNetwork(4, { validators: { replicas: 4, members } });
+  await chaos.beats("a", 60);
+  expect(bench.names("StatefulSet")).toEqual(workloads(1, 2, 3, 5));
+});
+
 it("makes no change that the experiment does not have", async () => {
   await start(4, "Join");
   await ask(ROLLOUT, [], 15);

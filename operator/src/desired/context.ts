@@ -23,6 +23,8 @@ export interface GenesisValidatorFacts {
   readonly keyNumber?: number | undefined;
   /** On the roster only, and only for another group than `val`. */
   readonly group?: string | undefined;
+  /** On the roster only: an experiment has let it join, and it leaves afterwards. */
+  readonly isGuest?: true | undefined;
 }
 
 /** The validators that are members now: those of the genesis, plus those that joined, minus those that left. */

@@ -16,6 +16,7 @@ const RosterSchema = z.object({
         nodeID: z.string().regex(/^[0-9a-f]{40}$/),
         keyNumber: z.int().min(2).optional(),
         group: z.string().max(12).optional(),
+        isGuest: z.literal(true).optional(),
       }),
     )
     .min(1),

@@ -120,7 +120,7 @@ export function planExperiment(
   // The runner can neither hit nor judge validators that are no members.
   if (next?.spec === undefined || !isAtRest || chain?.others !== 0) return NONE;
   const voters = facts.members.filter(isVoter);
-  // A member without a vote would be the first to leave, in the place of the guest.
+  // The runner would take a validator without a vote for its guest.
   const isExact = voters.length === facts.members.filter(isValidator).length;
   if (timesOf(next.spec.steps, "Join") > 0 && !isExact) return NONE;
   const signing = signingMembers(facts, FRESH_MS);
@@ -186,9 +186,27 @@ function changesOf({
   };
 }
 
-/** How many validators the chain is to have: those of the spec, and the guests of an experiment. */
-export const wantedValidators = ({ network: { spec, status } }: Facts): number =>
-  spec.validators.replicas + (status.experiment?.changes?.guests ?? 0);
+const wantedGuests = ({ network }: Facts): number =>
+  network.status.experiment?.changes?.guests ?? 0;
+
+/** The names of the validators that experiments have let join, the oldest first. */
+const guestsOf = ({ genesis }: Facts): readonly string[] =>
+  genesis.state === "Present"
+    ? genesis.genesis.roster.validators.filter(({ isGuest }) => isGuest).map(({ name }) => name)
+    : [];
+
+/** The next validator that is added is one that an experiment has asked for. */
+export const lacksGuest = (facts: Facts): boolean => guestsOf(facts).length < wantedGuests(facts);
+
+/** The validators that the chain is to have: those of the spec, and the guests that are wanted. Other guests leave. */
+export function wantedValidators(facts: Facts): TimeCoinNetwork["spec"]["validators"] {
+  const { validators } = facts.network.spec;
+  const leaving = guestsOf(facts)
+    .slice(wantedGuests(facts))
+    .map((name) => ({ name, state: "Leave" as const }));
+  const replicas = validators.replicas + wantedGuests(facts);
+  return { ...validators, replicas, members: [...validators.members, ...leaving] };
+}
 
 /** The reserve that a stop or a change of the set must leave. An experiment may use it up. */
 export const wantedReserve = ({ network: { spec, status } }: Facts) =>

@@ -8,7 +8,7 @@ import type { Verdict } from "../api/condition.ts";
 import { taskInTheWay } from "../api/task/task-permit.ts";
 import { freshSignersBeside } from "./arbiter.ts";
 import { risksOf } from "./at-risk.ts";
-import { experimentInTheWay, wantedReserve, wantedValidators } from "./experiments.ts";
+import { experimentInTheWay, lacksGuest, wantedReserve, wantedValidators } from "./experiments.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, type Standing } from "./facts.ts";
 import { excessOf, isToLeave } from "./groups/shares.ts";
 import { type Health, signersOf } from "./health.ts";
@@ -20,7 +20,7 @@ export type RequestKind = "Register" | "Begin" | "Exit";
 
 export type ScaleStep =
   /** Take the next number: a key, and a place among the members of this group. */
-  | { readonly kind: "Add"; readonly group: string }
+  | { readonly kind: "Add"; readonly group: string; readonly isGuest?: true }
   | { readonly kind: RequestKind; readonly member: string }
   /** It has no vote any more, or never had one: remove what it has. */
   | { readonly kind: "Remove"; readonly member: string };
@@ -72,7 +72,7 @@ export interface ScalingInput {
 
 export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision {
   const validators = facts.members.filter(isValidator);
-  const wanted = wantedValidators(facts);
+  const wanted = wantedValidators(facts).replicas;
   if (facts.genesis.state !== "Present") return AT_REST;
   const gap = gapOf(facts, validators, input.health);
   if (facts.chain === undefined && isClosed(gap)) return AT_REST;
@@ -127,7 +127,7 @@ function nextPlan(
 ): Plan | undefined {
   const { chain, network } = facts;
   if (chain === undefined) return waits("too few members tell who votes", "ProbeUnanswered");
-  const wanted = wantedValidators(facts);
+  const wanted = wantedValidators(facts).replicas;
   const gone = validators.find(({ standing }) => standing === "Left");
   if (gone !== undefined) return removal(gone);
   const leaving = validators.find(({ standing }) => standing === "Leaving");
@@ -149,7 +149,9 @@ function nextPlan(
     return leave(facts, spare, input);
   if (newcomer !== undefined) return join(facts, newcomer, input);
   if (validators.length > wanted || gap.short === undefined) return leave(facts, spare, input);
-  return { step: { kind: "Add", group: gap.short }, text: "the next one gets its key" };
+  const add = { kind: "Add", group: gap.short } as const;
+  const step: ScaleStep = lacksGuest(facts) ? { ...add, isGuest: true } : add;
+  return { step, text: "the next one gets its key" };
 }
 
 /** What the validators have too much or too little of, as the spec sees it. */
@@ -165,7 +167,7 @@ const LEAVES_FIRST: readonly Standing[] = ["Ejected", "New", "Registered"];
 
 /** Then those that the spec names, the silent ones first. Then the highest number of the fullest group. */
 function gapOf(facts: Facts, validators: readonly MemberFacts[], { signing }: Health): Gap {
-  const spec = { ...facts.network.spec.validators, replicas: wantedValidators(facts) };
+  const spec = wantedValidators(facts);
   const excess = excessOf(
     spec,
     validators.map(({ member }) => member),
@@ -204,8 +206,12 @@ function leave(facts: Facts, subject: MemberFacts | undefined, input: ScalingInp
   const { total } = input.health;
   const least = facts.chain?.minValidators ?? total;
   if (total - 1 < least) {
-    const text = `the chain keeps at least ${least} validators. Set validators.replicas to ${least} or more`;
-    return waits(text, "BelowMinimum");
+    const hasEjected = facts.members.some((each) => each.standing === "Ejected");
+    const next =
+      hasEjected && facts.network.spec.validators.replicas >= least
+        ? `${member.name} stays until the ejected ones are replaced: give them state Leave in validators.members`
+        : `Set validators.replicas to ${least} or more`;
+    return waits(`the chain keeps at least ${least} validators. ${next}`, "BelowMinimum");
   }
   return changeOfSet(facts, input, { subject, total: total - 1, change: exit });
 }

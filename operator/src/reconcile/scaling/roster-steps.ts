@@ -21,6 +21,7 @@ import { TerminalError } from "../../kube/controller/controller.ts";
 import { isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { importsKeys } from "../../plan/keys/imported.ts";
+import type { ScaleStep } from "../../plan/scaling.ts";
 import { wouldLoseClaim } from "../evict.ts";
 import { contextOf, type Gathered } from "../gather/gather.ts";
 import { prepareImported } from "../keys/imported-newcomer.ts";
@@ -32,7 +33,11 @@ export async function addValidator(
   options: ReconcileOptions,
   gathered: Gathered,
   genesis: GenesisFacts,
-  { group, object }: { readonly group: string; readonly object: NetworkObject },
+  {
+    group,
+    isGuest,
+    object,
+  }: Extract<ScaleStep, { kind: "Add" }> & { readonly object: NetworkObject },
 ): Promise<string> {
   const { network } = gathered.facts;
   const member = validatorNamed(`${VALIDATOR_GROUP}-${genesis.roster.nextNumber}`, group);
@@ -44,7 +49,7 @@ export async function addValidator(
     throw new TerminalError(`Secret ${keysName(network.name, member)} ${reason}; delete it`);
   }
   const { publicKey, nodeID } = known.identity;
-  const entry = { name: member.name, publicKey, nodeID, group: namedGroupOf(member) };
+  const entry = { name: member.name, publicKey, nodeID, group: namedGroupOf(member), isGuest };
   await writeRoster(options, gathered, withJoined(genesis.roster, entry));
   return member.name;
 }

@@ -34,10 +34,7 @@ export async function takeScaleStep(
   const tell = (reason: string, note: string) =>
     options.events.record({ regarding: object, type: "Normal", reason, action: "Scale", note });
   if (scale.kind === "Add") {
-    const name = await addValidator(options, gathered, genesis.genesis, {
-      group: scale.group,
-      object,
-    });
+    const name = await addValidator(options, gathered, genesis.genesis, { ...scale, object });
     tell("ValidatorAdded", `${name} has its key: it starts, and joins once it has caught up`);
     return;
   }
