@@ -12,9 +12,8 @@ import type { Member } from "../src/chaos/plan/member.ts";
 import type { Hit } from "../src/chaos/plan/prediction.ts";
 import type { BlockFact, ChainFacts } from "../src/chaos/verdict/observations.ts";
 import type { Reading } from "../src/chaos/verdict/proof.ts";
-import type { RoundEntry } from "../src/chaos/verdict/view-changes.ts";
 import { quorumPower } from "../src/crypto/certificate.ts";
-import type { DiskState } from "../src/faults/fault-spec.ts";
+import type { DiskState, EnteredRounds } from "../src/faults/fault-spec.ts";
 import { CodedError } from "../src/types/errors.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
@@ -43,6 +42,12 @@ export interface Mischief {
   readonly changeStopsAt?: number;
   /** The last member never answers. */
   readonly lacksOne?: boolean;
+  /** The latest round has been open for so long. */
+  readonly hangsMs?: number;
+  /** The last member does not tell its rounds. */
+  readonly hidesRounds?: boolean;
+  /** A view change takes 5 s, and at this time all members forget it. */
+  readonly restartsAtMs?: number;
   /** The chain stands still while anybody is away. */
   readonly isFragile?: boolean;
 }
@@ -52,6 +57,8 @@ export class ChaosTwin implements ChaosNetwork {
   members: readonly Member[];
   /** Each fault that began or ended. */
   readonly log: string[] = [];
+  /** What a change was told each time. */
+  readonly leftMs: number[] = [];
   readonly #mischief: Mischief;
   readonly #away = new Set<Member>();
   readonly #stressed = new Set<Member>();
@@ -111,7 +118,8 @@ export class ChaosTwin implements ChaosNetwork {
   beginChange(change: Change): Promise<RunningChange> {
     const last = this.#mischief.changeStopsAt ?? 2;
     let made = 0;
-    const advance = (isSettled: boolean) => {
+    const advance = (isSettled: boolean, leftMs: number) => {
+      this.leftMs.push(leftMs);
       if (isSettled && made < last && ++made === 2)
         this.members = membersAfter(change, this.members);
       return Promise.resolve({ made, wanted: 2 });
@@ -130,17 +138,22 @@ export class ChaosTwin implements ChaosNetwork {
     return Promise.resolve({ answering, links: answering, rttMs, trips: [], disks, ...honest });
   }
 
-  /** Before the run one round took 9 s. While somebody is away, the last node needs 300 ms to leave one. */
-  rounds(members: readonly Member[]): Promise<readonly RoundEntry[]> {
-    const failed = (height: number, tookMs: number) =>
-      members.flatMap((_, node) => [
-        { node, height, round: 0, atMs: node },
-        { node, height, round: 1, atMs: tookMs - (members.length - 1 - node) },
-      ]);
-    return Promise.resolve([
+  /** Before the run one round took 9 s. While somebody is away, each node needs 300 ms to leave one. */
+  rounds(member: Member): Promise<EnteredRounds | undefined> {
+    const { hangsMs = 0, hidesRounds, restartsAtMs = 0 } = this.#mischief;
+    const failed = (height: number, tookMs: number) => [
+      { height, round: 0, atMs: 0 },
+      { height, round: 1, atMs: tookMs },
+    ];
+    const nowMs = this.clock.nowMs();
+    const rounds = [
       ...failed(1, 9_000),
       ...(this.#away.size > 0 ? failed(this.#height, 300) : []),
-    ]);
+      ...(nowMs < restartsAtMs ? failed(this.#height + 1, 5_000) : []),
+      { height: this.#height + 1, round: 0, atMs: nowMs - hangsMs },
+    ];
+    const isHidden = hidesRounds === true && member === this.members.at(-1);
+    return Promise.resolve(isHidden ? undefined : { rounds, nowMs });
   }
 
   startLoad(): Promise<RunningLoad> {

@@ -5,7 +5,15 @@ import type { ExperimentInput } from "@timecoin/node/chaos-experiment";
 import { experiment as random } from "../../scenarios/random.ts";
 import { type Benchmark, seconds } from "../benchmark.ts";
 import { onChaosCluster, type Ran, type Run, type WithNetwork } from "./networks.ts";
-import { lengthAt, measurementOf, missed, type Row, shareOf, validatorsAt } from "./rows.ts";
+import {
+  lengthAt,
+  longestOf,
+  measurementOf,
+  missed,
+  type Row,
+  shareOf,
+  validatorsAt,
+} from "./rows.ts";
 
 type Step = ExperimentInput["steps"][number];
 
@@ -124,14 +132,14 @@ async function liarRow(run: Run, validators: number, behaviour: Lie): Promise<Ro
   const ran = await run(`${behaviour.toLowerCase()}-${validators}`, {
     baseline: "3s",
     steps: [{ name: "lie", for: `${4 * validators}s`, faults }],
+    // Only a silent leader is sure to make a round fail. The level also finds a round that hangs.
+    slo: behaviour === "Silent" ? { viewChange: `${VIEW_CHANGE_MS}ms` } : {},
   });
   const { metric, after, during } = ran.steps[0]?.injections[0] ?? {};
   const changesMs = ran.steps.flatMap(({ viewChangesMs }) => viewChangesMs);
-  const longestMs = Math.max(0, ...changesMs);
-  const seen = `${metric}: ${behaviour === "Silent" ? during : after}; ${changesMs.length} view changes, the longest ${longestMs} ms`;
+  const seen = `${metric}: ${behaviour === "Silent" ? during : after}; view changes: ${longestOf(changesMs)}`;
   return rowOf(`${behaviour}, ${validators} validators`, ran, seen, {
-    "a view change took more than 1 s": longestMs <= VIEW_CHANGE_MS,
-    "no view change was measured": behaviour !== "Silent" || changesMs.length > 0,
+    "a view change took more than 1 s": changesMs.every((tookMs) => tookMs <= VIEW_CHANGE_MS),
   });
 }
 
@@ -195,7 +203,7 @@ export const CLUSTER_BARS: readonly Benchmark[] = [
   },
   {
     name: "chaos.byzantine",
-    bar: "no fork; evidence against all who sign twice, and they are ejected; view changes within the simulator's 1 s",
+    bar: "no fork; evidence against all who sign twice, and they are ejected; a silent leader is replaced within the simulator's 1 s",
     what: "as many as may fail of 4, 7, 16 and 50 are silent, equivocate, or vote twice",
     measure: onNetworks((withNetwork, scale) =>
       inTurn(shareOf(scale, [4, 7, 16, FIFTY]), (validators) =>

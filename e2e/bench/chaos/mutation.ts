@@ -1,6 +1,9 @@
-// chaos.mutation: can the verdict fail? Four real daemons run experiments. With their injection switched off, no fault
+// chaos.mutation: can the verdict fail? Four real daemons run experiments. Where no node is told of its fault, none
 // may count as proved. With a liar that the experiment knows nothing of, and with each of mutations.ts, the run must be
 // Failed by the check that is there for it.
+//
+// These rows try the runner and the judge, and not the nodes. A node that counts a fault's hits and does nothing is
+// found by the tests in node/src/faults.
 
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -109,11 +112,13 @@ async function switchedOff(say: Say): Promise<readonly Row[]> {
   }));
   const { seen, verdict } = await run(say, { steps }, () => ({ inject: () => Promise.resolve() }));
   const injections = seen.steps.flatMap((step) => step.injections);
+  const doubts = verdict.reasons.filter((reason) => reason.startsWith("a fault had no effect"));
   return EVERY_FAULT.flat().map((fault, place) => ({
-    name: `${JSON.stringify({ ...fault, target: undefined })}, switched off`,
+    name: `${JSON.stringify({ ...fault, target: undefined })}, never begun`,
     seen: verdict.outcome,
     misses: missed({
       "it counts as proved, or was not run": injections[place]?.hasBitten === false,
+      "the verdict does not name every fault": doubts.length === injections.length,
       "the run is not Inconclusive": verdict.outcome === "Inconclusive",
     }),
   }));
@@ -193,7 +198,7 @@ async function mutated(say: Say): Promise<readonly Row[]> {
       failedBy(check, what, judge(spec, { ...seen, chain })),
     ),
     ...CHANGES.map(([check, what, change]) =>
-      failedBy(check, what, judge(spec, { ...seen, ...change(seen) })),
+      failedBy(check, `the record says that ${what}`, judge(spec, { ...seen, ...change(seen) })),
     ),
   ];
 }
@@ -201,7 +206,7 @@ async function mutated(say: Say): Promise<readonly Row[]> {
 export const MUTATION_BAR: Benchmark = {
   name: "chaos.mutation",
   bar: "every verdict turns to Failed or Inconclusive under its mutation",
-  what: "each fault switched off and each check misled, on four real daemons",
+  what: "the judge, on runs of four real daemons: faults that are never begun, a secret liar, false RPC answers, and edited records of a good run",
   async measure(say, scale) {
     const rows: Row[] = [];
     for (const part of shareOf(scale, [mutated, secretLiar, noRollout, switchedOff]))

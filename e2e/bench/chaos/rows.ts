@@ -14,6 +14,12 @@ export interface Row {
 export const missed = (conditions: Readonly<Record<string, boolean>>): readonly string[] =>
   Object.keys(conditions).filter((text) => conditions[text] === false);
 
+/** Never a figure where there is no sample. */
+export const longestOf = (timesMs: readonly number[]): string =>
+  timesMs.length === 0
+    ? "not measured"
+    : `${timesMs.length}, the longest ${Math.max(...timesMs)} ms`;
+
 export function measurementOf(rows: readonly Row[], scale: number): Measurement {
   const held = rows.filter(({ misses }) => misses.length === 0).length;
   const lines = rows.map(({ name, seen, misses }) =>

@@ -28,7 +28,7 @@ async function run(validators: number, steps: ExperimentInput["steps"], mischief
     stop,
     say: () => undefined,
   });
-  return { seen, verdict: judge(spec, seen), log: network.log };
+  return { seen, verdict: judge(spec, seen), log: network.log, leftMs: network.leftMs };
 }
 
 it("makes a change only while all faults are in, and ends the step with it", async () => {
@@ -41,6 +41,16 @@ it("makes a change only while all faults are in, and ends the step with it", asy
     "- node",
   ]);
   expect(seen.endedAtMs).toBeLessThan(60_000);
+});
+
+it("keeps the view changes that the members forget when they restart", async () => {
+  const { seen } = await run(4, [step("Rollout")], { restartsAtMs: 2_500 });
+  expect(seen.steps[0]?.viewChangesMs).toEqual([5_000]);
+});
+
+it("tells the change how much of its step is left", async () => {
+  const { leftMs } = await run(4, [step("Rollout")], { changeStopsAt: 1 });
+  expect([leftMs[0], leftMs.at(-1)]).toEqual([60_000, 250]);
 });
 
 it("is Inconclusive where the change never began", async () => {
@@ -79,7 +89,11 @@ it.each([
   [7, step("Rollout", kill(2)), "needs 5"],
   [4, step("Join", kill(1)), "a Join needs 4"],
   [10, step("Rollout", { target: { count: 1 }, partition: {} }), "only Kill and PodDelete"],
-  [10, step("Join", { target: { count: 1 }, disk: { action: "Wipe" } }), "only Kill and PodDelete"],
+  [
+    10,
+    { ...step("Join", { target: { count: 1 }, disk: { action: "Wipe" } }), for: "5s" },
+    "only Kill and PodDelete",
+  ],
   [10, step("Leave"), "only a validator that an earlier step let join"],
 ])("is refused on %i validators: %j", async (validators, refused, reason) => {
   await expect(run(validators, [refused])).rejects.toThrow(reason);

@@ -22,10 +22,11 @@ export async function runChange(change: Change, context: ChangeContext): Promise
   const { network, watcher, clock, stop, hits, forMs } = context;
   const down = downBy(hits);
   const endMs = watcher.nowMs() + forMs;
-  const running = await network.beginChange(change, hits, forMs);
+  const running = await network.beginChange(change, hits);
+  const leftMs = (): number => Math.max(0, Math.ceil(endMs - watcher.nowMs()));
   try {
     let sinceMs = watcher.nowMs();
-    let progress = await running.advance(false);
+    let progress = await running.advance(false, leftMs());
     while (!stop.aborted && watcher.nowMs() < endMs) {
       watcher.followNew();
       const isSettled = network.members.every(
@@ -33,7 +34,7 @@ export async function runChange(change: Change, context: ChangeContext): Promise
       );
       if (isSettled && progress.made === progress.wanted)
         return { change, ...progress, isFinished: true };
-      const next = await running.advance(isSettled);
+      const next = await running.advance(isSettled, leftMs());
       if (next.made !== progress.made) sinceMs = watcher.nowMs();
       progress = next;
       await clock.sleep(LOOK_MS, stop);

@@ -1,13 +1,13 @@
 // All that an experiment may do with a network, and learn of it. Running nodes are one (live/), and so is the twin that
 // the tests run on.
 
+import type { EnteredRounds } from "../faults/fault-spec.ts";
 import type { Change } from "./plan/changes.ts";
 import type { Load } from "./plan/experiment.ts";
 import type { Member } from "./plan/member.ts";
 import type { Hit } from "./plan/prediction.ts";
 import type { ChainFacts, LoadFacts } from "./verdict/observations.ts";
 import type { Reading } from "./verdict/proof.ts";
-import type { RoundEntry } from "./verdict/view-changes.ts";
 
 export interface MemberStatus {
   readonly height: number;
@@ -35,8 +35,11 @@ export interface ChangeProgress {
 }
 
 export interface RunningChange {
-  /** Called again and again. `isSettled`: all members that should run have signed since the last progress. */
-  advance(isSettled: boolean): Promise<ChangeProgress>;
+  /**
+   * Called again and again. `isSettled`: all members that should run have signed since the last progress.
+   * `leftMs`: so long the step lasts at most from now on.
+   */
+  advance(isSettled: boolean, leftMs: number): Promise<ChangeProgress>;
   /** Nothing more of it is begun. */
   end(): void;
 }
@@ -52,12 +55,12 @@ export interface ChaosNetwork {
   inject(hit: Hit, forMs: number): Promise<void>;
   /** Ends it; also one that did not begin. */
   clear(hit: Hit): Promise<void>;
-  /** Begins a change beside these faults, which are in already and last for so long at most. */
-  beginChange(change: Change, hits: readonly Hit[], forMs: number): Promise<RunningChange>;
+  /** Begins a change beside these faults, which are in already. */
+  beginChange(change: Change, hits: readonly Hit[]): Promise<RunningChange>;
   /** What shows of it now. */
   measure(hit: Hit): Promise<Reading>;
-  /** When these members entered the rounds of heights that needed more than one. Who does not answer is left out. */
-  rounds(members: readonly Member[]): Promise<readonly RoundEntry[]>;
+  /** What a member has noted of its rounds since its start; undefined where it does not answer. */
+  rounds(member: Member): Promise<EnteredRounds | undefined>;
   /** Resolves once the first payment is about to be offered. */
   startLoad(plan: LoadPlan): Promise<RunningLoad>;
   /** Members that ended although no fault told them to, and how. */

@@ -116,7 +116,8 @@ describe("an experiment", () => {
 
 describe.each(["Wipe", "Damage"] as const)("a disk fault %s", (action) => {
   const harm = { target: { count: 1 }, disk: { action } };
-  const steps = [{ ...CRASH, faults: [harm] }];
+  const short = { ...CRASH, for: "5s" };
+  const steps = [{ ...short, faults: [harm] }];
 
   it("is passed where the member finds its disk so, and comes back", async () => {
     expect((await run({ steps })).verdict).toMatchObject({ outcome: "Passed", reasons: [] });
@@ -137,7 +138,7 @@ describe.each(["Wipe", "Damage"] as const)("a disk fault %s", (action) => {
   it("hits no more than may fail, liars included, whatever the experiment allows", async () => {
     const liar = { target: { count: 1 }, byzantine: { behaviour: "FalseHeight" } } as const;
     for (const faults of [[{ ...harm, target: { count: 2 } }], [harm, harm], [harm, liar]]) {
-      const refused = run({ steps: [{ ...CRASH, faults }], allowQuorumLoss: true });
+      const refused = run({ steps: [{ ...short, faults }], allowQuorumLoss: true });
       await expect(refused).rejects.toThrow("2 of 4 votes would lose data or lie");
     }
   });
@@ -160,8 +161,26 @@ describe("the view change", () => {
     });
   });
 
+  it("is too long where a round still hangs at the end of the step", async () => {
+    const check = await checkOf({ slo: { viewChange: "1s" } }, { hangsMs: 9_000 });
+    expect(check).toMatchObject({ result: "Fail", observed: expect.stringMatching(/^9s/) });
+  });
+
+  it("proves nothing where a validator does not tell its rounds", async () => {
+    const steps = ["node-4", "node-1"].map((name) => ({
+      ...CRASH,
+      name,
+      faults: [{ target: { members: [name] }, process: { action: "Kill" as const } }],
+    }));
+    const input = { steps, slo: { viewChange: "1s" } };
+    expect(await checkOf(input, { hidesRounds: true })).toMatchObject({
+      result: "NotMeasured",
+      observed: "300ms without the rounds of node-4",
+    });
+  });
+
   it("proves nothing where no round has failed", async () => {
-    const check = await checkOf({ slo: { viewChange: "1s" } }, { isInert: true });
+    const check = await checkOf({ slo: { viewChange: "1s" } }, { isInert: true, hangsMs: 500 });
     expect(check?.result).toBe("NotMeasured");
   });
 });

@@ -2,7 +2,6 @@
 // each step until all members are back, so that two steps never add up. Whatever happens, every fault is ended. The
 // verdict is made elsewhere, from what was observed.
 
-import { quorumPower } from "../crypto/certificate.ts";
 import { CodedError, orThrow, reasonOf } from "../types/errors.ts";
 import { allOf } from "./all-of.ts";
 import { runChange } from "./change-run.ts";
@@ -10,8 +9,9 @@ import type { ChaosNetwork, RunClock, RunningLoad } from "./chaos-network.ts";
 import { checkedHits, checkPlan } from "./plan/check-plan.ts";
 import { formatDuration } from "./plan/duration.ts";
 import { type ExperimentSpec, ejectsTargets, harmsData, type Step } from "./plan/experiment.ts";
-import { type Member, powerOf } from "./plan/member.ts";
+import type { Member } from "./plan/member.ts";
 import { downBy, type Hit, type Prediction, predict, targetsOf } from "./plan/prediction.ts";
+import { RoundWatch } from "./round-watch.ts";
 import type {
   ChangeFacts,
   Injection,
@@ -20,7 +20,6 @@ import type {
   StepFacts,
 } from "./verdict/observations.ts";
 import { injectionOf, type Reading } from "./verdict/proof.ts";
-import { viewChangesOf } from "./verdict/view-changes.ts";
 import { Watcher } from "./watcher.ts";
 
 const LOOK_MS = 50;
@@ -169,37 +168,26 @@ class ExperimentRun {
   async #hold(step: Step, hits: readonly Hit[], prediction: Prediction) {
     const { network } = this.#options;
     const watcher = this.#watcher;
-    const start = { height: watcher.headHeight, power: powerOf(network.members) };
+    const rounds = new RoundWatch({ ...this.#options, watcher, down: downBy(hits) });
     try {
       await allOf(hits.map((hit) => network.inject(hit, step.for)));
       const startedAtMs = watcher.nowMs();
       let change: ChangeFacts | undefined;
       if (step.change === undefined) await this.#sleep(step.for);
       else
-        change = await runChange(step.change, { ...this.#options, watcher, hits, forMs: step.for });
-      const [during, viewChangesMs] = await Promise.all([
+        change = await rounds.during(
+          runChange(step.change, { ...this.#options, watcher, hits, forMs: step.for }),
+        );
+      const [during, ofRounds] = await Promise.all([
         this.#measure(hits),
-        prediction === "SafeAndLive" ? this.#viewChanges(hits, start) : [],
+        prediction === "SafeAndLive" ? rounds.facts() : { viewChangesMs: [] },
       ]);
-      return { startedAtMs, endedAtMs: watcher.nowMs(), change, viewChangesMs, during };
+      return { startedAtMs, endedAtMs: watcher.nowMs(), change, ...ofRounds, during };
     } finally {
       for (const member of targetsOf(hits.filter(({ fault }) => fault.disk?.action === "Wipe")))
         watcher.noteWipe(member);
       await allOf(hits.map((hit) => network.clear(hit)));
     }
-  }
-
-  /** How long those since the start of a step took, as the validators tell that still run. */
-  async #viewChanges(
-    hits: readonly Hit[],
-    start: { readonly height: number; readonly power: number },
-  ): Promise<readonly number[]> {
-    const { network } = this.#options;
-    const down = downBy(hits);
-    const asked = network.members.filter((member) => member.power > 0 && !down.includes(member));
-    const entries = (await network.rounds(asked)).filter(({ height }) => height > start.height);
-    const quorum = quorumPower(Math.min(start.power, powerOf(network.members)));
-    return viewChangesOf(entries, quorum).map(({ tookMs }) => tookMs);
   }
 
   /** No data is harmed unless every member has just shown the newest block. */

@@ -6,7 +6,9 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";
+import { systemDisk } from "../adapters/disk.ts";
 import { initSignState } from "../adapters/signer/init-sign-state.ts";
+import { readSignState, writeSignState } from "../adapters/signer/sign-state-file.ts";
 import type { Log } from "../ports.ts";
 import { type DataFiles, harmDisk } from "./disk-harm.ts";
 import { Faults } from "./open-faults.ts";
@@ -45,6 +47,17 @@ it("sets the chain aside, and leaves a sign state that no `--init` makes new", a
   expect(await harmDisk(files, 50)).toBe("Wipe");
   expect(readdirSync(directory).toSorted()).toEqual(["chain.wiped", "sign-state", "wal.wiped"]);
   expect(init()).toBe("lost");
+});
+
+it("keeps the last signed height as the floor", async () => {
+  const bytes = { signBytes: new Uint8Array(8), signature: new Uint8Array(64) };
+  const last = { height: 7, round: 0, step: 2, ...bytes } as const;
+  writeSignState(files.signState, { ...owner, minHeight: 0, last }, systemDisk);
+  await harmDisk(files, 50);
+  expect(readSignState(files.signState, systemDisk)).toMatchObject({
+    minHeight: 7,
+    last: "unknown",
+  });
 });
 
 it("keeps that copy until the validator has signed again", async () => {

@@ -1,6 +1,7 @@
 // A wiped or damaged disk (docs/adr/0057). The running node only writes an order into its data directory. If it is
-// killed while the fault holds, its next start carries the order out, before it opens any file. A fault that ends, and
-// an orderly stop, take the order back. Called by open-faults.ts and daemon/load-faults.ts.
+// killed while the fault holds, its next start carries the order out, before it opens any file. Only a node that still
+// runs can take the order back: when the fault ends, or at an orderly stop.
+// Called by open-faults.ts and daemon/load-faults.ts.
 
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import * as z from "zod";
@@ -46,8 +47,11 @@ export async function harmDisk(
   setAside(files.chain);
   setAside(files.wal);
   // Last, and never removed: a start with `--init` would take a missing state for that of a new key.
-  if (state !== undefined)
-    writeSignState(files.signState, { ...state, last: "unknown" }, systemDisk);
+  if (state !== undefined) {
+    // A node without blocks may take its key for a new one. The floor holds then, too.
+    const minHeight = Math.max(state.minHeight, state.last === "none" ? 0 : state.last.height);
+    writeSignState(files.signState, { ...state, minHeight, last: "unknown" }, systemDisk);
+  }
   return action;
 }
 

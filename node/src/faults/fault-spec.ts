@@ -95,6 +95,7 @@ export type DiskState = z.output<typeof DiskState>;
 /** The answer of `GET /rounds`: when the node entered each round, by the true clock of its machine. */
 export const EnteredRounds = z.object({
   rounds: z.array(z.object({ height: z.int(), round: z.int(), atMs: z.number() })),
+  nowMs: z.number(),
 });
 export type EnteredRounds = z.output<typeof EnteredRounds>;
 

@@ -96,7 +96,7 @@ export class Faults {
     addFaultRoutes(app, {
       faults: this.active,
       links: () => this.measure(),
-      rounds: () => ({ rounds: this.notes.rounds }),
+      rounds: () => this.notes.told(),
       disk: () => this.#options.disk?.state(),
     });
   }

@@ -11,7 +11,7 @@ type Note = EnteredRounds["rounds"][number];
 
 export class RoundNotes {
   /** The newest ones. */
-  readonly rounds: Note[] = [];
+  readonly #rounds: Note[] = [];
   readonly #clock: Clock;
   /** Round 0 of the height in progress, until another round follows it. */
   #first: Note | undefined;
@@ -19,6 +19,12 @@ export class RoundNotes {
   /** @param clock the true one. */
   constructor(clock: Clock) {
     this.#clock = clock;
+  }
+
+  /** With the latest round, also where that is a round 0: it may be one that hangs. */
+  told(): EnteredRounds {
+    const open = this.#first === undefined ? [] : [this.#first];
+    return { rounds: [...this.#rounds, ...open], nowMs: this.#clock.nowMs() };
   }
 
   /** What the driver is to use in the place of its log. */
@@ -36,8 +42,8 @@ export class RoundNotes {
     const first = this.#first;
     this.#first = round === 0 ? note : undefined;
     if (round === 0) return;
-    if (first?.height === height) this.rounds.push(first);
-    this.rounds.push(note);
-    this.rounds.splice(0, this.rounds.length - MAX_NOTES);
+    if (first?.height === height) this.#rounds.push(first);
+    this.#rounds.push(note);
+    this.#rounds.splice(0, this.#rounds.length - MAX_NOTES);
   }
 }

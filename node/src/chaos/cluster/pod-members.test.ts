@@ -85,6 +85,18 @@ it("takes a new pod for the work of its rollout, and only while that is open", a
   expect([members.changes, stop.aborted]).toEqual([{ rollouts: 1, guests: 0 }, true]);
 });
 
+it("stops the run where a pod goes a second time in one rollout", async () => {
+  const { members, stop } = world();
+  for (const uid of ["second", "third"]) {
+    await members.beginChange("Rollout");
+    members.see({});
+    members.see(pod(uid));
+  }
+  expect(stop.aborted).toBe(false);
+  members.see({});
+  expect(stop.reason).toContain("not by this experiment");
+});
+
 it("knows a guest from its key until its pod is gone", async () => {
   const { members, stop } = world();
   const [a, b] = ["a", "b"].map((name) => [{ name, publicKey: name, nodeId: name }]);

@@ -36,6 +36,8 @@ export class PodMembers implements MemberHost {
   readonly #down = new Map<string, HeldDown[number]["action"]>();
   /** Told to crash, and not yet seen to. */
   readonly #crashing = new Set<string>();
+  /** Whose pod the open rollout has removed. It does so once for each. */
+  readonly #rolled = new Set<string>();
   #pods: RunnerRequest["pods"] | undefined;
 
   constructor(options: PodMembersOptions) {
@@ -60,8 +62,8 @@ export class PodMembers implements MemberHost {
     for (const name of [...this.#options.names, ...guests].filter((one) => !this.#down.has(one))) {
       const [before, now] = [known[name], pods[name]];
       if (before !== undefined && before.uid !== now?.uid) {
-        if (open !== "Rollout")
-          this.#options.stop.abort(`the pod of ${name} was deleted, and not by this experiment`);
+        if (open === "Rollout" && !this.#rolled.has(name)) this.#rolled.add(name);
+        else this.#options.stop.abort(`the pod of ${name} was deleted, and not by this experiment`);
       } else if (now !== undefined && now.ends > (before?.ends ?? 0)) {
         // The kubelet would start it again at once.
         if (this.#crashing.delete(name)) this.#down.set(name, "PodDelete");
@@ -89,6 +91,7 @@ export class PodMembers implements MemberHost {
       guests: guests + Number(open === "Join") - Number(open === "Leave"),
     };
     this.changes = { ...asked, open };
+    this.#rolled.clear();
     const before = Object.entries(this.#pods ?? {});
     return {
       restarted: () =>

@@ -97,6 +97,30 @@ it("counts what a conviction has burned, for the members that have its block", a
   expect([startCoins, ...members.map(({ state }) => state.coins)]).toEqual([1000n, 1000n, 1000n]);
 });
 
+it.each([1n, 10n])(
+  "counts the same for one that joined in the run with %i bonds",
+  async (bonds) => {
+    const bond = bonds * parameters.validatorBond;
+    const joining: typeof answerTo = (question, head, reward) => {
+      const answer = answerTo(question, head, reward) as object;
+      const hasJoined = head > 1;
+      if (question.method === "getblockchaininfo")
+        return { ...answer, supply: { satoshi: String(hasJoined ? 0n : bond) } };
+      if (question.method !== "getvalidators") return answer;
+      const guest = { publicKey: "liar", bond: { satoshi: String(bond - bond / 20n) } };
+      return { ...answer, members: hasJoined ? [guest] : [] };
+    };
+    const reader = new ChainReader(genesis, twinMembers(1));
+    await reader.startFrom(await rpcAt(1, 0n, joining));
+    const url = await rpcAt(5, 0n, joining);
+    const { members, startCoins } = await reader.read(
+      twinMembers(1).map((member) => ({ member, url })),
+      1,
+    );
+    expect([startCoins, members[0]?.state.coins]).toEqual([bond, bond]);
+  },
+);
+
 it.each([1, 6, 7, 8])(
   "allows one reward for a new slot and no satoshi more, from height %i",
   async (from) => {

@@ -9,6 +9,7 @@ import { verifySignature } from "../../crypto/verify/verify.ts";
 import { type Genesis, genesisHashOf } from "../../genesis.ts";
 import { BURNED_PART } from "../../ledger/block-members.ts";
 import { PRECOMMIT } from "../../types/chain.ts";
+import { bondOfTier, tierOfBond } from "../../types/tiers.ts";
 import type { Member } from "../plan/member.ts";
 import { askAll, type Question } from "../rpc-batch.ts";
 import type {
@@ -126,7 +127,7 @@ export class ChainReader {
     const contents = blocks.filter(({ height }) => height > aboveHeight).map(contentOf);
     const counted = answering.map(({ state, ...facts }) => {
       const minted = this.#minted(blocks, state.height) - this.#minted(blocks, this.#start.height);
-      const coins = state.coins + this.#burned(contents, state.height) - minted;
+      const coins = state.coins + this.#burned(contents, state) - minted;
       return { ...facts, state: { ...state, coins } };
     });
     return { contents, members: counted, startCoins: this.#start.coins };
@@ -148,16 +149,23 @@ export class ChainReader {
     return BigInt(paying.length) * parameters.slotReward;
   }
 
-  /** By the convictions of the run, up to a height. */
-  #burned(contents: readonly BlockContent[], upTo: number): bigint {
+  /** By the convictions of the run, up to this state. One that has joined since the start locked the bond of its tier. */
+  #burned(contents: readonly BlockContent[], { height: upTo, bonds: left }: State): bigint {
+    const { validatorBond } = this.#genesis.parameters;
+    const lockedBy = (key: string): bigint =>
+      this.#start.bonds.get(key) ??
+      bondOfTier(tierOfBond(left.get(key) ?? 0n, validatorBond), validatorBond);
     const keys = contents
       .filter(({ height }) => height <= upTo)
       .flatMap((block) => block.convicted);
-    const bonds = [...new Set(keys)].map((key) => this.#start.bonds.get(key) ?? 0n);
+    const bonds = [...new Set(keys)].map(lockedBy);
     return bonds.reduce((sum, bond) => sum + bond / BURNED_PART, 0n);
   }
 
-  async #membersFacts({ member, url }: MemberUrl, from: number): Promise<MemberFacts> {
+  async #membersFacts(
+    { member, url }: MemberUrl,
+    from: number,
+  ): Promise<MemberFacts & { readonly state: State }> {
     const state = await this.#state(url);
     const commits = await askAll(url, heights("getcommit", from, state.height), Commit);
     const hashes = await askAll(url, heights("getblockhash", from, state.height), z.string());

@@ -3,6 +3,7 @@
 
 import * as z from "zod";
 import type { KeyPair } from "../../crypto/pure-keys.ts";
+import type { EnteredRounds } from "../../faults/fault-spec.ts";
 import { type NodeStatus, NodeStatusSchema } from "../../ops/status-schema.ts";
 import { allOf } from "../all-of.ts";
 import type {
@@ -24,7 +25,6 @@ import { SYSTEM_CLOCK } from "../system-clock.ts";
 import type { ChainFacts } from "../verdict/observations.ts";
 import type { Reading, RoundTrip } from "../verdict/proof.ts";
 import { quantile } from "../verdict/timeline.ts";
-import type { RoundEntry } from "../verdict/view-changes.ts";
 import type { ChainReader, MemberUrl } from "./chain-reader.ts";
 import { type HostedChange, type MemberHost, TTL_MARGIN_MS, type UrlOf } from "./member-host.ts";
 import { FAULT_PREFIX, isOfExperiment, type NodeFaults } from "./node-faults.ts";
@@ -123,13 +123,13 @@ export class LiveNetwork implements ChaosNetwork {
       await this.#faults.begin(member.name, id, { ttlMs, ...fault });
   }
 
-  async beginChange(change: Change, hits: readonly Hit[], forMs: number): Promise<RunningChange> {
+  async beginChange(change: Change, hits: readonly Hit[]): Promise<RunningChange> {
     const down = downBy(hits);
     const running = this.members.filter((member) => !down.includes(member));
     const hosted = await this.#host.beginChange(change);
     const advance =
       change === "Rollout"
-        ? this.#rollout(hosted, running, { hits, forMs })
+        ? this.#rollout(hosted, running, hits)
         : this.#changeOfSet(change === "Join" ? 1 : -1, running);
     return { advance, end: () => hosted.end() };
   }
@@ -138,21 +138,21 @@ export class LiveNetwork implements ChaosNetwork {
   #rollout(
     hosted: HostedChange,
     running: readonly Member[],
-    { hits, forMs }: { readonly hits: readonly Hit[]; readonly forMs: number },
+    hits: readonly Hit[],
   ): RunningChange["advance"] {
     const done = new Set<Member>();
     const waiting = () =>
       running.filter((member) => hosted.restarted().includes(member.name) && !done.has(member));
-    const tellAgain = async (member: Member): Promise<void> => {
+    const tellAgain = async (member: Member, leftMs: number): Promise<void> => {
       if ((await this.#nodeStatus(member)) === undefined) return;
       for (const hit of hits.filter(({ members }) => members.includes(member)))
-        await this.#tell(hit, member, forMs);
+        await this.#tell(hit, member, leftMs);
       done.add(member);
     };
-    return async (isSettled) => {
+    return async (isSettled, leftMs) => {
       if (isSettled && waiting().length === 0) await hosted.goOn?.();
       // One that does not listen yet is told at the next call.
-      await Promise.allSettled(waiting().map(tellAgain));
+      await Promise.allSettled(waiting().map((member) => tellAgain(member, leftMs)));
       return { made: done.size, wanted: running.length };
     };
   }
@@ -234,12 +234,8 @@ export class LiveNetwork implements ChaosNetwork {
     return (await Promise.all(hit.members.map(ofTarget))).flat();
   }
 
-  async rounds(members: readonly Member[]): Promise<readonly RoundEntry[]> {
-    const ofMember = async (name: string) => {
-      const node = members.findIndex((member) => member.name === name);
-      return (await this.#faults.rounds(name)).map((entry) => ({ ...entry, node }));
-    };
-    return (await ofThoseThatAnswer(members, ofMember)).flat();
+  async rounds({ name }: Member): Promise<EnteredRounds | undefined> {
+    return await this.#faults.rounds(name).catch(() => undefined);
   }
 
   async startLoad(plan: LoadPlan): Promise<RunningLoad> {

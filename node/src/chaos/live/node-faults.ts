@@ -73,8 +73,8 @@ export class NodeFaults {
     return DiskState.parse(await this.#call(name, { method: "GET", path: "/disk" }));
   }
 
-  async rounds(name: string): Promise<EnteredRounds["rounds"]> {
-    return EnteredRounds.parse(await this.#call(name, { method: "GET", path: "/rounds" })).rounds;
+  async rounds(name: string): Promise<EnteredRounds> {
+    return EnteredRounds.parse(await this.#call(name, { method: "GET", path: "/rounds" }));
   }
 
   async #list(name: string) {

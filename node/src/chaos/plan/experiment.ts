@@ -16,6 +16,8 @@ const MAX_FAULTS = 16;
 const MAX_REPEAT = 1_000;
 /** A member ends a fault by itself after an hour at the latest, a while after its step. */
 const MAX_STEP_MS = 50 * 60_000;
+/** A disk is harmed at the start after the step, whatever has happened since the copies of the chain were counted. */
+const MAX_HARM_MS = 10_000;
 /** Coins are made before the load begins; so many fit into a few blocks. */
 const MAX_RATE_PER_SECOND = 2_000;
 const MAX_ACCOUNTS = 1_000;
@@ -222,7 +224,11 @@ export const ExperimentSpec = z
       refuse("load.burst.every", "must be at least 1s");
     if (timesOf(spec.steps, "Join") > MAX_JOINS)
       refuse("steps", `let more than ${MAX_JOINS} validators join`);
-    for (const place of spec.steps.keys()) {
+    if (spec.schedule !== undefined && timesOf(spec.steps, "Join") > 0)
+      refuse("schedule", "cannot repeat a Join: each one locks a bond of the treasury");
+    for (const [place, step] of spec.steps.entries()) {
+      if (step.faults.some(harmsData) && step.for > MAX_HARM_MS)
+        refuse(`steps.${place}.for`, `a Wipe or Damage may last ${MAX_HARM_MS / 1_000} s at most`);
       const soFar = spec.steps.slice(0, place + 1);
       if (timesOf(soFar, "Leave") > timesOf(soFar, "Join"))
         refuse(`steps.${place}.change`, "only a validator that an earlier step let join can leave");

@@ -45,6 +45,11 @@ describe("parseExperiment", () => {
     [SPEC.replace(", process: {action: Kill}", ""), "exactly one of process"],
     [`${SPEC}slo: {finalityP99: 5s}`, "slo.finalityP99: needs a load"],
     [`${SPEC}deadline: 2s`, "deadline: is too short: baseline and steps take 2.5 s"],
+    [
+      SPEC.replace("1500ms", "11s").replace("process: {action: Kill}", "disk: {action: Wipe}"),
+      "steps.0.for: a Wipe or Damage may last 10 s at most",
+    ],
+    [`${SPEC}  change: Join\nschedule: {cron: "0 * * * *"}`, "schedule: cannot repeat a Join"],
   ])("refuses %j", (text, reason) => expect(refusal(text)).toContain(reason));
 });
 

@@ -95,6 +95,10 @@ export interface StepFacts {
   readonly change?: ChangeFacts | undefined;
   /** How long each view change took while the faults lasted; none where the chain was allowed to stand still. */
   readonly viewChangesMs: readonly number[];
+  /** How long the round had lasted that was open at the end: no block had come of it, and no quorum had left it. */
+  readonly openRoundMs?: number;
+  /** The validators that should run and did not tell their rounds. View changes may be missing then. */
+  readonly roundsUntold?: readonly string[];
   /** Half the longest median round trip that was measured for a fault; 0 where none was. */
   readonly oneWayMs: number;
   /** From the end of the faults until each member was back; undefined where it was not in time. */

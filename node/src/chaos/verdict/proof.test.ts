@@ -53,12 +53,19 @@ describe("a fault", () => {
     [KILL, { answering: 0 }, {}, [true, true]],
     // A member that was started again and stays away has a fault of its own.
     [KILL, { answering: 1 }, { answering: 1 }, [false, true]],
-    [DELAY, { rttMs: 203 }, {}, [true, true]],
+    [DELAY, { rttMs: 203, faulty: 2 }, {}, [true, true]],
+    // One of them has lost it.
+    [DELAY, { rttMs: 203, faulty: 1 }, {}, [false, true]],
     // Only one direction of two.
-    [DELAY, { rttMs: 102 }, {}, [false, true]],
-    [{ network: { delay: "100ms", direction: "Egress" } }, { rttMs: 102 }, {}, [true, true]],
-    [DELAY, { rttMs: 203 }, { rttMs: 203 }, [true, false]],
-    [DELAY, { rttMs: Number.NaN }, { rttMs: Number.NaN }, [false, false]],
+    [DELAY, { rttMs: 102, faulty: 2 }, {}, [false, true]],
+    [
+      { network: { delay: "100ms", direction: "Egress" } },
+      { rttMs: 102, faulty: 2 },
+      {},
+      [true, true],
+    ],
+    [DELAY, { rttMs: 203, faulty: 2 }, { rttMs: 203 }, [true, false]],
+    [DELAY, { rttMs: Number.NaN, faulty: 2 }, { rttMs: Number.NaN }, [false, false]],
     [SILENT, { signing: 0 }, {}, [true, true]],
     [SILENT, { signing: 1 }, { signing: 0, faulty: 1 }, [false, false]],
     [LIAR, {}, { convicted: 2 }, [true, true]],

@@ -124,7 +124,9 @@ function delayProof(addedMs: number): Proof {
   return {
     metric: "median round trip",
     told: ({ rttMs }) => (Number.isNaN(rttMs) ? "no answer" : `${rttMs.toFixed(1)} ms`),
-    hasBitten: isLater,
+    // The median does not show one member that has lost the fault.
+    hasBitten: (readings) =>
+      isLater(readings) && readings.during.faulty === readings.during.answering,
     isCleared: ({ before, after }) => after.rttMs - before.rttMs < addedMs / 2,
   };
 }

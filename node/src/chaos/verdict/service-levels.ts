@@ -87,12 +87,22 @@ function catchUp({ steps }: Observations, limitMs: number): Check {
 /** No protocol with a leader replaces a silent one in less than three one-way delays (docs/consensus.md). */
 const LEAST_DELAYS = 3;
 
-/** The longest one, with the bound that the links of its step set. */
+/** The longest one, with the bound that the links of its step set. A round that hangs beyond the limit counts as one. */
 function viewChange({ steps }: Observations, limitMs: number | undefined): readonly Check[] {
   if (limitMs === undefined) return [];
-  const all = steps.flatMap((step) => step.viewChangesMs.map((tookMs) => ({ ...step, tookMs })));
+  const all = steps.flatMap(({ viewChangesMs, openRoundMs = 0, oneWayMs }) =>
+    [...viewChangesMs, ...(openRoundMs > limitMs ? [openRoundMs] : [])].map((tookMs) => ({
+      tookMs,
+      oneWayMs,
+    })),
+  );
   const { tookMs = 0, oneWayMs = 0 } = all.toSorted((a, b) => b.tookMs - a.tookMs)[0] ?? {};
   const check = within("ViewChange", tookMs, limitMs, all.length);
+  const untold = new Set(steps.flatMap(({ roundsUntold = [] }) => roundsUntold));
+  if (check.result === "Pass" && untold.size > 0) {
+    const observed = `${check.observed} without the rounds of ${[...untold].join(", ")}`;
+    return [{ ...check, result: "NotMeasured", observed }];
+  }
   if (oneWayMs < 1) return [check];
   const bound = `${LEAST_DELAYS} one-way delays are ${formatDuration(LEAST_DELAYS * oneWayMs)}`;
   return [{ ...check, observed: `${check.observed} (${bound})` }];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type RoundEntry, viewChangesOf } from "./view-changes.ts";
+import { openSinceMs, type RoundEntry, viewChangesOf } from "./view-changes.ts";
 
 const entry = (node: number, round: number, atMs: number): RoundEntry => ({
   node,
@@ -27,4 +27,9 @@ describe("viewChangesOf", () => {
     expect(viewChangesOf(entries, 2)).toEqual([{ height: 1, round: 0, tookMs: 250 }]);
     expect(viewChangesOf(entries, 3)).toEqual([]);
   });
+});
+
+it("takes a round for open until a quorum has left it", () => {
+  const entries = [entry(0, 0, 100), entry(1, 0, 110), entry(0, 1, 300), entry(1, 1, 350)];
+  expect([openSinceMs(entries, 3), openSinceMs(entries, 2)]).toEqual([100, 300]);
 });

@@ -34,6 +34,13 @@ export function viewChangesOf(
   });
 }
 
+/** When the round began that no quorum has left, of the entries of one height; undefined where there are none. */
+export function openSinceMs(entries: readonly RoundEntry[], quorum: number): number | undefined {
+  let round = 0;
+  while (entryTimes(entries, round + 1).length >= quorum) round++;
+  return entryTimes(entries, round)[0];
+}
+
 /** When each node was first in this round or a later one, earliest first. */
 function entryTimes(entries: readonly RoundEntry[], round: number): readonly number[] {
   const first = new Map<number, number>();

@@ -1,0 +1,79 @@
+// The view changes of one step, from the validators' notes of their rounds. A restart erases a node's notes, so during
+// a change they are collected again and again. Called by experiment-run.ts.
+
+import { quorumPower } from "../crypto/certificate.ts";
+import type { ChaosNetwork, RunClock } from "./chaos-network.ts";
+import { type Member, powerOf } from "./plan/member.ts";
+import type { StepFacts } from "./verdict/observations.ts";
+import { openSinceMs, type RoundEntry, viewChangesOf } from "./verdict/view-changes.ts";
+import type { Watcher } from "./watcher.ts";
+
+const COLLECT_MS = 1_000;
+
+export interface RoundWatchOptions {
+  readonly network: ChaosNetwork;
+  readonly watcher: Watcher;
+  readonly clock: RunClock;
+  /** They are not asked. */
+  readonly down: readonly Member[];
+}
+
+export class RoundWatch {
+  readonly #options: RoundWatchOptions;
+  readonly #startHeight: number;
+  readonly #startPower: number;
+  /** By node, height and round. */
+  readonly #entries = new Map<string, RoundEntry>();
+
+  /** Made before the faults of the step begin. */
+  constructor(options: RoundWatchOptions) {
+    this.#options = options;
+    this.#startHeight = options.watcher.headHeight;
+    this.#startPower = powerOf(options.network.members);
+  }
+
+  /** Collects until the work is over, and gives its result. */
+  async during<T>(work: Promise<T>): Promise<T> {
+    const over = new AbortController();
+    const follow = async (): Promise<void> => {
+      while (!over.signal.aborted) {
+        await this.#collect();
+        await this.#options.clock.sleep(COLLECT_MS, over.signal);
+      }
+    };
+    const [result] = await Promise.all([work.finally(() => over.abort()), follow()]);
+    return result;
+  }
+
+  /** At the end of the step, while its faults last. */
+  async facts(): Promise<Pick<StepFacts, "viewChangesMs" | "openRoundMs" | "roundsUntold">> {
+    const { network, watcher } = this.#options;
+    const answers = await this.#collect();
+    const entries = [...this.#entries.values()];
+    const quorum = quorumPower(Math.min(this.#startPower, powerOf(network.members)));
+    const undecided = entries.filter(({ height }) => height === watcher.headHeight + 1);
+    const sinceMs = openSinceMs(undecided, quorum);
+    const times = answers.flatMap(({ nowMs }) => nowMs ?? []);
+    const isOpen = sinceMs !== undefined && times.length > 0;
+    return {
+      viewChangesMs: viewChangesOf(entries, quorum).map(({ tookMs }) => tookMs),
+      openRoundMs: isOpen ? Math.max(0, Math.min(...times) - sinceMs) : 0,
+      roundsUntold: answers.filter(({ nowMs }) => nowMs === undefined).map(({ name }) => name),
+    };
+  }
+
+  /** Asks each validator that should run; `nowMs` is its time, and undefined where it has not answered. */
+  #collect() {
+    const { network, down } = this.#options;
+    const asked = network.members.filter((member) => member.power > 0 && !down.includes(member));
+    const ask = async (member: Member, node: number) => {
+      const { rounds = [], nowMs } = (await network.rounds(member)) ?? {};
+      for (const note of rounds.filter(({ height }) => height > this.#startHeight)) {
+        const key = `${node} ${note.height} ${note.round}`;
+        if (!this.#entries.has(key)) this.#entries.set(key, { ...note, node });
+      }
+      return { name: member.name, nowMs };
+    };
+    return Promise.all(asked.map(ask));
+  }
+}
