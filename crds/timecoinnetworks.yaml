@@ -1332,6 +1332,7 @@ spec:
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
+                      default: []
                       maxItems: 100
                       type: array
                       items:

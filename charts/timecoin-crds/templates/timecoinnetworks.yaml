@@ -1334,6 +1334,7 @@ spec:
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
+                      default: []
                       maxItems: 100
                       type: array
                       items:

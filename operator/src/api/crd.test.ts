@@ -65,6 +65,12 @@ describe("structural schemas", () => {
     expect(() => crdOf({ ...definition, spec })).toThrow(RangeError);
   });
 
+  it("give the list of members its default, without which a rule refuses every network", () => {
+    expect(DEFINITIONS[0]?.spec).toMatchObject({
+      properties: { validators: { properties: { members: { default: [] } } } },
+    });
+  });
+
   it("spell out nested defaults, over which the API server runs its rules", () => {
     const resources = { requests: z.object({ cpu: z.enum(["1"]).default("1") }).prefault({}) };
     const schema = structuralSchemaOf(z.object({ a: z.object(resources).prefault({}) }));

@@ -55,7 +55,8 @@ export const MemberStatesSchema = z
     }),
   )
   .max(100)
-  .default([])
+  // zod leaves a `default` out of the CRD where a quantity stands below it.
+  .prefault([])
   .describe("Exceptions for single validators")
   .meta(mapByName);
 
