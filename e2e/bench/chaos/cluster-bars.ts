@@ -108,7 +108,7 @@ async function crashRows(run: Run, scale: number): Promise<readonly Row[]> {
     rowOf("as many as may fail", many, `all back after ${observed(many, "CatchUp")}`),
     rowOf("one after the other", rolling, `one every ${seconds(paceMs)} for ${seconds(spanMs)}`, {
       "the kills were more than 20 s apart": paceMs <= 20_000,
-      "they lasted less than 10 minutes": spanMs >= 600_000 * scale * scale,
+      "they lasted less than 10 minutes": scale < 1 || spanMs >= 600_000,
     }),
     rowOf(
       "all at once",
@@ -155,10 +155,12 @@ const LOADS = [
 
 async function loadRow(
   run: Run,
-  { validators, ratePerSecond }: (typeof LOADS)[number],
+  load: (typeof LOADS)[number],
   conflictingPermille: number,
   scale: number,
 ): Promise<Row> {
+  const { validators } = load;
+  const ratePerSecond = Math.max(20, Math.round(load.ratePerSecond * scale));
   // An experiment needs a fault, and this one is the mildest.
   const faults = [{ target: { count: 1 }, disk: { action: "Slow", delay: "1ms" } } as const];
   const ran = await run(`load-${validators}-${conflictingPermille}`, {

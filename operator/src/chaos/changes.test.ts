@@ -125,6 +125,18 @@ it("keeps a guest that the chain needs until the ejected one is replaced, and sa
   expect(bench.names("StatefulSet")).toEqual(workloads(1, 2, 3, 5));
 });
 
+it("lets the guest leave and no other, also where the validators are in groups", async () => {
+  const groups = ["eu", "us", "asia"].map((name) => ({ name }));
+  applyNetwork(4, { validators: { replicas: 4, groups } });
+  await bench.converge();
+  const before = bench.names("StatefulSet");
+  await chaos.start("a", { steps: stepsOf(["Join", "Leave"]) });
+  await ask(JOIN, [], 30);
+  expect(voters()).toBe(5);
+  await ask({ open: "Leave", rollouts: 0, guests: 0 }, [], 30);
+  expect(bench.names("StatefulSet")).toEqual(before);
+});
+
 it("makes no change that the experiment does not have", async () => {
   await start(4, "Join");
   await ask(ROLLOUT, [], 15);

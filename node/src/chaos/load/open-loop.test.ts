@@ -134,3 +134,18 @@ it("offers bursts besides its rate", async () => {
     [8_020, 101],
   ]);
 });
+
+it("keeps few requests open at slow members, and still gets every payment there", async () => {
+  let [open, most] = [0, 0];
+  class SlowLedger extends Ledger {
+    override async submit(member: number, transactions: readonly string[]) {
+      most = Math.max(most, ++open);
+      await this.clock.sleep(2_000, new AbortController().signal);
+      open--;
+      return await super.submit(member, transactions);
+    }
+  }
+  const { payments, withheld } = await run(new SlowLedger(), 500);
+  expect([most, withheld]).toEqual([16, 0]);
+  expect(payments.every(({ isAccepted }) => isAccepted)).toBe(true);
+});

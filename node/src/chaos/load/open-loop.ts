@@ -12,6 +12,11 @@ import type { LoadNetwork, Submission } from "./load-network.ts";
 const TURN_MS = 10;
 /** What a node takes in one batch by default. */
 const MOST_IN_BATCH = 10;
+/**
+ * Open at one member. More payments wait here, and go in full batches. Otherwise a slow member would get ever more
+ * requests, and answer none in time.
+ */
+const MOST_REQUESTS = 8;
 const FOLLOW_MS = 100;
 /** A payment that was taken is handed out again after so long without being final. */
 const AGAIN_MS = 5_000;
@@ -56,7 +61,9 @@ export class OpenLoop {
   readonly #free: OwnedCoin[];
   readonly #sent: Sent[] = [];
   /** To be handed out now. */
-  #ready: Sent[] = [];
+  readonly #ready: Sent[] = [];
+  /** How many requests each member has open. */
+  readonly #asked: number[];
   /** Not final yet, by txid. */
   readonly #open = new Map<string, Sent>();
   readonly #requests = new Set<Promise<void>>();
@@ -71,6 +78,7 @@ export class OpenLoop {
   constructor(options: OpenLoopOptions) {
     this.#options = options;
     this.#free = [...options.coins];
+    this.#asked = Array.from({ length: options.network.memberCount }, () => 0);
     this.#height = options.fromHeight;
     this.#loops = [this.#offer(), this.#follow()];
   }
@@ -148,24 +156,29 @@ export class OpenLoop {
 
   /** To the members in turn, so that the two of a pair go to different ones. */
   #handOut(): void {
-    const { memberCount } = this.#options.network;
-    const lots = Array.from({ length: memberCount }, (): Sent[] => []);
-    for (const sent of this.#ready) lots[this.#turn++ % memberCount]?.push(sent);
-    this.#ready = [];
-    for (const [member, lot] of lots.entries()) {
-      for (let first = 0; first < lot.length; first += MOST_IN_BATCH)
-        this.#send(member, lot.slice(first, first + MOST_IN_BATCH));
+    while (this.#ready.length > 0) {
+      const free = [...this.#asked.keys()].filter(
+        (member) => this.#asked[member] !== MOST_REQUESTS,
+      );
+      if (free.length === 0) return;
+      const due = this.#ready.splice(0, free.length * MOST_IN_BATCH);
+      for (const [member, lot] of Map.groupBy(due, () => free[this.#turn++ % free.length] ?? 0))
+        this.#send(member, lot);
     }
   }
 
   #send(member: number, batch: readonly Sent[]): void {
     const hexes = batch.map(({ signed }) => signed.hex);
+    this.#asked[member] = (this.#asked[member] ?? 0) + 1;
     const request: Promise<void> = this.#options.network
       .submit(member, hexes)
       .then((answers) => {
         for (const [place, sent] of batch.entries()) this.#take(sent, answers[place] ?? {});
       })
-      .finally(() => this.#requests.delete(request));
+      .finally(() => {
+        this.#asked[member] = (this.#asked[member] ?? 0) - 1;
+        this.#requests.delete(request);
+      });
     this.#requests.add(request);
   }
 
