@@ -37,6 +37,10 @@ export class PretendedCluster implements NodeProbe {
   readonly mute = new Set<string>();
   /** Pods whose sign state is lost: they answer and sign nothing. */
   readonly lostStates = new Set<string>();
+  /** Pods that get no block above a height. */
+  readonly behind = new Map<string, number>();
+  /** Images that are older than the flag for a stop at a height. */
+  readonly tagsWithoutStop = new Set<string>();
   /** Pods of members evicted so far, in order. */
   readonly evicted: string[] = [];
   /** Beats in which too few voting members ran for a block, by network. */
@@ -86,9 +90,12 @@ export class PretendedCluster implements NodeProbe {
 
   #runCheck(pod: KubeObject): void {
     if (pod.status?.["containerStatuses"] !== undefined) return;
+    const refuses =
+      this.tagsWithoutStop.has(imageTag(pod.spec ?? {})) &&
+      podFactsOf(pod).stopHeight !== undefined;
     const state = this.brokenTags.has(imageTag(pod.spec ?? {}))
       ? { waiting: { reason: "ImagePullBackOff", message: "not found" } }
-      : { terminated: { exitCode: 0, reason: "Completed" } };
+      : { terminated: { exitCode: Number(refuses), reason: refuses ? "Error" : "Completed" } };
     this.#put("Pod", { ...pod, status: { containerStatuses: [{ name: "timed", state }] } });
   }
 
@@ -133,7 +140,8 @@ export class PretendedCluster implements NodeProbe {
     const chain = this.chainOf(pod?.metadata.labels?.[NETWORK_LABEL] ?? "");
     if (pod === undefined || chain === undefined) return undefined;
     if (this.mute.has(pod.metadata.name ?? "")) return undefined;
-    const height = Math.min(chain.head.height, podFactsOf(pod).stopHeight ?? Infinity);
+    const { name, stopHeight = Infinity } = podFactsOf(pod);
+    const height = Math.min(chain.head.height, stopHeight, this.behind.get(name) ?? Infinity);
     const own = pod.metadata.labels?.[KEY_LABEL];
     const votes = chain.voters.some((key) => toHex(keyHashOf(fromHex(key))) === own);
     const isStateLost = this.lostStates.has(pod.metadata.name ?? "");

@@ -1350,8 +1350,8 @@ spec:
                           state:
                             default: Run
                             description: Stop fences it, once the chain can spare it. It keeps its key, data and vote. Leave
-                              takes it off the chain for good. Another validator joins in its place,
-                              unless replicas is lowered
+                              takes it off the chain for good, and keeps a fence that it has.
+                              Another validator joins in its place, unless replicas is lowered
                             type: string
                             enum:
                               - Run
@@ -4086,7 +4086,8 @@ spec:
                       description: Whether spec.upgrade.promoted has taken effect
                       type: boolean
                     wasDeciding:
-                      description: Whether blocks were decided since the spec named the target
+                      description: Whether blocks were decided since the spec named the target; with stopHeight, above
+                        that height
                       type: boolean
                     baseline:
                       description: The chain before the first canary

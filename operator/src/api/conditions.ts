@@ -25,9 +25,11 @@ const SPEC_FAULTS = {
 /** The image of the spec does not reach the members. */
 export const UPGRADE_FAULTS = {
   PreparationFailed:
-    "The new image cannot be pulled, or refuses the configuration. No member was stopped for it.",
+    "The new image cannot be pulled, or refuses the configuration; or the old one cannot stop at spec.upgrade.atHeight. No member gets the new one.",
   HeightPassed:
     "The chain reached spec.upgrade.atHeight before all members were set to stop there. They keep the old image.",
+  ImageWithheld:
+    "With spec.upgrade.atHeight, the image of the spec may be the wrong one for the height of the chain. No member gets it.",
   Degraded: "A member failed with the new image, or finality degraded. No further member gets it.",
   RollingBack: "The new image has failed. The members return to the one of before.",
   RolledBack: "The new image has failed. All members run the one of before.",

@@ -47,7 +47,7 @@ export const MemberStatesSchema = z
         .enum(["Run", "Stop", "Leave"])
         .default("Run")
         .describe(
-          "Stop fences it, once the chain can spare it. It keeps its key, data and vote. Leave takes it off the chain for good. Another validator joins in its place, unless replicas is lowered",
+          "Stop fences it, once the chain can spare it. It keeps its key, data and vote. Leave takes it off the chain for good, and keeps a fence that it has. Another validator joins in its place, unless replicas is lowered",
         ),
       resources: ResourcesSchema.optional().describe(
         "CPU and memory of this validator, in the place of those of its group",

@@ -52,7 +52,9 @@ export const UpgradeStatusSchema = z.object({
   wasDeciding: z
     .boolean()
     .optional()
-    .describe("Whether blocks were decided since the spec named the target"),
+    .describe(
+      "Whether blocks were decided since the spec named the target; with stopHeight, above that height",
+    ),
   baseline: PaceSchema.optional().describe("The chain before the first canary"),
   reading: ReadingSchema.optional().describe("A validator's counters when this period began"),
   slowPeriods: whole.optional().describe("Periods in a row that were slower than the baseline"),

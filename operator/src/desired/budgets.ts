@@ -25,6 +25,8 @@ export interface ValidatorBudgetInput {
   readonly idle: readonly string[];
   /** Members that join, or have left. */
   readonly withoutVote: readonly string[];
+  /** Full nodes that have stopped at a height. Their budget spares them. */
+  readonly stoppedFullNodes?: readonly string[];
 }
 
 export function validatorBudget(context: BuildContext, input: ValidatorBudgetInput): Manifest {
@@ -64,10 +66,15 @@ const membersIn = (operator: "In" | "NotIn", names: readonly string[]): JsonMap 
   values: [...names],
 });
 
-/** One full node at a time, beside those that an experiment holds down; nothing where the network has none. */
-export function fullNodeBudget(context: BuildContext, fullNodes: number): Manifest | undefined {
+/** One full node at a time, beside those that an experiment holds down and the `stopped`; nothing where the network has none. */
+export function fullNodeBudget(
+  context: BuildContext,
+  fullNodes: number,
+  stopped: readonly string[] = [],
+): Manifest | undefined {
   if (fullNodes === 0) return undefined;
-  const down = context.network.status.experiment?.down.map(({ member }) => member) ?? [];
+  const held = context.network.status.experiment?.down.map(({ member }) => member) ?? [];
+  const down = [...held, ...stopped];
   return budget(context, fullNodeBudgetName(context.network.name), {
     bound: { maxUnavailable: 1 },
     selector: {

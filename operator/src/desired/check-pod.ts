@@ -6,7 +6,7 @@ import type { Manifest } from "../api/manifest.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";
 import { intentHash } from "./intent-hash.ts";
 import { CHECK_LABEL, CONFIG_ANNOTATION, networkLabels } from "./labels.ts";
-import { imageName } from "./member-image.ts";
+import { imageName, STOP_FLAG } from "./member-image.ts";
 import { templateOf } from "./member-template.ts";
 import type { Member } from "./names.ts";
 import { CONFIG_FILE, CONFIG_FOLDER } from "./paths.ts";
@@ -17,11 +17,14 @@ export interface Check {
   readonly member: Member;
   /** "" leaves the choice to the scheduler. */
   readonly worker: string;
+  /** It asks the old image instead, whether that can stop at this height (docs/adr/0055). */
+  readonly stop?: { readonly image: string; readonly height: number };
 }
 
 /** Another image, or other credentials, make another check. */
 export function checkName({ name, spec }: BuildContext["network"], check: Check): string {
-  const hash = intentHash([spec.image, check.member.group, check.worker]);
+  const { member, worker, stop } = check;
+  const hash = intentHash([spec.image, member.group, worker, ...(stop ? [stop] : [])]);
   return `${name}-check-${hash.slice(0, 10)}`;
 }
 
@@ -33,6 +36,7 @@ export function checkPod(context: BuildContext, check: Check, config: string): M
   const { image } = network.spec;
   const { metadata, resources, scheduling } = templateOf(network.spec, check.member);
   const { nodeSelector, tolerations } = scheduling;
+  const { stop } = check;
   return {
     apiVersion: "v1",
     kind: "Pod",
@@ -52,9 +56,14 @@ export function checkPod(context: BuildContext, check: Check, config: string): M
       containers: [
         {
           name: "timed",
-          image: imageName(image),
+          image: stop?.image ?? imageName(image),
           imagePullPolicy: image.pullPolicy,
-          args: ["config", "--config", CONFIG_FILE],
+          args: [
+            "config",
+            "--config",
+            CONFIG_FILE,
+            ...(stop ? [`${STOP_FLAG}${stop.height}`] : []),
+          ],
           resources: { requests: REQUESTS, limits: resources.limits },
           securityContext: CONTAINER_SECURITY,
           terminationMessagePolicy: "FallbackToLogsOnError",

@@ -38,7 +38,7 @@ export function networkManifests(
     // First, so that nobody is without a budget in between.
     keptBudget(context, budget),
     validatorBudget(context, budget),
-    fullNodeBudget(context, fullNodes),
+    fullNodeBudget(context, fullNodes, budget.stoppedFullNodes),
   ];
   return manifests.filter((manifest) => manifest !== undefined).map(sealed);
 }

@@ -1,17 +1,26 @@
 /** The image that a member is to run: the spec's, unless an upgrade has not reached the member (docs/adr/0043). */
 import type { TimeCoinNetwork } from "../api/network.ts";
 import type { NetworkSpec } from "../api/network-spec.ts";
+import type { UpgradeStatus } from "../api/upgrade-status.ts";
 
 /** With a digest the runtime takes that image and ignores the tag, which then is for readers. */
 export const imageName = ({ repository, tag, digest }: NetworkSpec["image"]): string =>
   digest === undefined ? `${repository}:${tag}` : `${repository}:${tag}@${digest}`;
+
+/** Who has been given which image in an upgrade at a height; undefined before the first. */
+export const switchedIn = (upgrade: UpgradeStatus | undefined) =>
+  upgrade?.stopHeight === undefined ? undefined : upgrade.assigned?.[0];
+
+/** A tag that is set back ends an upgrade at once. After a switch at a height, only the plan may end it. */
+const isOver = (upgrade: UpgradeStatus, wanted: string) =>
+  upgrade.stable === wanted && switchedIn(upgrade) === undefined;
 
 export function imageOf(
   { spec, status: { upgrade } }: Pick<TimeCoinNetwork, "spec" | "status">,
   member: string,
 ): string {
   const wanted = imageName(spec.image);
-  if (upgrade === undefined || upgrade.stable === wanted) return wanted;
+  if (upgrade === undefined || isOver(upgrade, wanted)) return wanted;
   return upgrade.assigned?.find(({ members }) => members.includes(member))?.image ?? upgrade.stable;
 }
 
@@ -23,9 +32,9 @@ export function stopHeightOf(
   network: Pick<TimeCoinNetwork, "spec" | "status">,
   member: string,
 ): number | undefined {
-  const { stable, stopHeight } = network.status.upgrade ?? {};
-  const waits = stable !== imageName(network.spec.image) && stable === imageOf(network, member);
-  return waits ? stopHeight : undefined;
+  const { upgrade } = network.status;
+  if (upgrade === undefined || isOver(upgrade, imageName(network.spec.image))) return undefined;
+  return upgrade.stable === imageOf(network, member) ? upgrade.stopHeight : undefined;
 }
 
 /** A promotion names the whole image: another repository or digest under the same tag is another image. */

@@ -40,7 +40,8 @@ import { type Restarts, restartAnnotations } from "./restarts.ts";
 import { schedulingOf } from "./scheduling.ts";
 
 /** The scheduler gives such a pod no node (docs/adr/0044). */
-const FENCE = { schedulingGates: [{ name: "timecoin.dev/fenced" }] };
+export const FENCE_GATE = "timecoin.dev/fenced";
+const FENCE = { schedulingGates: [{ name: FENCE_GATE }] };
 
 const USER = 1000;
 const HEAP_SHARE = 0.7;

@@ -48,5 +48,8 @@ export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInpu
     keptSigning,
     idle,
     withoutVote: withoutVote.map(nameOf),
+    stoppedFullNodes: facts.members
+      .filter((each) => !isValidator(each) && hasStoppedAtHeight(each) && !isAtRisk(facts, each))
+      .map(nameOf),
   };
 }

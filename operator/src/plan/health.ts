@@ -218,6 +218,15 @@ function credibleCommitAgeMs(facts: Facts): number | undefined {
   return ages[toleratedFaults(witnesses.length)];
 }
 
+/** The height that f + 1 validators report or more: one of them is honest. Undefined while fewer answer. */
+export function credibleHeight(facts: Facts): number | undefined {
+  const validators = facts.members.filter(isVoter);
+  const heights = validators.flatMap(
+    (member) => validAnswer(facts, member, STALE_MS)?.height ?? [],
+  );
+  return heights.toSorted((a, b) => b - a)[toleratedFaults(validators.length)];
+}
+
 /** The condition FaultTolerant. */
 export function faultTolerantVerdict(facts: Facts, health: Health, quorate: Verdict): Verdict {
   const { total, needed, reserve } = health;

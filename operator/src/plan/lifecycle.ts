@@ -47,7 +47,10 @@ function paused(facts: Facts, decision: Decision): Decision {
   const { verdicts } = decision;
   const isDue = verdicts.Progressing.status === "True";
   const message = `spec.paused keeps the operator from every change${isDue ? ", and one is due" : ""}`;
-  const pause = { status: "False", reason: "Paused", message } as const;
+  // The chain goes on towards the height of an upgrade.
+  const { progress } = decision.upgrade;
+  const atHeight = facts.network.spec.upgrade.atHeight && progress ? `; ${progress.message}` : "";
+  const pause = { status: "False", reason: "Paused", message: `${message}${atHeight}` } as const;
   const failed = `the new image has failed: ${decision.upgrade.status?.failure}; ${message}`;
   const ready: Verdict =
     verdicts.Ready.reason === "RollingBack"

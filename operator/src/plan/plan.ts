@@ -33,6 +33,7 @@ import {
   toldQuorate,
 } from "./health.ts";
 import { planAtHeight } from "./height/at-height.ts";
+import { withLostUpgrade } from "./height/lost-status.ts";
 import { withReservations } from "./keys/reservations.ts";
 import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle.ts";
 import { canEverStopOne } from "./quorum.ts";
@@ -76,7 +77,10 @@ const BUSY_MS = 1_000;
 const HELD_MS = 30_000;
 
 export const plan = (facts: Facts): Decision =>
-  withReservations(facts, withTask(facts, withLifecycle(facts, planRunning(facts))));
+  withReservations(
+    facts,
+    withLostUpgrade(facts, withTask(facts, withLifecycle(facts, planRunning(facts)))),
+  );
 
 function planRunning(all: Facts): Decision {
   const health = healthOf(all);
@@ -98,7 +102,7 @@ function planRunning(all: Facts): Decision {
       ? rolloutBeside(facts, scaling, judged.quorate, upgrade)
       : withheld(facts, fault);
   const progressing =
-    fault ?? withUpgrade(progressingVerdict(facts, rollout.disruptions, scaling), upgrade);
+    fault ?? withUpgrade(progressingVerdict(facts, rollout.disruptions, scaling), upgrade, rollout);
   // No watch tells of a new Secret, and each look costs a request for every key that is missing.
   const awaitsKeys = accepted.reason === "KeyMissing" && isUnbegun(facts);
   const isBusy = !awaitsKeys && (progressing.status === "True" || quorate.status !== "True");
@@ -275,8 +279,15 @@ function upgradeBesideExperiment(facts: Facts): UpgradeDecision {
 }
 
 /** Beside an upgrade that is held or rolled back other changes go on, and they are told. */
-function withUpgrade(other: Verdict, { progress }: UpgradeDecision): Verdict {
+function withUpgrade(
+  other: Verdict,
+  { progress }: UpgradeDecision,
+  { blocked }: RolloutDecision,
+): Verdict {
   if (progress === undefined) return other;
+  // The height comes nearer while a restart waits.
+  if (progress.reason === "AwaitingHeight" && blocked.status === "True")
+    return { ...progress, message: `${progress.message}; ${blocked.message}` };
   const givesWay = progress.reason === "Held" || progress.reason === "RolledBack";
   return givesWay && other.status === "True" ? other : progress;
 }

@@ -9,17 +9,25 @@ export interface Preparation {
   readonly failure: string | undefined;
 }
 
-export function preparationOf(facts: Facts): Preparation {
+/** With `stop`, one more pod asks the old image. */
+export function preparationOf(facts: Facts, stop?: Check["stop"]): Preparation {
   const { network } = facts;
-  const checks = network.spec.upgrade.prepare ? checksOf(facts) : new Map<string, Check>();
+  const checks = new Map(network.spec.upgrade.prepare ? checksOf(facts) : []);
+  const [first] = checks.values();
+  if (stop !== undefined && first !== undefined)
+    checks.set(checkName(network, { ...first, stop }), { ...first, stop });
   const pods = facts.checks.filter(({ name }) => checks.has(name));
   const failed = pods.find(({ failure }) => failure !== "");
+  const next =
+    checks.get(failed?.name ?? "")?.stop === undefined
+      ? "Correct spec.image"
+      : `It asks whether ${stop?.image} can stop at a height. First roll out a version that knows consensus.stopHeight`;
   return {
     checks: [...checks.values()],
     passed: pods.filter(({ hasPassed }) => hasPassed).length,
     failure:
       failed &&
-      `pod ${failed.name} failed: ${failed.failure}. Correct spec.image, or delete that pod to try again`,
+      `pod ${failed.name} failed: ${failed.failure}. ${next}, or delete that pod to try again`,
   };
 }
 

@@ -12,8 +12,10 @@ import { type Facts, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { isToLeave, sharesOf } from "../plan/groups/shares.ts";
 import { healthOf } from "../plan/health.ts";
 import { isSetToStop, planAtHeight } from "../plan/height/at-height.ts";
+import { lostUpgrade } from "../plan/height/lost-status.ts";
 import { expiryMsOf } from "../plan/lifecycle.ts";
 import { preparationOf } from "../plan/preparation.ts";
+import { canEverStopOne } from "../plan/quorum.ts";
 import { outdatedMembers, rolloutOrder } from "../plan/rollout.ts";
 import { specFault } from "../plan/spec-checks.ts";
 import { planUpgrade, upgradeOrder } from "../plan/upgrade.ts";
@@ -71,6 +73,7 @@ function stepsOf(now: Facts, end: Facts): readonly Step[] {
   }
   const hasPods = now.members.some(({ pod }) => pod !== undefined);
   if (spec.suspend) return hasPods ? [{ action: "stop", subject: "all", why: "spec.suspend" }] : [];
+  if (heightProgress(now)?.reason === "ImageWithheld") return [];
   if (!hasPods) return [{ action: "start", subject: "all", why: "none has a pod" }];
   const isUpgrade = status.upgrade !== undefined && status.upgrade.stable !== imageName(spec.image);
   const upgrade = isUpgrade ? upgradeSteps(now, end) : [];
@@ -116,7 +119,10 @@ function upgradeSteps(now: Facts, end: Facts): readonly Step[] {
 /** What the operator would say of an upgrade at a height; undefined where there is none. */
 function heightProgress(facts: Facts): Verdict | undefined {
   const quorate = conditionIn(facts.network.status, "Quorate") as Verdict | undefined;
-  return quorate && planAtHeight(facts, { health: healthOf(facts), quorate })?.progress;
+  return (
+    lostUpgrade(facts) ??
+    (quorate && planAtHeight(facts, { health: healthOf(facts), quorate }))
+  )?.progress;
 }
 
 function heightSteps(now: Facts, checks: readonly Step[], height: number): readonly Step[] {
@@ -124,9 +130,14 @@ function heightSteps(now: Facts, checks: readonly Step[], height: number): reado
   const image = imageName(now.network.spec.image);
   const old = now.members.filter(({ pod }) => pod?.image !== image);
   const why = `so that it stops after height ${height}`;
+  const byHand = canEverStopOne(healthOf(now).total) ? "" : ", once you delete its pod";
   const restarts = old
     .filter((each) => !isSetToStop(each, height))
-    .map(({ member }) => ({ action: "restart", subject: member.name, why }));
+    .map((each) => ({
+      action: "restart",
+      subject: each.member.name,
+      why: isVoter(each) ? `${why}${byHand}` : why,
+    }));
   const all = { action: "replace", subject: `${old.length} members`, why: `${image}, at once` };
   const wait = { action: "wait", subject: "all", why: `until they have reached height ${height}` };
   return old.length === 0 ? [] : [...checks, ...restarts, wait, all];
@@ -161,7 +172,10 @@ function obstaclesOf(facts: Facts, steps: readonly Step[]): readonly string[] {
   const fault = riskVerdict(facts) ?? specFault(facts);
   if (fault !== undefined) return [fault.message];
   const atHeight = heightProgress(facts);
-  if (atHeight !== undefined) return atHeight.reason === "Preparing" ? [] : [atHeight.message];
+  if (atHeight?.reason === "Preparing") return [];
+  const blocked = conditionIn(status, "DisruptionBlocked");
+  if (atHeight !== undefined)
+    return [atHeight.message, ...(blocked?.status === "True" ? [blocked.message] : [])];
   const quorate = conditionIn(status, "Quorate") as Verdict | undefined;
   const stops = steps.filter(({ action }) => action !== "remove");
   const [first] = stops.flatMap(({ subject }) =>

@@ -60,6 +60,65 @@ it.each([
   expect(bench.cluster.evicted).toHaveLength(10);
 });
 
+it("leaves a member that is behind the old image, and gives nobody another one meanwhile", async () => {
+  const last = height() + 90;
+  const laggard = "demo-rpc-0-0";
+  const run = async (tag: string, passes: number) => {
+    const image = { repository: "registry.example/timed", tag };
+    bench.applyNetwork({ spec: { fullNodes, image, upgrade: { atHeight: last } } });
+    for (let i = 0; i < passes; i++) {
+      bench.cluster.turn();
+      if (height() === last - 1)
+        bench.change("Pod", laggard, (pod) => ({
+          ...pod,
+          status: { ...pod.status, conditions: [] },
+        }));
+      await bench.pass();
+    }
+    expect(members().filter((pod) => !pod.image.endsWith("2.0.0"))).toMatchObject([
+      { name: laggard, image: "registry.example/timed:1.4.0", stopHeight: last },
+    ]);
+    return bench.condition("Progressing").reason;
+  };
+  bench.cluster.behind.set(laggard, last - 5);
+  expect(await run("2.0.0", 125)).toBe("Switching");
+  expect(height()).toBeGreaterThan(last);
+  expect([await run("1.4.0", 15), await run("2.0.1", 15)]).toEqual([
+    "ImageWithheld",
+    "ImageWithheld",
+  ]);
+  bench.cluster.behind.clear();
+  expect([await upgrade("2.0.0", last), tags()]).toEqual(["Complete", ["2.0.0"]]);
+});
+
+it("takes a full node that has stopped at the height out of its budget", async () => {
+  const budgets = new Set<string>();
+  await upgrade("2.0.0", height() + 60, () => {
+    budgets.add(JSON.stringify(bench.object("PodDisruptionBudget", "demo-full-nodes")?.spec));
+  });
+  expect([...budgets].map((spec) => spec.includes('"rpc-0"'))).toEqual([false, true]);
+});
+
+it("restarts nobody where the old image cannot stop at a height", async () => {
+  bench.cluster.tagsWithoutStop.add("1.4.0");
+  expect(await upgrade("2.0.0", height() + 60)).toBe("PreparationFailed");
+  expect(bench.condition("Ready").message).toContain("First roll out a version that knows");
+  expect(bench.cluster.evicted).toEqual([]);
+});
+
+it("starts nobody where the network is applied again, and nothing shows the height", async () => {
+  const image = { repository: "registry.example/timed", tag: "2.0.0" };
+  const { uid = "" } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};
+  bench.remove("TimeCoinNetwork", "demo");
+  await bench.collect(uid);
+  bench.applyNetwork({ spec: { fullNodes, image, upgrade: { atHeight: 5_000 } } });
+  await bench.converge();
+  expect([bench.condition("Ready").reason, tags()]).toEqual(["ImageWithheld", []]);
+  bench.applyNetwork({ spec: { fullNodes } });
+  await bench.converge();
+  expect([bench.condition("Ready").reason, tags()]).toEqual(["Ready", ["1.4.0"]]);
+});
+
 it("goes on with the old image where the height comes too soon", async () => {
   const last = height() + 18;
   expect(await upgrade("2.0.0", last)).toBe("HeightPassed");

@@ -1,6 +1,14 @@
 import { expect, it } from "vitest";
-import { HEIGHT, healthyFacts, NOW_MS, withMembers } from "../../../test/facts-fixture.ts";
+import {
+  HEIGHT,
+  healthyFacts,
+  NOW_MS,
+  outdated,
+  withMembers,
+  withStatus,
+} from "../../../test/facts-fixture.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
+import { imageOf, stopHeightOf } from "../../desired/member-image.ts";
 import type { AnswerFacts, Facts, PodFacts } from "../facts.ts";
 import { plan } from "../plan.ts";
 
@@ -50,12 +58,75 @@ it("waits half a minute for a member that lacks the last block, and leaves it th
 });
 
 it.each([
-  ["a member would not stop", { pod: { stopHeight: HEIGHT + 5 } }],
-  ["a member is above it", { answer: { height: HEIGHT + 1 } }],
-])("is called off at the height where %s", (_, change) => {
-  const { upgrade, verdicts } = plan(atHeight(AWAITING, (i) => (i === 0 ? change : {})));
+  ["a member would not stop", 1, { pod: { stopHeight: HEIGHT + 5 } }],
+  ["two of four are above it", 2, { answer: { height: HEIGHT + 1 } }],
+])("is called off at the height where %s", (_, count, change) => {
+  const { upgrade, verdicts } = plan(atHeight(AWAITING, (i) => (i < count ? change : {})));
   expect(upgrade.status).toEqual({ stable });
   expect(verdicts.Ready).toMatchObject({ status: "False", reason: "HeightPassed" });
+});
+
+it("is not called off by the word of one member, also where no other answers", () => {
+  const facts = atHeight(AWAITING, (i) => ({ answer: { height: i === 0 ? HEIGHT + 1 : 900 } }));
+  expect(plan(facts).upgrade.status).toEqual(AWAITING);
+  const alone = withMembers(facts, (each, i) => (i === 0 ? each : { ...each, answer: undefined }));
+  const told = withStatus(alone, { upgrade: AWAITING, chain: { height: HEIGHT + 1 } });
+  expect(plan(told).upgrade.status).toEqual(AWAITING);
+  expect(plan(told).verdicts.Progressing.message).toContain("too few validators answer");
+});
+
+it.each([
+  ["held", AWAITING, { prepare: false, hold: true }],
+  ["another one, and not checked yet", { ...AWAITING, target: `${target}-typo` }, {}],
+])("keeps the stop, before the height and at it, where the image is %s", (_, before, policy) => {
+  for (const height of [HEIGHT - 1, HEIGHT]) {
+    const facts = atHeight(before, () => ({ answer: { height } }), { atHeight: HEIGHT, ...policy });
+    const { upgrade, verdicts } = plan(facts);
+    expect(upgrade.status).toEqual({ ...AWAITING, stage: "Preparing" });
+    expect(verdicts.Progressing.message).toContain("4 of 4 members are set to stop");
+  }
+});
+
+const withSpec = (facts: Facts, more: object): Facts => ({
+  ...facts,
+  network: { ...facts.network, spec: { ...facts.network.spec, ...more } },
+});
+
+it("gives the old image back only where no block of the new one is there or may come", () => {
+  const given = switched(ALL.slice(0, 3));
+  const setBack = (before: UpgradeStatus, change: (i: number) => Change, policy?: object) => {
+    const facts = atHeight(before, change, policy);
+    return withSpec(facts, { image: { ...facts.network.spec.image, tag: "1.4.0" } });
+  };
+  const crashed = () => ({ pod: { image: target, running: false } });
+  expect(plan(setBack(given, crashed)).upgrade.status).toEqual({ stable });
+  const passed = { ...given, wasDeciding: true };
+  for (const facts of [
+    setBack(passed, crashed),
+    setBack(given, (i) => (i === 0 ? { answer: { height: HEIGHT + 1 } } : {})),
+    setBack(given, () => ({ pod: { image: target, createdAtMs: NOW_MS } })),
+  ]) {
+    expect(plan(facts).verdicts.Progressing.reason).toBe("ImageWithheld");
+    const { network } = facts;
+    expect([imageOf(network, "val-0"), stopHeightOf(network, "val-3")]).toEqual([target, HEIGHT]);
+  }
+  expect(plan(setBack(passed, crashed, {})).upgrade.status).toEqual({ stable: target });
+});
+
+it("tells in a pause how many are set to stop", () => {
+  const facts = atHeight(AWAITING, (i) => ({
+    pod: { stopHeight: HEIGHT + i },
+    answer: { height: 900 },
+  }));
+  const { Progressing } = plan(withSpec(facts, { paused: true })).verdicts;
+  expect(Progressing.message).toMatch(/spec.paused.*1 of 4 members are set to stop/);
+});
+
+it("tells why no member is set to stop", () => {
+  const spec = { image, validators: { replicas: 3 }, upgrade: { atHeight: 2_000 } };
+  const facts = healthyFacts({ spec, status: { upgrade: { ...AWAITING, stopHeight: 2_000 } } });
+  const { Progressing } = plan(withMembers(facts, outdated)).verdicts;
+  expect(Progressing.message).toMatch(/0 of 3 members are set.*until you delete the pods/);
 });
 
 it("sets nobody to stop before the image has passed its check, nor while it is held", () => {
@@ -88,4 +159,20 @@ it("finds by the pods how far it has come where the status is lost, and begins n
   const decision = plan(atHeight(undefined, pods, { atHeight: 2_000 }));
   expect(decision.upgrade.status).toMatchObject({ stable, assigned: [{ members: ["val-0"] }] });
   expect(decision.disruptions).toEqual([]);
+});
+
+it("writes no workload in the pass that finds the status lost, and keeps the stop in the next", () => {
+  const lost = withMembers(
+    atHeight(undefined, (i) => ({ pod: { running: i !== 0 } })),
+    (each, i) => ({ ...outdated(each), ...(i === 1 ? { workload: each.workload } : {}) }),
+  );
+  const { applyWorkloads, evict, upgrade } = plan(lost);
+  expect([applyWorkloads, evict]).toEqual([[], undefined]);
+  const next = plan(withStatus(lost, { upgrade: upgrade.status }));
+  expect(next.upgrade.status).toEqual({ ...AWAITING, stage: "Preparing" });
+});
+
+it("sets no stop where the status is lost and no pod has one", () => {
+  const facts = healthyFacts({ spec: { image, upgrade: { atHeight: 2_000 } } });
+  expect(plan(withMembers(facts, outdated)).upgrade.status).toEqual({ stable });
 });

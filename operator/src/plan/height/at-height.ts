@@ -5,12 +5,11 @@
  */
 import type { Verdict } from "../../api/condition.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
-import { imageName } from "../../desired/member-image.ts";
+import { imageName, switchedIn } from "../../desired/member-image.ts";
 import { type Facts, hasStoppedAtHeight, type MemberFacts } from "../facts.ts";
 import { takesPart } from "../failing.ts";
-import type { Health } from "../health.ts";
+import { credibleHeight, type Health, standsStill } from "../health.ts";
 import { preparationOf } from "../preparation.ts";
-import { outdatedMembers } from "../rollout.ts";
 import { isCurrent, type UpgradeDecision } from "../upgrade.ts";
 
 interface Judged {
@@ -24,10 +23,12 @@ interface Scene extends Judged {
   readonly target: string;
   /** The last height of the old image. */
   readonly stopHeight: number;
-  /** Of the chain. */
-  readonly height: number;
+  /** Of the chain; undefined while too few validators answer. */
+  readonly height: number | undefined;
   readonly members: readonly MemberFacts[];
 }
+
+type Switched = NonNullable<ReturnType<typeof switchedIn>>;
 
 /** A member that is ready and has not got the last block is waited for so long. */
 const LAST_BLOCK_MS = 30_000;
@@ -52,52 +53,64 @@ export function planAtHeight(facts: Facts, judged: Judged): UpgradeDecision | un
   const { atHeight } = spec.upgrade;
   const target = imageName(spec.image);
   const before = status.upgrade;
-  if (before === undefined) return atHeight === undefined ? undefined : foundAgain(facts, atHeight);
-  if (before.stable === target) return undefined;
-  const [switched] = before.stopHeight === undefined ? [] : (before.assigned ?? []);
-  if (atHeight === undefined) {
-    if (before.stopHeight === undefined) return undefined;
-    const progress = busy("RollingOut", "spec.upgrade.atHeight was taken away");
-    return { status: { stable: switched?.image ?? before.stable }, progress };
-  }
-  const height = judged.health.height ?? status.chain?.height ?? 0;
+  if (before === undefined) return undefined;
+  const switched = switchedIn(before);
+  const stopHeight = switched === undefined ? atHeight : before.stopHeight;
+  if (stopHeight === undefined)
+    return before.stopHeight === undefined ? undefined : calledOff(before.stable);
+  const height = credibleHeight(facts);
   const members = facts.members.filter(({ standing }) => !["Left", "Ejected"].includes(standing));
-  const scene = { ...judged, facts, before, target, stopHeight: atHeight, height, members };
-  if (switched === undefined) return approaching(scene);
-  const past = { ...scene, stopHeight: before.stopHeight ?? atHeight };
-  const checking = switched.image === target ? undefined : preparing(past, before);
-  return checking ?? switching(past, switched.members);
+  const scene = { ...judged, facts, before, target, stopHeight, height, members };
+  if (switched !== undefined) return afterSwitch(scene, switched);
+  return before.stable === target ? undefined : approaching(scene);
 }
 
-/** Without a status all members would be rolled to the spec's image. The pods say how far the upgrade has come. */
-function foundAgain(facts: Facts, stopHeight: number): UpgradeDecision | undefined {
-  const target = imageName(facts.network.spec.image);
-  const stable = outdatedMembers(facts).find(({ pod }) => pod?.image !== target)?.pod?.image;
-  if (stable === undefined) return undefined;
-  const members = facts.members.filter(({ pod }) => pod?.image === target).map(nameOf);
-  const assigned = members.length === 0 ? [] : [{ image: target, members }];
-  return {
-    status: { stable, target, stopHeight, assigned },
-    progress: busy("Preparing", `the upgrade at height ${stopHeight} is taken up`),
-    waiting: facts.members.map(nameOf),
-  };
+const calledOff = (stable: string): UpgradeDecision => ({
+  status: { stable },
+  progress: busy(
+    "RollingOut",
+    `the upgrade at a height has ended; the members go on with ${stable}`,
+  ),
+});
+
+/** Some members have been given `image`. Another one in the spec reaches them only where the chain stands. */
+function afterSwitch(scene: Scene, { image, members: names }: Switched): UpgradeDecision {
+  const { facts, health, before, target, stopHeight, members } = scene;
+  const { spec, status } = facts.network;
+  // To keep an image from the members, the word of one is enough.
+  const highest = Math.max(health.height ?? 0, status.chain?.height ?? 0);
+  const isPassed = before.wasDeciding === true || highest > stopHeight;
+  const mayPass =
+    before.failure === undefined && members.some(({ pod }) => pod?.running && pod.image === image);
+  const isBack = target === before.stable;
+  if (isBack && !isPassed && !mayPass) return calledOff(target);
+  if (spec.upgrade.atHeight === undefined) return calledOff(image);
+  if (target === image) return switching(scene, names);
+  if (!isBack && (!isPassed || standsStill(facts, health)))
+    return preparing(scene, before) ?? switching(scene, names);
+  const message = `no member gets ${target}: ${image} ${isPassed ? "has decided" : "may decide"} blocks above height ${stopHeight}. Name ${image} again. Or take spec.upgrade.atHeight away: ${target} is then checked and tried on a canary`;
+  const goesOn = switching({ ...scene, target: image }, names);
+  return { status: goesOn.status, progress: rests("ImageWithheld", message) };
 }
 
 /** Undefined once the image has passed its checks. `kept`: what stays of the status meanwhile. */
 function preparing(scene: Scene, kept: UpgradeStatus, isHeld = false): UpgradeDecision | undefined {
-  const { facts, health, target, members } = scene;
-  const { checks, passed, failure } = preparationOf(facts);
+  const { facts, health, target, stopHeight, members } = scene;
+  const isSet = kept.stopHeight !== undefined;
+  const stop = isSet ? undefined : { image: kept.stable, height: stopHeight };
+  const { checks, passed, failure } = preparationOf(facts, stop);
+  const stands = isSet && switchedIn(kept) === undefined ? `; ${setText(scene)}` : "";
   const waits = (progress: Verdict): UpgradeDecision => ({
     status: { ...kept, target, stage: "Preparing" },
-    progress,
+    progress: { ...progress, message: `${progress.message}${stands}` },
     checks,
     waiting: members.filter((each) => takesPart(health, each)).map(nameOf),
   });
   if (failure !== undefined)
-    return waits(rests("PreparationFailed", `no member was stopped for ${target}: ${failure}`));
+    return waits(rests("PreparationFailed", `no member gets ${target}: ${failure}`));
   const count = `${target} is pulled and checked; ${passed} of ${checks.length} checks have passed`;
   if (passed < checks.length) return waits(busy("Preparing", count));
-  const held = `${target} has passed its check. No member is set to stop while spec.upgrade.hold is set`;
+  const held = `${target} has passed its check. No member gets it while spec.upgrade.hold is set`;
   return isHeld ? waits(rests("Held", held)) : undefined;
 }
 
@@ -105,29 +118,40 @@ function preparing(scene: Scene, kept: UpgradeStatus, isHeld = false): UpgradeDe
 export const isSetToStop = ({ pod }: MemberFacts, stopHeight: number): boolean =>
   pod?.running !== true || pod.stopHeight === stopHeight;
 
-/** No member has the new image yet. */
+function setText({ members, stopHeight, height }: Scene): string {
+  const set = members.filter((each) => isSetToStop(each, stopHeight)).length;
+  const chain = height === undefined ? NO_HEIGHT : `the chain is at ${height}`;
+  return `${set} of ${members.length} members are set to stop after height ${stopHeight}; ${chain}`;
+}
+
+const NO_HEIGHT = "too few validators answer to tell the height of the chain";
+
+/** No member has the new image yet. A stop that is set stays, also for an image that is held or not checked yet. */
 function approaching(scene: Scene): UpgradeDecision {
   const { facts, before, target, stopHeight, height, members } = scene;
   const { stable } = before;
   const { hold } = facts.network.spec.upgrade;
   const isPrepared = before.stage === "AwaitingHeight" && before.target === target && !hold;
-  const set = members.filter((each) => isSetToStop(each, stopHeight)).length;
-  const willStop = isPrepared && before.stopHeight === stopHeight && set === members.length;
-  if (height > stopHeight || (height === stopHeight && !willStop)) {
+  const isSet = before.stopHeight !== undefined;
+  if (height === undefined && !isSet)
+    return { status: before, progress: busy("Preparing", NO_HEIGHT) };
+  const willStop =
+    before.stopHeight === stopHeight && members.every((each) => isSetToStop(each, stopHeight));
+  if ((height ?? 0) > stopHeight || (height === stopHeight && !willStop)) {
     const message = `the chain reached height ${stopHeight} before all members were set to stop there, so they keep ${stable}. Name a later spec.upgrade.atHeight. Take it away where ${target} can run beside the old version`;
     return { status: { stable }, progress: rests("HeightPassed", message) };
   }
-  const checking = isPrepared ? undefined : preparing(scene, { stable }, hold);
+  const kept = isSet ? { stable, stopHeight } : { stable };
+  const checking = isPrepared ? undefined : preparing(scene, kept, hold);
   if (checking !== undefined) return checking;
   const there = members.filter(hasStoppedAtHeight);
   const late = members.filter((each) => each.pod?.ready === true && !there.includes(each));
   const hasWaited = there.some(({ answer }) => (answer?.commitAgeMs ?? Infinity) >= LAST_BLOCK_MS);
   if (willStop && height === stopHeight && there.length > 0 && (late.length === 0 || hasWaited))
     return switching(scene, []);
-  const message = `${set} of ${members.length} members are set to stop after height ${stopHeight} and go on with ${target}; the chain is at ${height}`;
   return {
     status: { stable, target, stage: "AwaitingHeight", stopHeight },
-    progress: busy("AwaitingHeight", message),
+    progress: busy("AwaitingHeight", `${target} is checked; ${setText(scene)}`),
   };
 }
 
@@ -138,20 +162,23 @@ function switching(scene: Scene, earlier: readonly string[]): UpgradeDecision {
     earlier.includes(nameOf(each)) || (each.answer?.height ?? 0) >= stopHeight;
   const names = facts.members.filter(isThere).map(nameOf);
   const assigned = [{ image: target, members: names }];
+  const isAbove = (height ?? 0) > stopHeight;
+  const isPassed = isAbove || before.wasDeciding === true;
   const status = {
     stable: before.stable,
     target,
     stage: "Switching" as const,
     stopHeight,
     assigned,
+    ...(isPassed ? { wasDeciding: true } : {}),
   };
   const started = members.filter((each) => isCurrent(each) && each.pod?.image === target);
-  const goesOn = height > stopHeight && quorate.status === "True";
+  const goesOn = isAbove && quorate.status === "True";
   const away = members.filter((each) => !started.includes(each) || each.pod?.ready !== true);
   if (goesOn && away.length === 0) return { status: { stable: target } };
   const failure = goesOn ? undefined : failureOf(facts, started);
   if (failure !== undefined) {
-    const back = height > stopHeight ? "" : `, or ${before.stable} again`;
+    const back = isPassed ? "" : `, or ${before.stable} again`;
     const message = `${target} has failed after height ${stopHeight}: ${failure}. Name a corrected image${back}. Members that run get it only by a suspension: docs/operations/upgrading.md says how`;
     return { status: { ...status, failure }, progress: rests("Degraded", message) };
   }

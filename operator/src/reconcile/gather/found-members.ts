@@ -50,13 +50,24 @@ export function membersNow(
   genesis: GenesisState,
   live: Live,
 ): readonly Member[] {
-  const members = membersOf(network, genesis, (group) => scaleOf(network, group, live));
+  const members = membersOf(network, genesis, (group) => scaleOf(network, group, live)).map(
+    (member) => (genesis.state === "Present" ? member : asItsClaimSays(network, member, live)),
+  );
   const kept = foundBeside(members, live, "FullNode").filter(
     ({ name }) =>
       live.pods.has(podName(network.name, name)) &&
       live.claims.get(claimName(network.name, name))?.metadata.deletionTimestamp !== undefined,
   );
   return [...members, ...kept];
+}
+
+/** Without a genesis there is no roster. The claim of a chain that has begun is then the only record of the group. */
+function asItsClaimSays(network: TimeCoinNetwork, member: Member, { claims }: Live): Member {
+  const claim = claims.get(claimName(network.name, member.name))?.metadata;
+  if (member.role !== "Validator" || claim === undefined) return member;
+  const chain =
+    network.status.chain?.genesisHash ?? claim.annotations?.[SIGNS_FOR_ANNOTATION] ?? "";
+  return chain === "" ? member : validatorNamed(member.name, claim.labels?.[GROUP_LABEL]);
 }
 
 /**

@@ -47,6 +47,7 @@ import { chainFactsOf, standingsOf } from "./chain-facts.ts";
 import type { CollectorTarget, NodeCollector } from "./collector.ts";
 import { foundRoster, membersNow } from "./found-members.ts";
 import type { GenesisReader } from "./genesis-reader.ts";
+import { withKeptFences } from "./kept-fences.ts";
 import { maxKeyAgeMs } from "./key-age.ts";
 import {
   checkFactsOf,
@@ -150,7 +151,8 @@ type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
 
 /** What follows from the objects that were read. The plugin calls it, too. */
 export function factsFrom(options: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
-  const { network, genesis, live, identities, leftovers, experiments = [], tasks = [] } = found;
+  const { genesis, live, identities, leftovers, experiments = [], tasks = [] } = found;
+  const network = withKeptFences(found.network, live.statefulSets);
   const key = `${network.namespace}/${network.name}`;
   const members = membersNow(network, genesis, live);
   const workloads = wantedWorkloads(

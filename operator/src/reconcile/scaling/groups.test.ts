@@ -55,6 +55,25 @@ it("replaces the validator that is to leave within its group", async () => {
   expect(bench.cluster.evicted).toEqual(["demo-val-1-0"]);
 });
 
+it("keeps a fenced validator stopped while it leaves", async () => {
+  await settled({ replicas: 7 });
+  await settled({ replicas: 7, members: [{ name: "val-2", state: "Stop" }] });
+  await settled({ replicas: 7, members: [{ name: "val-2", state: "Leave" }] });
+  // The pod that ran, and the one that never started.
+  expect(bench.cluster.evicted).toEqual(["demo-val-2-0", "demo-val-2-0"]);
+  expect(places().toSorted().join()).toBe([0, 1, 3, 4, 5, 6, 7].map((i) => `${i} val`).join());
+});
+
+it("leaves the claims their groups while the genesis is lost", async () => {
+  await settled({ groups: TWO.slice(0, 1) });
+  await settled({ groups: TWO });
+  bench.remove("ConfigMap", "demo-genesis");
+  bench.restart();
+  await bench.converge();
+  const { labels } = bench.object("PersistentVolumeClaim", "demo-val-1-data")?.metadata ?? {};
+  expect(labels?.["timecoin.dev/group"]).toBe("eu");
+});
+
 it("gives the tier of its group to a validator of the genesis, and to one that joins", async () => {
   const groups = [{ name: "a" }, { name: "b", tier: "Gold" as const }];
   await settled({ groups });

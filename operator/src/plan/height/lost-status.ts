@@ -1,0 +1,65 @@
+/**
+ * A spec with `atHeight`, and no `status.upgrade`: the status is lost, or the network was applied again. Then the
+ * workloads are built with the spec's image, which may be the wrong one for the height of the chain. So none is written
+ * until the pods have shown how far the upgrade has come (docs/adr/0055). Called by plan.ts, and by the plugin.
+ */
+import type { Verdict } from "../../api/condition.ts";
+import type { UpgradeStatus } from "../../api/upgrade-status.ts";
+import { imageName } from "../../desired/member-image.ts";
+import type { Facts } from "../facts.ts";
+import type { Decision } from "../plan.ts";
+import { isCurrent } from "../upgrade.ts";
+
+interface Found {
+  /** Undefined where nothing shows it. */
+  readonly status: UpgradeStatus | undefined;
+  readonly progress: Verdict;
+}
+
+/** Undefined where the status is there, or where the spec's image is the right one for all. */
+export function lostUpgrade({ network: { spec, status }, members }: Facts): Found | undefined {
+  const { atHeight } = spec.upgrade;
+  if (atHeight === undefined || status.upgrade !== undefined) return undefined;
+  const target = imageName(spec.image);
+  if (members.every(({ pod }) => pod === undefined)) {
+    if (members.every(({ claim }) => (claim?.signsFor ?? "") === "")) return undefined;
+    const message = `no member is started: nothing shows whether the chain has reached height ${atHeight}, after which ${target} is to run. If it has, take spec.upgrade.atHeight away. If not, name the old image in the same change, and ask for the upgrade again once the network is Ready`;
+    return { status: undefined, progress: { status: "False", reason: "ImageWithheld", message } };
+  }
+  const others = members.flatMap((each) => (isCurrent(each) ? [] : (each.pod ?? [])));
+  const old = others.find(({ image }) => image !== target);
+  if (old === undefined) return undefined;
+  const set = others.find(({ stopHeight }) => stopHeight !== undefined);
+  const stable = (set ?? old).image;
+  const switched = members.filter(({ pod }) => pod !== undefined && pod.image !== stable);
+  const names = switched.map(({ member }) => member.name);
+  const image = switched[0]?.pod?.image;
+  const message = `the upgrade at height ${atHeight} is taken up`;
+  return {
+    status: {
+      stable,
+      stopHeight: set?.stopHeight ?? (image === undefined ? undefined : atHeight),
+      ...(image === undefined ? {} : { assigned: [{ image, members: names }] }),
+    },
+    progress: { status: "True", reason: "Preparing", message },
+  };
+}
+
+/** What that leaves of a decision. A suspension still stops the members. */
+export function withLostUpgrade(facts: Facts, decision: Decision): Decision {
+  const upgrade = lostUpgrade(facts);
+  if (upgrade === undefined) return decision;
+  const { spec, status } = facts.network;
+  if (spec.suspend || spec.paused) return { ...decision, upgrade };
+  const { verdicts } = decision;
+  const { progress } = upgrade;
+  const isCause = progress.status === "False" && verdicts.Accepted.status === "True";
+  return {
+    ...decision,
+    upgrade,
+    applyWorkloads: [],
+    evict: undefined,
+    disruptions: status.disruptions ?? [],
+    verdicts: { ...verdicts, Progressing: progress, Ready: isCause ? progress : verdicts.Ready },
+  };
+}
