@@ -83,7 +83,7 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
     text,
     refused = NOT_REFUSED,
     needsFreshAnswers = false,
-  } = unlessByHand(facts, unlessAtRisk(facts, keepingOne(validators, next)));
+  } = unlessByHand(facts, unlessAtRisk(facts, keepingOne(validators, gap, next)));
   const voting = validators.filter(isVoter).length;
   const isLeaving = validators.some(({ standing }) => standing === "Leaving");
   return {
@@ -96,11 +96,11 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
 }
 
 /** A network keeps one validator, through which it sees the chain. So the next one comes before the last one goes. */
-function keepingOne(validators: readonly MemberFacts[], next: Plan): Plan {
+function keepingOne(validators: readonly MemberFacts[], gap: Gap, next: Plan): Plan {
   const [last, ...more] = validators;
   if (next.step?.kind !== "Remove" || last === undefined || more.length > 0) return next;
   const text = `${last.member.name} has no vote, and is removed once another validator is there`;
-  return { step: { kind: "Add", group: last.member.group }, text };
+  return { step: { kind: "Add", group: gap.short ?? last.member.group }, text };
 }
 
 function unlessByHand(facts: Facts, next: Plan): Plan {

@@ -75,6 +75,12 @@ describe("the next step", () => {
     expect(stepOf(4).scale).toEqual(add("val"));
   });
 
+  it("puts the successor of a last validator without a vote into the group that lacks one", () => {
+    const facts = changed(grouped(1, { eu: 1 }), grouped(1, { eu: 0, us: 1 }));
+    const { scale } = plan(withMembers(facts, (each) => ({ ...each, standing: "New" })));
+    expect(scale).toEqual(add("us"));
+  });
+
   it("is none where a group with validators is missing, and no pod is written", () => {
     const decision = plan(changed(six, grouped(6, { eu: 1 })));
     expect(decision).toMatchObject({ scale: undefined, applyWorkloads: [] });
