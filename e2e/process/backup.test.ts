@@ -1,9 +1,11 @@
 // `timed chain` on the data of a real validator: a backup holds no sign state, and a restore leaves the one that is there.
 
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, readdirSync, readFileSync, truncateSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { openDatabase } from "../../node/src/adapters/level-store/reads.ts";
+import { KEYS } from "../../node/src/adapters/level-store/records.ts";
 import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
@@ -22,13 +24,15 @@ beforeAll(async () => {
 });
 afterAll(() => network.remove());
 
-function chain(command: string, directory?: string) {
+function chain(command: string, directory?: string, ...more: readonly string[]) {
   const copy = ["--genesis-file", network.paths.genesis, "--backup", directory ?? ""];
   const args = [TIMED, "chain", command, "-d", data, ...(directory === undefined ? [] : copy)];
-  const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
+  const { stdout, stderr } = spawnSync(process.execPath, [...args, ...more], { encoding: "utf8" });
   return stdout + stderr;
 }
 
+const besideChain = (folder: string) =>
+  readdirSync(folder).filter((name) => name.startsWith("chain."));
 const signState = () => readFileSync(join(data, "sign-state"), "utf8");
 
 /** It starts, signs a new block, and is stopped again. */
@@ -62,8 +66,39 @@ it("keeps the chain where the backup is missing or damaged", () => {
   for (const name of readdirSync(join(damaged, "chain")).filter((each) => each.endsWith(".ldb")))
     truncateSync(join(damaged, "chain", name), 100);
   expect(chain("restore", damaged)).toMatch(/^error /);
+  expect(chain("check", damaged)).toMatch(/^error /);
   expect(readdirSync(join(data, "chain"))).toEqual(before);
-  expect(existsSync(join(data, "chain.restoring"))).toBe(false);
+  expect(besideChain(data)).toEqual([]);
+});
+
+it("mends no backup that has lost a block, and leaves no copy of it", async () => {
+  const holed = `${backup}-holed`;
+  cpSync(backup, holed, { recursive: true });
+  const db = await openDatabase(join(holed, "chain"));
+  await db.batch([{ type: "del", key: KEYS.block(2) }], { sync: true });
+  await db.close();
+  for (const command of ["restore", "check", "save"])
+    expect(chain(command, holed)).toContain("1 blocks are lost");
+  expect([besideChain(data), besideChain(holed)]).toEqual([[], []]);
+});
+
+it("checks a backup, and changes nothing", () => {
+  const files = () => [backup, data].map((each) => readdirSync(join(each, "chain")));
+  const before = files();
+  expect(chain("check", backup)).toMatch(/^checked blocks 1 to/);
+  expect([files(), besideChain(data)]).toEqual([before, []]);
+});
+
+it("restores after a try that was cut off while it deleted the old chain", () => {
+  cpSync(join(data, "chain"), join(data, "chain.replaced"), { recursive: true });
+  expect(chain("restore", backup)).toContain("restored blocks");
+});
+
+it("sets the old chain aside where it is told to, and never over an older one", () => {
+  const before = readdirSync(join(data, "chain"));
+  expect(chain("drop", undefined, "--keep-old")).toContain("chain.before-restore-1");
+  expect(chain("restore", backup, "--keep-old")).toContain("chain.before-restore-2");
+  expect(readdirSync(join(data, "chain.before-restore-1"))).toEqual(before);
 });
 
 it.each([

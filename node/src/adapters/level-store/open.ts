@@ -52,6 +52,8 @@ export interface OpenStoreOptions {
   readonly genesisHash?: Uint8Array;
   /** "quick" by default. */
   readonly audit?: Audit;
+  /** Damage that could be mended throws STORE_CORRUPT, and nothing is written anew. */
+  readonly refusesDamage?: boolean;
   /** For tests: another bound than MAX_READ_FIRST. */
   readonly maxReadFirst?: number;
 }
@@ -119,6 +121,7 @@ async function openHeld(place: string, options: OpenStoreOptions): Promise<Level
     const found = state && { ...state, base };
     const { holes, summary, isStateUnread } = await findDamage(db, found, options);
     if (found !== undefined && summary !== undefined) {
+      if (options.refusesDamage === true) throw corrupt(summary);
       await writeAnew(db, found);
       db = await openDatabase(place);
     }

@@ -1,9 +1,15 @@
-// `timed chain save|restore|drop|allocations`: the blocks and the state of a node that is down. The operator runs the first three for a
-// TimeCoinTask.
+// `timed chain save|check|restore|drop|allocations`: the blocks and the state of a node that is down. The operator runs
+// the first four for a TimeCoinTask.
 
 import { writeFileSync } from "node:fs";
 import type { Command } from "commander";
-import { type ChainCopyOptions, dropChain, restoreChain, saveChain } from "./chain-copy.ts";
+import {
+  type ChainCopyOptions,
+  checkBackup,
+  dropChain,
+  restoreChain,
+  saveChain,
+} from "./chain-copy.ts";
 import { lastAllocations } from "./last-state.ts";
 
 /** Adds `chain`; errors are CodedErrors for the caller to print. */
@@ -26,16 +32,19 @@ export function addChainCommands(program: Command): void {
       });
   const copies = [
     add("save", "copy the chain into a backup, and check the copy", saveChain),
-    add("restore", "replace the chain by a checked copy of a backup", restoreChain),
+    add("check", "look for damage in a backup, and change nothing", checkBackup),
   ];
+  const restore = add("restore", "replace the chain by a checked copy of a backup", restoreChain);
   const allocations = add(
     "allocations",
     "print who owns what after the last block, for the genesis of a new chain",
     lastAllocations,
   );
-  for (const command of [...copies, allocations])
+  for (const command of [...copies, restore, allocations])
     command.requiredOption("--genesis-file <file>", "the network's genesis.json");
-  for (const command of copies)
+  for (const command of [...copies, restore])
     command.requiredOption("--backup <directory>", "the directory of one backup");
-  add("drop", "delete the chain, so that the node takes it from its peers", dropChain);
+  const drop = add("drop", "delete the chain, so that the node takes it from its peers", dropChain);
+  for (const command of [restore, drop])
+    command.option("--keep-old", "set the old chain aside as chain.before-restore-N");
 }

@@ -1,6 +1,6 @@
 // Copies of the chain database of a node that is down: into a backup, and back (docs/adr/0051). Only the database is
 // copied. Sign state, log and keys never are, so no restore can bring back an old sign state. A copy takes its
-// place only after a full audit, by a rename. Called by chain-command.ts.
+// place only after all of it was read, by a rename. That finds damage, and checks no signature. Called by chain-command.ts.
 
 import {
   closeSync,
@@ -12,14 +12,19 @@ import {
   readdirSync,
   realpathSync,
   rmSync,
+  symlinkSync,
 } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { lockDataDir, requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { systemDisk } from "../../adapters/disk.ts";
 import { refuseWhereHalted } from "../../adapters/halt-marker.ts";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
-import { moveTo } from "../../adapters/level-store/rebuild.ts";
-import { restoringName, takeRestoredPlace } from "../../adapters/level-store/restored-database.ts";
+import { markName, moveTo } from "../../adapters/level-store/rebuild.ts";
+import {
+  removeUnfinished,
+  restoringName,
+  takeRestoredPlace,
+} from "../../adapters/level-store/restored-database.ts";
 import { toHex } from "../../codec/hex.ts";
 import { genesisHashOf } from "../../genesis.ts";
 import { CodedError, reasonOf } from "../../types/errors.ts";
@@ -31,6 +36,8 @@ export interface ChainCopyOptions {
   readonly genesisFile: string;
   /** The directory of the backup. It holds `chain` and `genesis.json`. */
   readonly backup: string;
+  /** The chain that is replaced is set aside, and not deleted. */
+  readonly keepOld?: boolean | undefined;
 }
 
 /**
@@ -58,28 +65,63 @@ export async function saveChain({
 }
 
 /** Puts the backup in the place of the node's chain. The backup is only read. @throws as saveChain. */
-export async function restoreChain({
+export async function restoreChain(options: ChainCopyOptions): Promise<string> {
+  const from = chainDirectory(options.backup);
+  return await replaceChain(
+    options,
+    async (to) => `restored ${await copyChecked(from, to, options.genesisFile)}`,
+  );
+}
+
+/** Leaves the node without blocks. @throws CodedError DATA_DIR_*, NODE_HALTED, STORE_*. */
+export async function dropChain(options: ChainCopyOptions): Promise<string> {
+  return await replaceChain(options, async (to) => {
+    mkdirSync(to);
+    return "dropped the chain: the node takes it from its peers";
+  });
+}
+
+/** Says what a backup holds, and changes neither it nor the node's chain. @throws as saveChain. */
+export async function checkBackup({
   dataDir,
   genesisFile,
   backup,
 }: ChainCopyOptions): Promise<string> {
   return await whileDown(dataDir, async () => {
-    const to = placeOfChain(dataDir);
-    const blocks = await copyChecked(chainDirectory(backup), restoringName(to), genesisFile);
-    takeRestoredPlace(to);
-    return `restored ${blocks}`;
+    const view = restoringName(placeOfChain(dataDir));
+    const blocks = await copyChecked(chainDirectory(backup), view, genesisFile, linkOrCopy);
+    removeCopy(view);
+    return `checked ${blocks}`;
   });
 }
 
-/** Leaves the node without blocks. @throws CodedError DATA_DIR_*, NODE_HALTED, STORE_*. */
-export async function dropChain({ dataDir }: Pick<ChainCopyOptions, "dataDir">): Promise<string> {
+/** LevelDB writes to a database that it opens, but never to a table. So the tables, which are large, need no copy. */
+function linkOrCopy(from: string, to: string): void {
+  if (from.endsWith(".ldb")) symlinkSync(resolve(from), to);
+  else copyDurably(from, to);
+}
+
+/** `make` writes the new database into a directory that is not there yet, and says what it holds. */
+async function replaceChain(
+  { dataDir, keepOld }: ChainCopyOptions,
+  make: (directory: string) => Promise<string>,
+): Promise<string> {
   return await whileDown(dataDir, async () => {
-    const to = placeOfChain(dataDir);
-    rmSync(restoringName(to), { recursive: true, force: true });
-    mkdirSync(restoringName(to));
-    takeRestoredPlace(to);
-    return "dropped the chain: the node takes it from its peers";
+    const place = placeOfChain(dataDir);
+    removeUnfinished(place);
+    const made = await make(restoringName(place));
+    const aside = keepOld === true && existsSync(place) ? setAside(place) : undefined;
+    takeRestoredPlace(place);
+    return aside === undefined ? made : `${made}; the old chain is in ${aside}`;
   });
+}
+
+/** Never over a chain that was set aside before. Returns where it lies now. */
+function setAside(place: string, number = 1): string {
+  const aside = `${place}.before-restore-${number}`;
+  if (existsSync(aside)) return setAside(place, number + 1);
+  moveTo(place, aside);
+  return aside;
 }
 
 /** The chain of a halted node may be wrong, and it is evidence. So it is neither copied nor replaced. */
@@ -99,18 +141,26 @@ function placeOfChain(dataDir: string): string {
   return existsSync(directory) ? realpathSync(directory) : directory;
 }
 
+function removeCopy(copy: string): void {
+  for (const name of [copy, markName(copy)]) rmSync(name, { recursive: true, force: true });
+}
+
 /** Nothing is left of a copy that fails. */
-async function copyChecked(from: string, to: string, genesisFile: string): Promise<string> {
-  const remove = () => rmSync(to, { recursive: true, force: true });
+async function copyChecked(
+  from: string,
+  to: string,
+  genesisFile: string,
+  copy = copyDurably,
+): Promise<string> {
   try {
     const files = readdirSync(from);
-    remove();
+    removeCopy(to);
     mkdirSync(to, { recursive: true });
-    for (const file of files) copyDurably(join(from, file), join(to, file));
+    for (const file of files) copy(join(from, file), join(to, file));
     systemDisk.syncDirectory(to);
     return await checked(to, genesisFile);
   } catch (cause) {
-    remove();
+    removeCopy(to);
     if (cause instanceof CodedError) throw cause;
     throw new CodedError("BACKUP_REFUSED", `cannot copy ${from}: ${reasonOf(cause)}`, { cause });
   }
@@ -134,13 +184,17 @@ interface Audited {
   readonly base: number;
 }
 
-/** Reads every block and output. @throws CodedError BACKUP_REFUSED where some are damaged or there are none, STORE_*. */
+/** Reads every block and output, and mends nothing. @throws CodedError BACKUP_REFUSED where there is no block, STORE_*. */
 export async function audited(directory: string, genesisFile: string): Promise<Audited> {
   const genesisHash = genesisHashOf(readGenesis(genesisFile));
-  const store = await openLevelStore({ directory, genesisHash, audit: "full" });
-  const [head, base, { damage }] = [store.head(), store.base(), store];
+  const store = await openLevelStore({
+    directory,
+    genesisHash,
+    audit: "full",
+    refusesDamage: true,
+  });
+  const [head, base] = [store.head(), store.base()];
   await finished((done) => store.close(done));
-  if (damage !== undefined) throw new CodedError("BACKUP_REFUSED", damage);
   if (head === undefined || head.height === 0)
     throw new CodedError("BACKUP_REFUSED", `${directory} has no block`);
   return { head, base };
