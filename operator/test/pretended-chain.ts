@@ -4,7 +4,7 @@
  */
 import { toHex } from "@timecoin/node/codec/hex";
 import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/node/genesis";
-import { membersDigest } from "@timecoin/node/members-digest";
+import { listDigest } from "@timecoin/node/members-digest";
 import { RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
 import { CodedError } from "@timecoin/node/types/errors";
 import { verifySignature } from "../../node/src/crypto/verify/verify.ts";
@@ -120,7 +120,7 @@ export class PretendedChain {
 
   async membersHash(): Promise<string> {
     const list = ListSchema.parse(await this.#call("getvalidators", {}));
-    return membersDigest(list.members);
+    return listDigest(list.members);
   }
 
   #shownHead(): ChainHead {

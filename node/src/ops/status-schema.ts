@@ -45,6 +45,7 @@ export const NodeStatusSchema = z.object({
     membersHash: hash(
       "Of the chain's list of validators (getvalidators): equal where two nodes have the same list",
     ).optional(),
+    listHash: hash("As membersHash, and it also covers formerKey and signsFrom").optional(),
     ejected: z
       .array(
         z.object({

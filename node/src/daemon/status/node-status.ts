@@ -2,7 +2,7 @@
 
 import { toHex } from "../../codec/hex.ts";
 import { quorumPower, totalPowerOf } from "../../crypto/certificate.ts";
-import { membersDigest } from "../../crypto/members-digest.ts";
+import { listDigest, membersDigest } from "../../crypto/members-digest.ts";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
 import type { Driver } from "../../driver/driver.ts";
 import type { Genesis } from "../../genesis.ts";
@@ -15,15 +15,16 @@ import type { RecentSigners } from "./recent-signers.ts";
 import type { SyncState } from "./sync-state.ts";
 import { whyNoVote } from "./why-no-vote.ts";
 
-function membersHashOf(members: readonly Member[]): string {
-  return membersDigest(
-    members.map(({ validator, from, until, convictedAt }) => ({
-      publicKey: toHex(validator.publicKey),
-      from: from === NEVER ? undefined : from,
-      until: until === NEVER ? undefined : until,
-      convictedAt: convictedAt === 0 ? undefined : convictedAt,
-    })),
-  );
+function hashesOf(members: readonly Member[]) {
+  const listed = members.map(({ validator, from, until, convictedAt, former }) => ({
+    publicKey: toHex(validator.publicKey),
+    from: from === NEVER ? undefined : from,
+    until: until === NEVER ? undefined : until,
+    convictedAt: convictedAt === 0 ? undefined : convictedAt,
+    formerKey: former && toHex(former.publicKey),
+    signsFrom: former?.until,
+  }));
+  return { membersHash: membersDigest(listed), listHash: listDigest(listed) };
 }
 
 export interface StatusOptions {
@@ -73,7 +74,7 @@ export function nodeStatus(options: StatusOptions, lifecycle: ProcessStatus): No
       quorum: quorumPower(total),
       signedRecently: recent.publicKeys,
       signedRecentlyPower: recent.power,
-      membersHash: membersHashOf(head.validatorState.members),
+      ...hashesOf(head.validatorState.members),
       ejected: ejectedOf(head.validatorState).map(ejectedView),
     },
     self: {

@@ -9,6 +9,7 @@ import { keysName, type Member, namedGroupOf, withNextKey } from "../../desired/
 import { firstRoster, formatRoster, withKey } from "../../desired/roster.ts";
 import { isValidator } from "../../plan/facts.ts";
 import type { Gathered } from "../gather/gather.ts";
+import { isHashOf } from "../gather/validator-list.ts";
 import type { NetworkObject, ReconcileOptions } from "../options.ts";
 import { writeRoster } from "../scaling/roster-steps.ts";
 
@@ -29,7 +30,8 @@ export async function followRotations(
     if (entry === undefined || listed === undefined) continue;
     // A node starts with the new key only where it has the block with the change.
     const answer = collector.answerOf(gathered.key, member.name, pod?.uid ?? "");
-    if (answer?.status?.membersHash !== list.hash) continue;
+    if (answer?.status === undefined || !isHashOf(list.members, answer.status.membersHash))
+      continue;
     // The old key signs one more block.
     if (answer.status.height + 1 < (listed.signsFrom ?? 0)) continue;
     const next = withNextKey(member);

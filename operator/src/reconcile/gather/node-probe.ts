@@ -17,7 +17,7 @@ export interface NodeAnswer {
   readonly lastSignedHeight: number | undefined;
   /** It does not know what its key has signed. */
   readonly isStateLost: boolean;
-  /** The hash of the chain's list of validators; undefined from a node that is too old to tell. */
+  /** The fullest hash that it has of the chain's list of validators; undefined from a node that is too old to tell. */
   readonly membersHash?: string | undefined;
   /** Validators in any of the last certificates. */
   readonly signedRecently?: readonly string[];
@@ -53,6 +53,7 @@ const StatusSchema = z.object({
   validators: z
     .object({
       membersHash: z.string().optional(),
+      listHash: z.string().optional(),
       signedRecently: z.array(z.string()).max(256).catch([]),
     })
     .optional(),
@@ -80,7 +81,7 @@ export async function askStatus(
     // 0 is how a node says that it knows of none.
     lastSignedHeight: self.lastSignedHeight || undefined,
     isStateLost: self.signState === "lost",
-    membersHash: validators?.membersHash,
+    membersHash: validators?.listHash ?? validators?.membersHash,
     signedRecently: validators?.signedRecently ?? [],
     faults: parsed.data.faults,
   };

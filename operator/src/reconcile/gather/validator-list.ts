@@ -3,7 +3,7 @@
  * have a list with the same hash: one that lies, or is on its own, moves nothing. At rest nobody is asked, because
  * each status says whether the list has changed. Called by the collector after each round.
  */
-import { membersDigest } from "@timecoin/node/members-digest";
+import { listDigest, type MemberTimes, membersDigest } from "@timecoin/node/members-digest";
 import { ask, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
 import { CodedError } from "@timecoin/node/types/errors";
 import { z } from "zod";
@@ -66,9 +66,15 @@ export async function readList(
   { status }: Teller<unknown>,
 ): Promise<KnownList | undefined> {
   const list = await answerOrNothing(ask(client, "getvalidators", {}, ListSchema));
-  if (list === undefined || membersDigest(list.members) !== status.membersHash) return undefined;
-  return { ...list, hash: status.membersHash, genesisHash: status.genesisHash };
+  const { membersHash: hash = "", genesisHash } = status;
+  return list !== undefined && isHashOf(list.members, hash)
+    ? { ...list, hash, genesisHash }
+    : undefined;
 }
+
+/** Older nodes have only the hash without former keys. No liar can choose that one: the members agree on the hash. */
+export const isHashOf = (members: readonly MemberTimes[], hash: string | undefined): boolean =>
+  hash === listDigest(members) || hash === membersDigest(members);
 
 /** What a node answers; undefined where it does not, or refuses. */
 export async function answerOrNothing<T>(answer: Promise<T>): Promise<T | undefined> {
