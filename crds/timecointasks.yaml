@@ -93,7 +93,8 @@ spec:
                         - rule: self.matches(r'^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$')
                           message: must be the name of an object, e.g. demo-backup-1
                       description: The claim. It holds one backup. A Snapshot makes it where it is missing, and nothing
-                        deletes it
+                        deletes it. One that is there needs the label timecoin.dev/backup-of with
+                        the network's name
                     storageClassName:
                       description: "Class of a claim that a Snapshot makes. Without it: that of the member's claim"
                       type: string
@@ -206,6 +207,9 @@ spec:
                     isEmpty:
                       description: The member has no block, so a Restore replaces nothing
                       type: boolean
+                    keepsOldChain:
+                      description: A Restore sets the member's chain aside, because the others may lack its blocks
+                      type: boolean
                     signedUpTo:
                       description: The members sign again above this height
                       type: integer
@@ -229,6 +233,7 @@ spec:
                   type: string
                   enum:
                     - Rotating
+                    - Preparing
                     - Stopping
                     - Working
                     - Starting
@@ -237,6 +242,10 @@ spec:
                   type: string
                   maxLength: 2048
                   description: What its work has come to
+                failure:
+                  type: string
+                  maxLength: 2048
+                  description: Why it gives up. It is refused once its pods are gone
                 completionTime:
                   type: string
                   maxLength: 40

@@ -28,7 +28,8 @@ describe("tasks on a network of four", () => {
     }
   }
 
-  const approve = (task: string) => follow("tasks", "Approve a plan", { task, blocks: 2 });
+  const approve = (task: string) =>
+    follow("tasks", "Approve a plan", { task: task.trim(), blocks: 2 });
 
   /** Returns what the API server has against the task. */
   async function create(name: string, fields: object): Promise<string> {
@@ -55,6 +56,10 @@ describe("tasks on a network of four", () => {
   it("rotates a key, and guards both Secrets", async () => {
     const [before, lives] = [await self("val-2"), await network().lives()];
     await follow("keys", "Rotate a key", { member: "val-2" });
+    // A second run must not report the success of the first.
+    await expect(follow("keys", "Rotate a key", { member: "val-2" })).rejects.toThrow(
+      "has changed its key before",
+    );
     const after = await self("val-2");
     expect(after).toMatchObject({ nodeId: before.nodeId, validator: true, notSigning: null });
     expect(after.publicKey).not.toBe(before.publicKey);
@@ -68,13 +73,8 @@ describe("tasks on a network of four", () => {
   it("refuses a task that cannot work, and every change but the approval", async () => {
     expect(await create("x", { action: "Snapshot", member: "val-0" })).toContain("need backup");
     expect(await create("x", { action: "RotateKey" })).toContain("needs one");
-    const patch = [
-      "patch",
-      "tct/rotate-val-2",
-      "--type=merge",
-      "-p",
-      '{"spec":{"member":"val-1"}}',
-    ];
+    await create("y", { action: "RotateKey", member: "val-9" });
+    const patch = ["patch", "tct/y", "--type=merge", "-p", '{"spec":{"member":"val-1"}}'];
     expect((await kubectl(...patch)).stderr).toContain("only approvedPlan can be changed");
   });
 
@@ -82,11 +82,22 @@ describe("tasks on a network of four", () => {
     const saved = /saved (blocks 1 to \d+)/.exec(
       await follow("backup", "Back up the chain", { member: "val-0" }),
     );
-    await follow("backup", "Restore a member", { member: "val-2" });
-    expect(await approve("restore-val-2")).toContain("a sign state too");
-    const { status } = (await fixture().kube.find("tct", "restore-val-2")) ?? {};
-    expect(status?.["result"]).toContain(`restored ${saved?.[1]};`);
+    const told = await approve(await follow("backup", "Restore a member", { member: "val-2" }));
+    expect(told).toContain("a sign state too");
+    expect(told).toContain(`restored ${saved?.[1]};`);
     expect(await self("val-2")).toMatchObject({ signState: "kept", notSigning: null });
+  });
+
+  it("checks a backup before it deletes a claim for it", async () => {
+    const backup = { claimName: "demo-backup-1" };
+    await create("anew", {
+      action: "Restore",
+      member: "val-0",
+      source: "Backup",
+      backup,
+      newClaim: true,
+    });
+    expect(await approve("tct/anew")).toContain("step: Check the backup");
   });
 
   it("recovers the quorum after two validators have lost their claims", async () => {
@@ -95,24 +106,22 @@ describe("tasks on a network of four", () => {
     await kubectl("delete", ...claims, "--wait=false");
     await kubectl("delete", "pod/demo-val-1-0", "pod/demo-val-3-0");
     await kubectl("wait", "--for=delete", ...claims, "--timeout=60s");
-    await follow("recovery", "The quorum is lost", {});
+    const recover = (await follow("recovery", "The quorum is lost", {})).trim();
     await follow("recovery", "A claim that is gone", { member: "val-1" });
     await create("refill", { action: "Restore", member: "val-3", source: "PeerSnapshot" });
     const state = "jsonpath={.status.conditions[0].reason}=Unsafe";
-    expect((await kubectl("wait", "tct/recover", `--for=${state}`, "--timeout=60s")).exitCode).toBe(
-      0,
-    );
-    await approve("refill");
+    expect((await kubectl("wait", recover, `--for=${state}`, "--timeout=60s")).exitCode).toBe(0);
+    await approve("tct/refill");
     const { height } = await network().nodeStatus("demo-val-0-0");
-    expect(await approve("recover")).toContain(`above height ${height}`);
+    expect(await approve(recover)).toContain(`above height ${height}`);
     await network().waitForHeight(height + 3, WAIT_MS);
   });
 
   it("gives the last state as allocations that a new network takes", async () => {
-    const printed = await follow("recovery", "A new chain from the last state", {
-      member: "val-0",
-    });
-    const allocations: unknown = JSON.parse(printed.trim().split("\n").at(-1) ?? "");
+    const printed = await follow("recovery", "A new chain from the last state", { blocks: 2 });
+    const lists = printed.split("\n").filter((line) => line.startsWith("["));
+    expect(lists).toHaveLength(4);
+    const allocations: unknown = JSON.parse(lists[0] ?? "");
     // The treasury, less the fee of the rotation.
     expect(allocations).toContainEqual({
       address: expect.any(String),

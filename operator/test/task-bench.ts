@@ -4,18 +4,37 @@ import { API_VERSION } from "../src/api/network.ts";
 import { NetworkStatusSchema } from "../src/api/network-status.ts";
 import { rfc3339 } from "../src/api/rfc3339.ts";
 import { type TaskSpec, TaskStatusSchema } from "../src/api/task/task.ts";
+import { TASK_LABEL } from "../src/desired/labels.ts";
 import { KINDS } from "../src/kube/kinds.ts";
+import type { JsonObject, KubeObject } from "../src/kube/types.ts";
+import { nodeContainerIn, workerFactsOf } from "../src/reconcile/gather/read.ts";
 import { taskReconcile } from "../src/tasks/task.ts";
 import { NAMESPACE } from "./kube-harness.ts";
 import { Crash, type OperatorBench } from "./operator-bench.ts";
 
 export type TaskFields = Omit<TaskSpec, "networkRef">;
 
+function commandOf({ spec }: KubeObject): string {
+  const args = nodeContainerIn(spec)?.["args"];
+  return Array.isArray(args) ? args.map(String).join(" ") : "";
+}
+
 export class TaskBench {
   readonly #bench: OperatorBench;
+  /** The arguments of each pod that was made for a task, by its UID. */
+  readonly #commands = new Map<string, string>();
 
   constructor(bench: OperatorBench) {
     this.#bench = bench;
+    bench.fake.table.subscribe(({ kind, after }) => {
+      if (kind.kind === "Pod" && after.metadata.labels?.[TASK_LABEL] !== undefined)
+        this.#commands.set(after.metadata.uid ?? "", commandOf(after));
+    });
+  }
+
+  /** What the pods of tasks were made to run, in order. */
+  commands(): string[] {
+    return [...this.#commands.values()];
   }
 
   apply(fields: TaskFields, name = "a"): void {
@@ -52,15 +71,42 @@ export class TaskBench {
     return this.#bench.names("Pod").filter((name) => !name.startsWith("demo-"));
   }
 
+  /** A claim as a person makes it. */
+  async makeClaim(name: string, labels: Record<string, string>): Promise<void> {
+    await this.#bench.createForeign("PersistentVolumeClaim", {
+      apiVersion: "v1",
+      kind: "PersistentVolumeClaim",
+      metadata: { name, namespace: NAMESPACE, labels },
+      spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+    });
+  }
+
+  /** Gives the next pod of a task this state of its container, before it can pass. Returns its name. */
+  async stopWorker(state: JsonObject): Promise<string> {
+    await this.until(() => this.workers().length > 0);
+    const [name = ""] = this.workers();
+    const status = { containerStatuses: [{ name: "timed", state }] };
+    this.#bench.change("Pod", name, (pod) => ({ ...pod, status }));
+    return name;
+  }
+
+  failWorker(): Promise<string> {
+    return this.stopWorker({
+      terminated: { exitCode: 1, reason: "Error", message: "the disk is full" },
+    });
+  }
+
   /** Beats of the world, each with a pass of the network and of each task. */
   async turns(count: number): Promise<void> {
     const bench = this.#bench;
     for (let i = 0; i < count; i++) {
-      // The word of `timed init` ends a member's wait.
-      for (const name of this.workers().filter((each) =>
-        JSON.stringify(bench.object("Pod", each)).includes("--signed-up-to"),
-      ))
-        bench.cluster.lostStates.delete(`demo-${name.split("-").slice(2).join("-")}-0`);
+      // The word of `timed init` ends a member's wait, where it has passed and names the newest block.
+      const word = `--signed-up-to ${bench.cluster.chainOf("demo")?.head.height}`;
+      for (const pod of bench.fake.table
+        .all(KINDS.Pod)
+        .filter((each) => commandOf(each).endsWith(word)))
+        for (const { name } of workerFactsOf([pod]).filter(({ hasPassed }) => hasPassed))
+          bench.cluster.lostStates.delete(`demo-${name.split("-").slice(2).join("-")}-0`);
       bench.cluster.turn();
       await bench.pass();
       for (const name of bench.names("TimeCoinTask")) await bench.passOf(taskReconcile, name);

@@ -22,7 +22,7 @@ export interface GuideRun {
   readonly page?: string;
   readonly member: string;
   readonly tag?: string;
-  /** The name of a TimeCoinTask. */
+  /** A TimeCoinTask, as `kubectl create -o name` prints it. */
   readonly task?: string;
   /** How many blocks of commands are run; one if absent. */
   readonly blocks?: number;
@@ -66,7 +66,7 @@ export async function followGuide(
     ];
     writeFileSync(script, `${lines.join("\n")}\n`);
     chmodSync(script, 0o755);
-    const commands = `set -eu\nNETWORK=demo MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${commandsOf(page, heading, blocks)}`;
+    const commands = `set -eu\nNETWORK=demo BACKUP=demo-backup-1 MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${commandsOf(page, heading, blocks)}`;
     const env = { ...variables, PATH: `${folder}:${process.env["PATH"]}` };
     return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs })).stdout;
   } finally {

@@ -21,7 +21,7 @@ export interface ValidatorBudgetInput {
   /** Members that must not stop, and how many of them sign. */
   readonly kept: readonly string[];
   readonly keptSigning: number;
-  /** Members that are fenced or have stopped at a height, or that serve and have signed nothing for long, while the others decide blocks. */
+  /** Members that are fenced, have stopped at a height or run a retired key, or that serve and have signed nothing for long, while the others decide blocks. */
   readonly idle: readonly string[];
   /** Members that join, or have left. */
   readonly withoutVote: readonly string[];

@@ -16,6 +16,8 @@ export const GROUP_LABEL = "timecoin.dev/group";
 export const CHECK_LABEL = "timecoin.dev/check";
 /** On a pod that works on a member's claim, and is no member: the UID of its task. */
 export const TASK_LABEL = "timecoin.dev/task";
+/** On a claim that tasks may use for a backup: the name of its network. */
+export const BACKUP_LABEL = "timecoin.dev/backup-of";
 /** The key hash (40 hex digits) of the key that identifies the member. */
 export const KEY_LABEL = "timecoin.dev/public-key";
 /** On what an experiment owns: its name. */

@@ -9,7 +9,14 @@ import type { Verdict } from "../api/condition.ts";
 import { taskInTheWay } from "../api/task/task-permit.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
 import { experimentInTheWay, heldDown, wantedReserve } from "./experiments.ts";
-import { type Facts, FRESH_MS, isStopped, isVoter, type MemberFacts } from "./facts.ts";
+import {
+  type Facts,
+  FRESH_MS,
+  isStopped,
+  isVoter,
+  type MemberFacts,
+  runsRetiredKey,
+} from "./facts.ts";
 import { healthOf, signingMembers, validAnswer } from "./health.ts";
 import { isShared } from "./keys/elsewhere.ts";
 import { neededBeside, reserveOf } from "./quorum.ts";
@@ -32,7 +39,7 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   if (experiment !== undefined) return blocked("ExperimentRunning", experiment);
   const task = taskInTheWay(facts.network);
   if (task !== undefined) return blocked("TaskRunning", task);
-  if (!isVoter(subject)) return { allowed: true };
+  if (!isVoter(subject) || runsRetiredKey(subject)) return { allowed: true };
   if (isShared(facts.network)) {
     // It has never reached the chain, and the change may be what it needs for that.
     if (validAnswer(facts, subject, FRESH_MS)?.height === 0) return { allowed: true };

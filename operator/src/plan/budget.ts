@@ -13,6 +13,7 @@ import {
   isValidator,
   isVoter,
   type MemberFacts,
+  runsRetiredKey,
 } from "./facts.ts";
 import { isIdle } from "./failing.ts";
 import { type Health, signersOf } from "./health.ts";
@@ -32,6 +33,7 @@ export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInpu
       (each) =>
         isStopped(facts, each) ||
         hasStoppedAtHeight(each) ||
+        runsRetiredKey(each) ||
         (isDeciding && isIdle(facts, health, each)),
     )
     .map(nameOf);

@@ -63,6 +63,8 @@ export interface PodFacts {
   readonly image: string;
   /** Its node signs and takes no block above this height. */
   readonly stopHeight?: number;
+  /** The number of the validator key that it was started with; absent for the first. */
+  readonly keyNumber?: number;
   /** How often the node's container has ended and was started again. */
   readonly restarts: number;
   readonly createdAtMs: number;
@@ -77,10 +79,13 @@ export interface CheckFacts {
   readonly failure: string;
 }
 
-/** A pod that works on a member's claim for a task. */
+/** A pod that works for a task. */
 export interface WorkerFacts extends Omit<CheckFacts, "failure"> {
   /** UID of its task. */
   readonly task: string;
+  /** It mounts a member's claim. One that checks a backup does not. */
+  readonly isOnClaim: boolean;
+  readonly createdAtMs: number;
   readonly deleting: boolean;
   /** It has ended, and not well. */
   readonly hasFailed: boolean;
@@ -242,6 +247,10 @@ export const isStopped = ({ network }: Facts, { member, pod, wanted }: MemberFac
 /** This pod will never sign again, so its stop takes no vote away (docs/adr/0055). */
 export const hasStoppedAtHeight = ({ pod, answer }: MemberFacts) =>
   pod?.stopHeight !== undefined && answer !== undefined && answer.height >= pod.stopHeight;
+
+/** The chain has a newer key than this pod. So its stop takes no vote away, and its next start brings one back. */
+export const runsRetiredKey = ({ member, pod }: MemberFacts) =>
+  pod !== undefined && (pod.keyNumber ?? 1) < (member.keyNumber ?? 1);
 
 /** Whether the pod that it has now has signed. A node also reports the signatures of its earlier pod. */
 export const hasSignedAnew = ({ answer }: MemberFacts) =>

@@ -59,10 +59,11 @@ export async function perform(
       await http.apply(KINDS.PersistentVolumeClaim, claim, { fieldManager: FIELD_MANAGER });
       return `made claim ${name}, empty`;
     }
+    case "CheckBackup":
     case "StartWorker": {
       const config = gathered.workloads.get(member.name)?.config;
       if (config === undefined) throw new TerminalError(`the key of ${member.name} is missing`);
-      const pod = workerPod(context, task, { member, config });
+      const pod = workerPod(context, task, { member, config, isCheck: act.kind === "CheckBackup" });
       const made = await http.create(KINDS.Pod, pod).catch(unless(isAlreadyExists));
       return made && `started pod ${pod.metadata.name}`;
     }

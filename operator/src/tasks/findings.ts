@@ -1,47 +1,77 @@
 /** What a task must know beside the facts of its network: of its backup's claim, and of the chain. Nothing is written. */
 import { ask } from "@timecoin/node/rpc-client";
 import { z } from "zod";
-import type { TimeCoinTask } from "../api/task/task.ts";
-import { MEMBER_LABEL } from "../desired/labels.ts";
+import type { TaskSpec, TimeCoinTask } from "../api/task/task.ts";
+import { BACKUP_LABEL } from "../desired/labels.ts";
 import { KINDS } from "../kube/kinds.ts";
-import type { KubeObject } from "../kube/types.ts";
+import { type IdentityFacts, STALE_MS } from "../plan/facts.ts";
+import { healthOf, validAnswer } from "../plan/health.ts";
 import type { ListedValidator } from "../plan/membership.ts";
+import { provenOf } from "../plan/tasks/trusted-block.ts";
 import type { Gathered } from "../reconcile/gather/gather.ts";
 import { answerOrNothing } from "../reconcile/gather/validator-list.ts";
 import type { ReconcileOptions } from "../reconcile/options.ts";
 import { readIfThere } from "../reconcile/read-if-there.ts";
 
 export interface Findings {
-  /** The claim that spec.backup names. */
-  readonly backup?: "Missing" | "Usable" | "OfMember";
+  /** The claim that spec.backup names. NoClass: it is missing, and so is the StorageClass to make it from. */
+  readonly backup?: "Missing" | "NoClass" | "Usable" | "OfMember" | "Foreign";
   /** The chain's entry of the member; absent while it is not known. */
   readonly listed?: ListedValidator | undefined;
-  /** Whether another member has every block from the first on. */
-  readonly othersHaveAllBlocks?: boolean;
+  /** The Secret of a rotation's new key, once the chain has changed the key. */
+  readonly nextKey?: IdentityFacts;
+  /** How many other members have every block from the first to the newest. Asked until a Restore begins. */
+  readonly othersWithAllBlocks?: number;
 }
+
+/** Members are not asked in the same instant, so their heights differ by some blocks. */
+const NEAR_BLOCKS = 10;
 
 export async function findingsOf(
   options: ReconcileOptions,
   gathered: Gathered,
-  { spec, namespace, status }: TimeCoinTask,
+  task: TimeCoinTask,
 ): Promise<Findings> {
-  const { action, member = "", backup } = spec;
-  if (action === "RotateKey") return { listed: listedOf(options, gathered, member) };
-  const kind = KINDS.PersistentVolumeClaim;
-  const claim =
-    backup && (await readIfThere(options.http, { kind, namespace, name: backup.claimName }));
-  const asksPeers = action === "Restore" && backup === undefined && status.startTime === undefined;
+  const { action, member = "", backup } = task.spec;
+  const { plan, startTime } = task.status;
+  if (action === "RotateKey") {
+    const listed = listedOf(options, gathered, member);
+    const subject = gathered.facts.members.find((each) => each.member.name === member)?.member;
+    const keyNumber = plan?.keyNumber;
+    if (listed?.formerKey === undefined || !subject || keyNumber === undefined) return { listed };
+    const next = { ...subject, keyNumber };
+    return { listed, nextKey: await options.custody.identityOf(gathered.facts.network, next, 0) };
+  }
   return {
-    ...(backup === undefined ? {} : { backup: backupOf(claim) }),
-    ...(asksPeers
-      ? { othersHaveAllBlocks: await hasFirstBlockBeside(options, gathered, member) }
+    ...(backup === undefined ? {} : { backup: await backupOf(options, task) }),
+    ...(action === "Restore" && startTime === undefined
+      ? { othersWithAllBlocks: await countWholeChains(options, gathered, member) }
       : {}),
   };
 }
 
-function backupOf(claim: KubeObject | undefined): NonNullable<Findings["backup"]> {
-  if (claim === undefined || claim.metadata.deletionTimestamp !== undefined) return "Missing";
-  return claim.metadata.labels?.[MEMBER_LABEL] === undefined ? "Usable" : "OfMember";
+/** A pod changes the owner of every file on a volume that it mounts. So a task mounts no claim that is not meant for it. */
+async function backupOf(
+  { http }: ReconcileOptions,
+  { spec, namespace }: TimeCoinTask,
+): Promise<NonNullable<Findings["backup"]>> {
+  const { claimName: name = "", storageClassName } = spec.backup ?? {};
+  // By its name, because a network would take such a claim for the one that a member has lost.
+  if (/-\d+-data$/.test(name)) return "OfMember";
+  const claim = await readIfThere(http, { kind: KINDS.PersistentVolumeClaim, namespace, name });
+  if (claim !== undefined && claim.metadata.deletionTimestamp === undefined)
+    return claim.metadata.labels?.[BACKUP_LABEL] === spec.networkRef.name ? "Usable" : "Foreign";
+  if (storageClassName === undefined || spec.action !== "Snapshot") return "Missing";
+  const found = await readIfThere(http, { kind: KINDS.StorageClass, name: storageClassName });
+  return found === undefined ? "NoClass" : "Missing";
+}
+
+/** Why the task may not use the claim that it names; undefined where it may. */
+export function backupFault({ backup, networkRef }: TaskSpec, findings: Findings) {
+  const claim = `claim ${backup?.claimName}`;
+  if (findings.backup === "OfMember") return `${claim} is named like a member's. Name another one`;
+  if (findings.backup !== "Foreign") return undefined;
+  return `${claim} is not meant for backups of this network. Name another one, or give it the label ${BACKUP_LABEL}=${networkRef.name}`;
 }
 
 function listedOf(
@@ -56,13 +86,19 @@ function listedOf(
   return list.members.find(({ publicKey, formerKey }) => publicKey === own || formerKey === own);
 }
 
-async function hasFirstBlockBeside(
+async function countWholeChains(
   { collector }: ReconcileOptions,
-  { key }: Gathered,
+  { key, facts }: Gathered,
   subject: string,
-): Promise<boolean> {
+): Promise<number> {
+  // One liar cannot raise the first. The second is lower where decided blocks are lost.
+  const top = Math.min(provenOf(facts).decidedHeight ?? 0, healthOf(facts).height ?? 0);
+  const current = facts.members
+    .filter(({ member, pod }) => member.name !== subject && pod?.ready === true)
+    .filter((each) => (validAnswer(facts, each, STALE_MS)?.height ?? 0) + NEAR_BLOCKS >= top)
+    .map(({ member }) => member.name);
   const hashes = [...collector.clientsOf(key)]
-    .filter(([name]) => name !== subject)
+    .filter(([name]) => current.includes(name))
     .map(([, client]) => answerOrNothing(ask(client, "getblockhash", { height: 1 }, z.string())));
-  return (await Promise.all(hashes)).some((hash) => hash !== undefined);
+  return (await Promise.all(hashes)).filter((hash) => hash !== undefined).length;
 }

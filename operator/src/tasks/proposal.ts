@@ -2,11 +2,12 @@
 import type { TaskPlan, TaskSpec } from "../api/task/task.ts";
 import { claimName, keysName, withNextKey } from "../desired/names.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "../plan/facts.ts";
-import { healthOf, validAnswer } from "../plan/health.ts";
-import { canEverStopOne } from "../plan/quorum.ts";
-import type { Findings } from "./findings.ts";
+import { healthOf, quorateVerdict, validAnswer } from "../plan/health.ts";
+import { canEverStopOne, toleratedFaults } from "../plan/quorum.ts";
+import { isMeantDown, isStanding } from "../plan/tasks/task-permit.ts";
+import { backupFault, type Findings } from "./findings.ts";
 import { recoveryOf } from "./recovery-plan.ts";
-import { refused, type TaskState, waiting } from "./states.ts";
+import { refused, type TaskState, unsafe, waiting } from "./states.ts";
 
 type Proposal = Omit<TaskPlan, "genesisHash"> | TaskState;
 
@@ -22,20 +23,23 @@ export function proposalOf(facts: Facts, spec: TaskSpec, findings: Findings): Pr
   const { network } = facts;
   const subject = facts.members.find(({ member }) => member.name === spec.member);
   if (subject === undefined) return refused(`network ${network.name} has no member ${spec.member}`);
-  if (findings.backup === "OfMember")
-    return refused(`claim ${spec.backup?.claimName} belongs to a member. Name another one`);
+  const fault = backupFault(spec, findings);
+  if (fault !== undefined) return refused(fault);
   const { total } = healthOf(facts);
-  const isNeeded =
-    isVoter(subject) &&
-    subject.pod?.running === true &&
-    subject.answer?.isStateLost !== true &&
-    !network.spec.suspend;
-  if (isNeeded && !canEverStopOne(total)) {
+  if (takesVote(facts, spec, subject) && !canEverStopOne(total)) {
     const other = spec.action === "Snapshot" ? ", or name a full node, or set spec.suspend" : "";
     return refused(`${total} validators cannot spare one. Add validators first${other}`);
   }
   const propose = { RotateKey: rotationOf, Snapshot: snapshotOf, Restore: restoreOf }[spec.action];
   return propose({ facts, spec, findings, subject });
+}
+
+/** Whether the chain would miss the member while the task holds it. */
+function takesVote(facts: Facts, { action }: TaskSpec, subject: MemberFacts): boolean {
+  if (!isVoter(subject) || subject.answer?.isStateLost === true || isMeantDown(facts, subject))
+    return false;
+  if (action === "Snapshot") return true;
+  return subject.pod?.running === true && !(action === "Restore" && isStanding(facts));
 }
 
 function rotationOf({ facts, findings: { listed }, subject }: Scene): Proposal {
@@ -73,9 +77,11 @@ const byHand = (secret: string) =>
 const rotatedBefore = (name: string) =>
   `${name} has changed its key before. The chain allows the next change once evidence against the old key counts no more`;
 
-function snapshotOf({ spec, subject: { member, claim } }: Scene): Proposal {
+function snapshotOf({ spec, findings, subject: { member, claim } }: Scene): Proposal {
   const { name } = member;
   if ((claim?.signsFor ?? "") === "") return waiting(`${name} has no data yet`);
+  if (findings.backup === "NoClass")
+    return refused(`StorageClass ${spec.backup?.storageClassName} does not exist`);
   return {
     members: [name],
     steps: [
@@ -87,32 +93,63 @@ function snapshotOf({ spec, subject: { member, claim } }: Scene): Proposal {
   };
 }
 
-function restoreOf({ facts, spec, findings, subject }: Scene): Proposal {
+function restoreOf(scene: Scene): Proposal {
+  const { facts, spec, findings, subject } = scene;
   const { member, claim } = subject;
   const { name } = member;
   const { source = "Peers", backup } = spec;
+  const { othersWithAllBlocks: copies = 0 } = findings;
   if (findings.backup === "Missing") return waiting(`claim ${backup?.claimName} is not there`);
-  if (findings.othersHaveAllBlocks === false) {
-    const message = `no other member has shown block 1, so the old blocks might be lost. Start such a member, or restore ${name} from a backup`;
-    return { reason: "Unsafe", message };
-  }
+  if (source !== "Backup" && copies === 0)
+    return unsafe(
+      `no other member that is ready has shown all blocks, so the old ones might be lost. Start such a member, or restore ${name} from a backup`,
+    );
   if (source === "PeerSnapshot" && facts.network.status.chain?.trustedBlock === undefined)
     return waiting("too few validators agree on a recent block");
-  const data = `claim ${claimName(facts.network.name, name)}`;
+  const health = healthOf(facts);
+  // So many that one of them is honest.
+  const needed = toleratedFaults(health.total) + 1;
   const deletesClaim = spec.newClaim === true ? claim?.uid : undefined;
+  if (deletesClaim !== undefined && copies < needed)
+    return unsafe(
+      `the claim of ${name} may hold the only copy of a block: ${needed} other members must be ready and have all blocks, and ${copies} do. A Restore without newClaim sets the old chain aside instead`,
+    );
   const keepsClaim = claim !== undefined && deletesClaim === undefined;
   const isEmpty = keepsClaim && validAnswer(facts, subject, STALE_MS)?.height === 0;
+  const isSpare = copies >= needed && quorateVerdict(facts, health).status === "True";
+  const fields = {
+    ...(deletesClaim === undefined ? {} : { deletesClaim }),
+    ...(isEmpty ? { isEmpty } : {}),
+    ...(keepsClaim && !isEmpty && !isSpare ? { keepsOldChain: true } : {}),
+  };
+  return { members: [name], ...fields, ...restoreWords(scene, fields) };
+}
+
+function restoreWords(
+  { facts, spec: { source = "Peers", backup }, subject }: Scene,
+  { deletesClaim, isEmpty, keepsOldChain }: Partial<TaskPlan>,
+): Pick<TaskPlan, "steps" | "risks"> {
+  const { member, claim } = subject;
+  const { name } = member;
+  const data = `claim ${claimName(facts.network.name, name)}`;
+  const keepsClaim = claim !== undefined && deletesClaim === undefined;
   const fill = {
-    Backup: `Copy the backup in claim ${backup?.claimName} there, check it, and start ${name}. It takes newer blocks from the other members.`,
+    Backup: `Copy the backup in claim ${backup?.claimName} there, check it for damage, and start ${name}. It takes newer blocks from the other members, if they have them.`,
     Peers: `Start ${name}. It takes every block from the other members.`,
     PeerSnapshot: `Start ${name}. It takes the newest state from the other members, and no old blocks. Where they have no snapshot yet, it takes every block.`,
   }[source];
   const lostState = `${name} does not know what its key has signed. It signs again ten blocks after it has caught up. If a third of the validators wait like this, the chain stands.`;
+  const oldChain =
+    keepsOldChain === true
+      ? [
+          `${name} may have the only copy of a block. So its chain is set aside on its claim, in a folder chain.before-restore-N. If nobody else has its newest block, the chain stands until you put that folder back.`,
+          `While the chain stands, ${name} is stopped even if the others cannot spare it.`,
+        ]
+      : [`The blocks that ${name} has now are deleted for good.`];
+  const checksFirst = source === "Backup" && deletesClaim !== undefined;
   return {
-    members: [name],
-    ...(deletesClaim === undefined ? {} : { deletesClaim }),
-    ...(isEmpty ? { isEmpty } : {}),
     steps: [
+      ...(checksFirst ? [`Check the backup in claim ${backup?.claimName} for damage.`] : []),
       `Stop ${name}.`,
       keepsClaim
         ? `Replace the chain on ${data}. All else on it stays, a sign state too.`
@@ -120,10 +157,11 @@ function restoreOf({ facts, spec, findings, subject }: Scene): Proposal {
       fill,
     ],
     risks: [
-      ...(claim === undefined || isEmpty
-        ? []
-        : [`The blocks that ${name} has now are deleted for good.`]),
+      ...(claim === undefined || isEmpty === true ? [] : oldChain),
       ...(isValidator(subject) && !keepsClaim ? [lostState] : []),
+      ...(source === "Backup"
+        ? [`No signature in the backup is checked: ${name} believes what it holds.`]
+        : []),
       `${name} does not serve until it has caught up.`,
     ],
   };

@@ -8,12 +8,11 @@ import { type Facts, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { healthOf, quorateVerdict, validAnswer } from "../plan/health.ts";
 import { toleratedFaults } from "../plan/quorum.ts";
 import { provenOf } from "../plan/tasks/trusted-block.ts";
-import { refused, type TaskState, waiting } from "./states.ts";
+import { refused, type TaskState, unsafe, waiting } from "./states.ts";
 
 /** Three rounds of questions to a large network. */
 const ANSWER_MS = 15_000;
 
-const unsafe = (message: string): TaskState => ({ reason: "Unsafe", message });
 const namesOf = (members: readonly MemberFacts[]) => members.map(({ member }) => member.name);
 
 export function recoveryOf(facts: Facts): Omit<TaskPlan, "genesisHash"> | TaskState {

@@ -78,17 +78,14 @@ it("the chain is not told while the others cannot spare the member", async () =>
 });
 
 it("the member gets its new key although another validator has failed since the change", async () => {
-  bench.change("Pod", "demo-val-2-0", (pod) => ({
-    ...pod,
-    metadata: { ...pod.metadata, creationTimestamp: "2000-01-01T00:00:00Z" },
-  }));
   await tasks.until(() => tasks.status().step === "Stopping");
   bench.cluster.lostStates.add("demo-val-0-0");
   await tasks.finish();
   expect(node().keySecret).toBe("demo-val-2-keys-2");
 });
 
-it("a task that is deleted after the chain was told leaves the validator with its vote", async () => {
+/** Deletes the task once the chain was told, and lets the time of its permit pass. */
+async function deleteMidway(): Promise<void> {
   await tasks.until(() => chain()?.requests.length === 1);
   bench.remove("TimeCoinTask", "a");
   await tasks.turns(4);
@@ -98,8 +95,31 @@ it("a task that is deleted after the chain was told leaves the validator with it
     ...network,
     status: { ...network.status, task },
   }));
+}
+
+it("a task that is deleted after the chain was told leaves the validator with its vote", async () => {
+  await deleteMidway();
   await bench.settle();
   expectNewKeyVotes();
+});
+
+it("so it does where another validator has failed, and no budget keeps the retired key", async () => {
+  await deleteMidway();
+  bench.cluster.halt("demo-val-0-0");
+  const budget = bench.object("PodDisruptionBudget", "demo-validators");
+  expect(JSON.stringify(budget?.spec)).toContain('"operator":"NotIn","values":["val-2"]');
+  await tasks.turns(8);
+  expect(JSON.stringify(bench.object("Pod", "demo-val-2-0"))).toContain('"demo-val-2-keys-2"');
+});
+
+it("a key on the chain that is in no Secret ends the task with a warning", async () => {
+  await tasks.until(() => chain()?.requests.length === 1);
+  bench.change("Secret", "demo-val-2-keys-2", (secret) => ({
+    ...secret,
+    data: bench.object("Secret", "demo-val-2-keys")?.data ?? {},
+  }));
+  await tasks.reach("Refused");
+  expect(tasks.state()).toContain("has the vote of val-2 now");
 });
 
 describe("after a rotation", () => {

@@ -11,12 +11,17 @@ export interface TaskState {
 }
 
 export const waiting = (message: string): TaskState => ({ reason: "Waiting", message });
+export const unsafe = (message: string): TaskState => ({ reason: "Unsafe", message });
 export const refused = (message: string): TaskState => ({ reason: "Refused", message });
 export const running = (message: string, fields: TaskStatus = {}): TaskState => ({
   reason: "Running",
   message,
   fields,
 });
+
+/** For a task that has changed no data. Its pods are removed, its member starts again, and then it is refused. */
+export const givenUp = (failure: string): TaskState =>
+  running(`it gives up: ${failure}`, { step: "Starting", failure: failure.slice(0, 2048) });
 
 export const isOver = ({ reason }: TaskState): boolean => reason === "Done" || reason === "Refused";
 

@@ -13,15 +13,27 @@ import {
   type MemberFacts,
   type WorkerFacts,
 } from "../plan/facts.ts";
-import { healthOf, quorateVerdict, signingMembers, validAnswer } from "../plan/health.ts";
-import { isGoingDown, subjectsOf, whyNotStop } from "../plan/tasks/task-permit.ts";
-import type { Findings } from "./findings.ts";
-import { refused, running, type TaskState } from "./states.ts";
-import { workerName } from "./worker-pod.ts";
+import {
+  healthOf,
+  quorateVerdict,
+  signingMembers,
+  toldQuorate,
+  validAnswer,
+} from "../plan/health.ts";
+import { isGoingDown, isMeantDown, subjectsOf, whyNotStop } from "../plan/tasks/task-permit.ts";
+import { backupFault, type Findings } from "./findings.ts";
+import { givenUp, refused, running, type TaskState } from "./states.ts";
+import { checkerName, workerName } from "./worker-pod.ts";
 
 export type Act =
   | {
-      readonly kind: "Rotate" | "MakeBackupClaim" | "DeleteClaim" | "MakeClaim" | "StartWorker";
+      readonly kind:
+        | "Rotate"
+        | "MakeBackupClaim"
+        | "CheckBackup"
+        | "DeleteClaim"
+        | "MakeClaim"
+        | "StartWorker";
       readonly subject: MemberFacts;
     }
   | { readonly kind: "RemoveWorker"; readonly worker: WorkerFacts };
@@ -37,14 +49,21 @@ export interface Scene {
   readonly findings: Findings;
 }
 
+/** How long a pod may wait for a node, a volume or its image, where its task can give up. */
+const START_MS = 300_000;
+
 export function nextStep(scene: Scene): Step {
   const { facts, task, plan } = scene;
+  if (task.status.failure !== undefined) return ended(scene, refused(task.status.failure));
   const subjects = subjectsOf(facts, task);
   const [subject] = subjects;
   if (subject === undefined || subjects.length < plan.members.length)
-    return refused(`${plan.members.join(", ")}: a member was removed from the network`);
+    return ended(scene, refused(`${plan.members.join(", ")}: a member was removed`));
   if (task.status.step === "Rotating") return rotating(scene, subject);
   if (task.status.step === "Starting") return starting(scene, subjects);
+  if (task.status.step === "Preparing") return preparing(scene, subject);
+  const hopeless = task.spec.action === "Snapshot" ? whyNoBackup(scene, subject) : undefined;
+  if (hopeless !== undefined) return givenUp(hopeless);
   const { height = 0 } = healthOf(facts);
   if (plan.signedUpTo !== undefined && height > plan.signedUpTo)
     return ended(scene, refused(`a member has block ${height} now, so the plan holds no more`));
@@ -58,14 +77,63 @@ export function nextStep(scene: Scene): Step {
   return claimStep(scene, subject) ?? working(scene, subjects);
 }
 
-function rotating({ facts, task, plan, findings: { listed } }: Scene, subject: MemberFacts): Step {
+/** What is done while the member still runs: a backup gets its claim, or is checked before a claim is deleted for it. */
+function preparing({ facts, task, findings }: Scene, subject: MemberFacts): Step {
+  const stops = running(`${subject.member.name} stops`, { step: "Stopping" });
+  if (task.spec.action === "Snapshot" && findings.backup === "Missing")
+    return { ...running("the backup gets its claim"), act: { kind: "MakeBackupClaim", subject } };
+  const fault = whyNoClaim(task, findings);
+  if (fault !== undefined) return givenUp(fault);
+  if (task.spec.action === "Snapshot") return stops;
+  const name = checkerName(task);
+  const checker = facts.workers.find((each) => each.name === name);
+  if (checker === undefined)
+    return { ...running(`pod ${name} starts`), act: { kind: "CheckBackup", subject } };
+  if (checker.hasPassed) return stops;
+  const failure = whyNoEnd(facts, checker);
+  return failure === undefined ? running(doing(checker)) : givenUp(failure);
+}
+
+const whyNoClaim = ({ spec }: TimeCoinTask, findings: Findings): string | undefined =>
+  findings.backup === undefined || findings.backup === "Usable"
+    ? undefined
+    : (backupFault(spec, findings) ?? `claim ${spec.backup?.claimName} is not there`);
+
+function whyNoEnd({ nowMs }: Facts, worker: WorkerFacts): string | undefined {
+  const { name, words, hasFailed, createdAtMs } = worker;
+  if (hasFailed) return `pod ${name} has failed: ${words}`;
+  const isStuck = words !== "" && nowMs - createdAtMs > START_MS;
+  return isStuck ? `pod ${name} did not start: ${words}` : undefined;
+}
+
+/** A backup changes nothing of its member. So it does not keep the member down in vain, or while the chain needs it. */
+function whyNoBackup({ facts, task, findings }: Scene, subject: MemberFacts): string | undefined {
+  const worker = facts.workers.find((each) => each.task === task.uid);
+  if (worker?.hasPassed === true) return undefined;
+  const { status, message } = toldQuorate(facts, healthOf(facts));
+  if (isVoter(subject) && !isMeantDown(facts, subject) && status !== "True")
+    return `the chain needs ${subject.member.name}: ${message}`;
+  return whyNoClaim(task, findings) ?? (worker && whyNoEnd(facts, worker));
+}
+
+const doing = ({ name, words }: WorkerFacts): string =>
+  `pod ${name} ${words === "" ? "works" : `waits: ${words}`}`;
+
+function rotating({ facts, task, plan, findings }: Scene, subject: MemberFacts): Step {
+  const { listed, nextKey = { state: "Unknown" } } = findings;
   const { name, keyNumber } = subject.member;
   if (keyNumber === plan.keyNumber) return running(`${name} stops`, { step: "Stopping" });
   if (subject.standing === "Ejected") return refused(`evidence has ejected ${name}`);
   if (listed?.formerKey !== undefined) {
     const secret = keysName(facts.network.name, { name, keyNumber: plan.keyNumber });
+    const told = `the chain has key ${listed.publicKey} for ${name}`;
+    const isOwn = nextKey.state === "Present" && nextKey.identity.publicKey === listed.publicKey;
+    if (!isOwn && nextKey.state !== "Unknown")
+      return refused(
+        `${told}, and Secret ${secret} does not hold it. If that Secret was lost, put it back. Else somebody who knew the old key has changed it, and has the vote of ${name} now`,
+      );
     return running(
-      `the chain has key ${listed.publicKey} for ${name}. It waits until ${name} has that block, and Secret ${secret} that key`,
+      `${told}. It waits until ${name} has that block. If ${name} has lost its data, delete task ${task.name} and restore ${name}: it gets the new key all the same`,
     );
   }
   // With the change it loses its vote, so the change is ruled on like a stop.
@@ -90,19 +158,15 @@ function whyUp({ facts, task }: Scene, subject: MemberFacts): string {
 /** What must be done to a claim before the worker starts. */
 function claimStep({ facts, task, plan, findings }: Scene, subject: MemberFacts): Step | undefined {
   const { claim, member } = subject;
-  const { action, backup } = task.spec;
+  if (task.spec.action !== "Restore") return undefined;
   const name = claimName(facts.network.name, member.name);
-  if (findings.backup === "Missing") {
-    if (action === "Restore")
-      return failed(`claim ${backup?.claimName} is gone. Put it back`, task);
-    return { ...running("the backup gets its claim"), act: { kind: "MakeBackupClaim", subject } };
-  }
-  if (action !== "Restore") return undefined;
+  const fault = whyNoClaim(task, findings);
+  if (fault !== undefined) return failed(fault, task);
   if (claim === undefined)
     return { ...running(`claim ${name} is made`), act: { kind: "MakeClaim", subject } };
   if (claim.deleting)
     return running(`claim ${name} is being deleted. If it stays, look at its finalizers`);
-  const hasBegun = facts.workers.some((each) => each.task === task.uid);
+  const hasBegun = facts.workers.some((each) => each.task === task.uid && each.isOnClaim);
   // A claim without a mark has no data yet. Data is given up only while the others decide blocks.
   const losesData = claim.uid === plan.deletesClaim || (claim.signsFor !== "" && !hasBegun);
   const why = losesData ? whyNotStop(facts, task, subject) : undefined;
@@ -120,8 +184,7 @@ function working({ facts, task }: Scene, subjects: readonly MemberFacts[]): Step
       return { ...running(`pod ${name} starts`), act: { kind: "StartWorker", subject } };
     if (worker.hasFailed)
       return failed(`pod ${name} has failed: ${worker.words}. To try again, delete that pod`, task);
-    if (!worker.hasPassed)
-      return running(`pod ${name} ${worker.words === "" ? "works" : `waits: ${worker.words}`}`);
+    if (!worker.hasPassed) return running(`${doing(worker)}. To give up, delete task ${task.name}`);
     reports.push(worker.words);
   }
   const { plan } = task.status;

@@ -4,9 +4,9 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { genesisOf, networkOf } from "../../test/facts-fixture.ts";
 import { OperatorBench } from "../../test/operator-bench.ts";
 import { TaskBench, type TaskFields } from "../../test/task-bench.ts";
+import { BACKUP_LABEL } from "../desired/labels.ts";
 import { validatorNamed } from "../desired/names.ts";
 import { podTemplate } from "../desired/pod-template.ts";
-import { KINDS } from "../kube/kinds.ts";
 import { isStray } from "../reconcile/drift/drift.ts";
 import { taskReconcile } from "./task.ts";
 
@@ -31,12 +31,11 @@ const claimUid = () => bench.object("PersistentVolumeClaim", "demo-val-2-data")?
 const replicas = () => bench.object("StatefulSet", "demo-val-2")?.spec?.["replicas"];
 const worker = () => bench.object("Pod", tasks.workers()[0] ?? "");
 
-async function failWorker(): Promise<string> {
-  await tasks.until(() => worker() !== undefined);
-  const [name = ""] = tasks.workers();
-  const terminated = { exitCode: 1, reason: "Error", message: "the disk is full" };
-  const status = { containerStatuses: [{ name: "timed", state: { terminated } }] };
-  bench.change("Pod", name, (pod) => ({ ...pod, status }));
+async function failRestore(): Promise<string> {
+  tasks.apply(RESTORE);
+  await tasks.reach("AwaitingApproval");
+  tasks.approve();
+  const name = await tasks.failWorker();
   await tasks.reach("Failed");
   return name;
 }
@@ -74,8 +73,10 @@ describe("a task", () => {
     SNAPSHOT,
     { ...RESTORE, source: "PeerSnapshot" },
     { ...RESTORE, newClaim: true },
+    { ...RESTORE, source: "Backup", backup, newClaim: true },
   ])("ends the same wherever the operator dies: %j", async (fields) => {
     const before = claimUid();
+    if (fields.source === "Backup") await tasks.makeClaim("saved", { [BACKUP_LABEL]: "demo" });
     tasks.apply(fields);
     expect(await tasks.finishDying()).toBeGreaterThan(10);
     await bench.converge();
@@ -84,6 +85,8 @@ describe("a task", () => {
     expect(tasks.workers()).toEqual([]);
     expect(claimUid() !== before).toBe(fields.newClaim === true);
     const rotations = Number(fields.action === "RotateKey");
+    expect(tasks.commands()).toHaveLength(fields.source === "Backup" ? 2 : 1 - rotations);
+    expect(tasks.commands().join()).not.toContain("--keep-old");
     expect(bench.cluster.chainOf("demo")?.requests).toHaveLength(rotations);
     expect(bench.names("Secret")).toHaveLength(5 + rotations);
     expect(bench.condition("Ready").status).toBe("True");
@@ -92,8 +95,13 @@ describe("a task", () => {
 
   it.each<[TaskFields, string]>([
     [{ ...SNAPSHOT, member: "val-9" }, "has no member val-9"],
-    [{ ...SNAPSHOT, backup: { claimName: "demo-val-1-data" } }, "belongs to a member"],
+    [{ ...SNAPSHOT, backup: { claimName: "demo-val-1-data" } }, "named like a member's"],
+    [{ ...SNAPSHOT, backup: { claimName: "demo-val-7-data" } }, "named like a member's"],
+    [{ ...SNAPSHOT, backup: { claimName: "postgres" } }, "label timecoin.dev/backup-of=demo"],
+    [{ ...RESTORE, source: "Backup", backup: { claimName: "postgres" } }, "not meant for backups"],
+    [{ ...SNAPSHOT, backup: { ...backup, storageClassName: "typo" } }, "typo does not exist"],
   ])("is refused for good: %j", async (fields, words) => {
+    await tasks.makeClaim("postgres", {});
     tasks.apply(fields);
     await tasks.reach("Refused");
     expect(tasks.state()).toContain(words);
@@ -138,8 +146,7 @@ describe("the arbiter", () => {
   it("lets a rollout, scaling and a second task wait for a task", async () => {
     bench.applyNetwork({ spec: { validators: { replicas: 7 }, disruption: { reserve: 0 } } });
     await bench.settle();
-    tasks.apply(SNAPSHOT);
-    await failWorker();
+    await failRestore();
     tasks.apply({ action: "RotateKey", member: "val-1" }, "b");
     bench.applyNetwork({
       spec: { logLevel: "debug", validators: { replicas: 8 }, disruption: { reserve: 0 } },
@@ -162,8 +169,7 @@ describe("the arbiter", () => {
 
 describe("a step that fails", () => {
   it("keeps the member stopped, and is tried again once its pod is deleted", async () => {
-    tasks.apply(SNAPSHOT);
-    const name = await failWorker();
+    const name = await failRestore();
     await tasks.turns(5);
     expect(tasks.state()).toMatch(/the disk is full.*delete that pod.*delete task a/);
     expect(hasPod()).toBe(false);
@@ -173,8 +179,7 @@ describe("a step that fails", () => {
   });
 
   it("frees the member of a deleted task, once its pod is gone", async () => {
-    tasks.apply(SNAPSHOT);
-    const name = await failWorker();
+    const name = await failRestore();
     bench.remove("TimeCoinTask", "a");
     await tasks.turns(5);
     expect(hasPod()).toBe(false);
@@ -187,7 +192,9 @@ describe("a step that fails", () => {
     tasks.apply(SNAPSHOT);
     bench.forbid("create", /persistentvolumeclaims$/);
     await tasks.reach("Failed");
+    await tasks.turns(4);
     expect(tasks.state()).toContain("To give up, delete task a");
+    expect(bench.cluster.evicted).toEqual([]);
   });
 });
 
@@ -243,10 +250,15 @@ describe("a restore", () => {
     tasks.approve();
     await tasks.until(() => tasks.status().step === "Working");
     bench.beforeGet = (name) => {
-      if (name === "a") bench.remove("TimeCoinTask", "a");
+      if (name !== "a") return;
+      // The pass has read the cache by now.
+      bench.change("TimeCoinTask", "a", (task) => ({
+        ...task,
+        status: { ...task.status, step: "Starting" },
+      }));
     };
     await bench.passOf(taskReconcile, "a");
-    expect(bench.fake.table.all(KINDS.Pod)).toHaveLength(3);
+    expect(tasks.commands()).toEqual([]);
   });
 });
 
@@ -273,6 +285,7 @@ it("a quorum is recovered with the fewest validators, wherever the operator dies
   expect(tasks.status().plan).toMatchObject({ members: ["val-1"], signedUpTo: height });
   await tasks.finishDying();
   expect(bench.cluster.evicted).toEqual(["demo-val-1-0"]);
+  expect(tasks.commands()).toHaveLength(1);
   expect(bench.condition("Quorate").status).toBe("True");
 });
 

@@ -10,6 +10,8 @@ import {
   isApproved,
   parseTask,
   TASK_KIND,
+  type TaskPlan,
+  type TaskSpec,
   type TaskStatus,
   type TimeCoinTask,
 } from "../api/task/task.ts";
@@ -31,7 +33,7 @@ import type { Reflectors } from "../reconcile/stores.ts";
 import { perform } from "./acts.ts";
 import { type Findings, findingsOf } from "./findings.ts";
 import { proposalOf } from "./proposal.ts";
-import { isOver, refused, running, statusOf, type TaskState, waiting } from "./states.ts";
+import { givenUp, isOver, refused, running, statusOf, type TaskState, waiting } from "./states.ts";
 import { nextStep, type Scene } from "./steps.ts";
 
 const FOLLOW_MS = 1_000;
@@ -139,8 +141,14 @@ function beginning(
   return running(plan.steps.join(" "), {
     ...fields,
     startTime: rfc3339(facts.nowMs),
-    step: task.spec.action === "RotateKey" ? "Rotating" : "Stopping",
+    step: firstStep(task.spec, plan),
   });
+}
+
+function firstStep({ action, backup }: TaskSpec, { deletesClaim }: TaskPlan) {
+  if (action === "RotateKey") return "Rotating";
+  const checksFirst = backup !== undefined && deletesClaim !== undefined;
+  return action === "Snapshot" || checksFirst ? "Preparing" : "Stopping";
 }
 
 async function takeStep(
@@ -168,6 +176,8 @@ async function takeStep(
     return state;
   } catch (error) {
     if (!isRefusal(error)) throw error;
+    if (task.spec.action === "Snapshot" && act.kind === "StartWorker")
+      return givenUp(wordsOf(error));
     const message = `${wordsOf(error)}. It is tried again. To give up, delete task ${task.name}`;
     return { reason: "Failed", message };
   }

@@ -9,7 +9,7 @@ import { claim } from "../desired/claim.ts";
 import type { BuildContext } from "../desired/context.ts";
 import { GENESIS_KEY } from "../desired/genesis-config-map.ts";
 import { VALIDATOR_KEY_FILE } from "../desired/keys-secret.ts";
-import { CONFIG_ANNOTATION, networkLabels, TASK_LABEL } from "../desired/labels.ts";
+import { BACKUP_LABEL, CONFIG_ANNOTATION, networkLabels, TASK_LABEL } from "../desired/labels.ts";
 import { imageOf } from "../desired/member-image.ts";
 import { templateOf } from "../desired/member-template.ts";
 import { claimName, genesisName, keysName, type Member } from "../desired/names.ts";
@@ -25,17 +25,31 @@ const REPORT_FILE = "/dev/termination-log";
 export const workerName = ({ name, uid }: TimeCoinTask, member: Member): string =>
   `${name}-${uid.slice(0, 8)}-${member.name}`;
 
-function argsOf({ spec: { action, backup }, status }: TimeCoinTask): readonly string[] {
+export const checkerName = ({ name, uid }: TimeCoinTask): string =>
+  `${name}-${uid.slice(0, 8)}-check`;
+
+interface Work {
+  readonly member: Member;
+  /** The member's configuration file. */
+  readonly config: string;
+  /** The pod only checks the backup. It has an empty folder in the place of the member's claim. */
+  readonly isCheck: boolean;
+}
+
+function argsOf({ spec: { action, backup }, status }: TimeCoinTask, { isCheck }: Work) {
   if (action === "RecoverQuorum")
     return ["init", "--config", CONFIG_FILE, "--signed-up-to", `${status.plan?.signedUpTo}`];
   const command = action === "Snapshot" ? "save" : backup === undefined ? "drop" : "restore";
   const copy =
     backup === undefined ? [] : ["--genesis-file", GENESIS_FILE, "--backup", BACKUP_FOLDER];
-  return ["chain", command, "--data-dir", DATA_FOLDER, "--report-file", REPORT_FILE, ...copy];
+  const keep = status.plan?.keepsOldChain === true ? ["--keep-old"] : [];
+  const folders = ["--data-dir", DATA_FOLDER, "--report-file", REPORT_FILE];
+  return ["chain", isCheck ? "check" : command, ...folders, ...copy, ...keep];
 }
 
 /** Only `timed init` reads a key. */
-function volumesOf(network: string, { spec }: TimeCoinTask, member: Member): readonly JsonMap[] {
+function volumesOf(network: string, { spec }: TimeCoinTask, work: Work): readonly JsonMap[] {
+  const { member, isCheck } = work;
   const key = { key: VALIDATOR_KEY_FILE, path: `keys/${VALIDATOR_KEY_FILE}` };
   const sources = [
     CONFIG_SOURCE,
@@ -45,28 +59,29 @@ function volumesOf(network: string, { spec }: TimeCoinTask, member: Member): rea
       : []),
   ];
   const { backup } = spec;
+  const own = { persistentVolumeClaim: { claimName: claimName(network, member.name) } };
   return [
     { name: "etc", projected: { defaultMode: 0o440, sources } },
-    { name: "data", persistentVolumeClaim: { claimName: claimName(network, member.name) } },
+    { name: "data", ...(isCheck ? { emptyDir: {} } : own) },
     ...(backup ? [{ name: "backup", persistentVolumeClaim: { claimName: backup.claimName } }] : []),
   ];
 }
 
-/** @param config the member's configuration file. */
-export function workerPod(
-  context: BuildContext,
-  task: TimeCoinTask,
-  { member, config }: { readonly member: Member; readonly config: string },
-): Manifest {
+export function workerPod(context: BuildContext, task: TimeCoinTask, work: Work): Manifest {
+  const { member, config, isCheck } = work;
   const { network } = context;
   const { name, uid, spec } = task;
   const template = templateOf(network.spec, member);
+  // A new volume may be made where a worker runs, and the member must be able to follow.
+  const scheduling = schedulingOf(network.name, member, template);
+  // A check runs while the member does, so rules that keep members apart could leave it no node.
+  const { affinity: _, topologySpreadConstraints: __, ...anywhere } = scheduling;
   const backup = { name: "backup", mountPath: BACKUP_FOLDER, readOnly: spec.action !== "Snapshot" };
   return {
     apiVersion: "v1",
     kind: "Pod",
     metadata: {
-      name: workerName(task, member),
+      name: isCheck ? checkerName(task) : workerName(task, member),
       namespace: network.namespace,
       labels: { ...template.metadata.labels, ...networkLabels(network.name), [TASK_LABEL]: uid },
       annotations: { ...template.metadata.annotations, [CONFIG_ANNOTATION]: config },
@@ -74,15 +89,14 @@ export function workerPod(
     },
     spec: {
       ...podBasics(context),
-      // A new volume may be made where this pod runs, and the member must be able to follow.
-      ...schedulingOf(network.name, member, template),
+      ...(isCheck ? anywhere : scheduling),
       restartPolicy: "Never",
       containers: [
         {
           name: "timed",
           image: imageOf(network, member.name),
           imagePullPolicy: network.spec.image.pullPolicy,
-          args: argsOf(task),
+          args: argsOf(task, work),
           resources: template.resources,
           securityContext: CONTAINER_SECURITY,
           terminationMessagePolicy: "FallbackToLogsOnError",
@@ -93,7 +107,7 @@ export function workerPod(
           ],
         },
       ],
-      volumes: volumesOf(network.name, task, member),
+      volumes: volumesOf(network.name, task, work),
     },
   };
 }
@@ -109,7 +123,7 @@ export function backupClaim(
   const own = claim(context, member, "");
   return {
     ...own,
-    metadata: { name, namespace, labels: { "timecoin.dev/backup-of": network } },
+    metadata: { name, namespace, labels: { [BACKUP_LABEL]: network } },
     spec: { ...own.spec, ...(storageClassName === undefined ? {} : { storageClassName }) },
   };
 }

@@ -26,7 +26,7 @@ const FIXED = {
   backup: z
     .object({
       claimName: objectName("demo-backup-1").describe(
-        "The claim. It holds one backup. A Snapshot makes it where it is missing, and nothing deletes it",
+        "The claim. It holds one backup. A Snapshot makes it where it is missing, and nothing deletes it. One that is there needs the label timecoin.dev/backup-of with the network's name",
       ),
       storageClassName: objectName("standard")
         .optional()
@@ -100,6 +100,10 @@ const PlanSchema = z.object({
     .boolean()
     .optional()
     .describe("The member has no block, so a Restore replaces nothing"),
+  keepsOldChain: z
+    .boolean()
+    .optional()
+    .describe("A Restore sets the member's chain aside, because the others may lack its blocks"),
   signedUpTo: z.int().min(0).optional().describe("The members sign again above this height"),
 });
 
@@ -112,9 +116,10 @@ export const TaskStatusSchema = z
     planHash: z.string().max(64).describe("Hash of this task's UID and its plan"),
     startTime: dateTime.describe("When it began. Nothing was changed before"),
     step: z
-      .enum(["Rotating", "Stopping", "Working", "Starting"])
+      .enum(["Rotating", "Preparing", "Stopping", "Working", "Starting"])
       .describe("How far it is. A new operator goes on from here"),
     result: z.string().max(2048).describe("What its work has come to"),
+    failure: z.string().max(2048).describe("Why it gives up. It is refused once its pods are gone"),
     completionTime: dateTime.describe("When it ended"),
     conditions: ConditionsSchema.describe(conditionsHelp(TASK_CONDITIONS)),
   })

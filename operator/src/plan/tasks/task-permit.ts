@@ -4,6 +4,7 @@
  * Called by plan.ts.
  */
 import type { Verdict } from "../../api/condition.ts";
+import { isFenced } from "../../api/lifecycle-spec.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { isApproved, type TimeCoinTask } from "../../api/task/task.ts";
 import { isHeldByTask, type TaskPermit, taskInTheWay } from "../../api/task/task-permit.ts";
@@ -11,7 +12,7 @@ import { mayStop } from "../arbiter.ts";
 import { risksOf } from "../at-risk.ts";
 import { experimentInTheWay } from "../experiments.ts";
 import { type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
-import { healthOf, quorateVerdict, validAnswer } from "../health.ts";
+import { healthOf, quorateVerdict, toldQuorate, validAnswer } from "../health.ts";
 import { frozenUpgrade } from "../lifecycle.ts";
 import type { Decision } from "../plan.ts";
 import { NOT_BLOCKED, outdatedMembers, patchPending } from "../rollout.ts";
@@ -32,8 +33,13 @@ export function withTask(facts: Facts, decision: Decision): Decision {
   const due = facts.tasks.filter(isDue);
   const open = network.status.task;
   const task = open === undefined ? adopted(facts, due, decision) : kept(facts, due, open);
+  // No member starts beside a worker, also where the network was applied again and has no permit yet.
+  const worked = facts.tasks.flatMap((each) => workedOn(facts, each));
+  const free = decision.applyWorkloads.filter((name) => !worked.includes(name));
   if (open === undefined && task === undefined)
-    return due.length === 0 ? decision : { ...decision, needsFreshAnswers: true };
+    return due.length === 0
+      ? decision
+      : { ...decision, applyWorkloads: free, needsFreshAnswers: true };
   // A StatefulSet loses its replica only where the permit has said so, and the arbiter says so again.
   const written = open?.held ?? [];
   const holder = due.find(({ uid }) => uid === task?.uid);
@@ -42,7 +48,7 @@ export function withTask(facts: Facts, decision: Decision): Decision {
     .filter((each) => patchPending(each) || decision.applyWorkloads.includes(each.member.name))
     .filter((each) => holder !== undefined && whyNotStop(facts, holder, each) === undefined)
     .map(({ member }) => member.name);
-  const others = decision.applyWorkloads.filter((name) => !written.includes(name));
+  const others = free.filter((name) => !written.includes(name));
   return {
     ...decision,
     task,
@@ -75,6 +81,12 @@ const isDue = ({ spec, status: { plan, planHash, startTime } }: TimeCoinTask): b
   plan !== undefined && (startTime !== undefined || isApproved(spec, planHash ?? "none"));
 
 const hasBegun = ({ status }: TimeCoinTask): boolean => status.startTime !== undefined;
+
+/** The members whose claims a pod of the task may write to. */
+const workedOn = ({ workers }: Facts, { uid, status }: TimeCoinTask): readonly string[] =>
+  workers.some(({ task, isOnClaim }) => task === uid && isOnClaim)
+    ? (status.plan?.members ?? [])
+    : [];
 
 /** One that has begun comes first: its network was applied again, or has lost its status. */
 function adopted(facts: Facts, due: readonly TimeCoinTask[], decision: Decision) {
@@ -112,7 +124,8 @@ function kept(
   // Whatever has become of the task, no member starts on a claim that its worker may still write to.
   const isWorked = facts.workers.some(({ task }) => task === open.uid);
   if (holder === undefined) return isWorked ? open : ending(facts, open);
-  if (isWorked) return { ...permitOf(holder), held: open.held };
+  const worked = workedOn(facts, holder);
+  if (worked.length > 0) return { ...permitOf(holder), held: [...worked] };
   const { step } = holder.status;
   const held = subjectsOf(facts, holder)
     .filter(() => step === "Stopping" || step === "Working")
@@ -153,7 +166,8 @@ export function whyNotAdopted(facts: Facts, task: TimeCoinTask, told: Told): str
   const isDown = subjects.every(({ pod }) => pod?.ready !== true);
   if (action === "RotateKey" && isDown) return `${task.spec.member} must be ready first`;
   // A rollout or a join may wait for the very member that the task mends.
-  const mends = action === "RecoverQuorum" || (action === "Restore" && isDown);
+  const mends =
+    action === "RecoverQuorum" || (action === "Restore" && (isDown || isStanding(facts)));
   if (Progressing.status === "True" && !mends)
     return `network ${network.name} is not at rest: ${Progressing.message}`;
   return subjects.map((each) => whyNotStop(facts, task, each)).find((why) => why !== undefined);
@@ -173,23 +187,27 @@ export function whyNotStop(
   // A pod that waits for a lost claim has no copy of it.
   const [risk] = claim === undefined && !isRunning ? [] : risksOf(facts, subject);
   if (risk !== undefined) return `${member.name} is left alone: ${risk}`;
-  const losesData =
-    spec.action === "Restore" && claim !== undefined && status.plan?.isEmpty !== true;
+  const { isEmpty = false, keepsOldChain = false } = status.plan ?? {};
+  const losesData = spec.action === "Restore" && claim !== undefined && !isEmpty && !keepsOldChain;
   if (losesData && quorate.status !== "True")
-    return `the data of ${member.name} is replaced only while blocks are decided, because else it may have the only copy of a block: ${quorate.message}`;
-  if (!isRunning) return undefined;
+    return `the data of ${member.name} is deleted only while blocks are decided, because else it may have the only copy of a block: ${quorate.message}. A new Restore without newClaim sets the old chain aside instead`;
+  // A pod that is down for a moment would come back. A backup keeps it down, so that is ruled on like a stop.
+  if (!isRunning && (spec.action !== "Snapshot" || isMeantDown(facts, subject))) return undefined;
   if (network.spec.suspend) return `${member.name} is being suspended`;
-  if (spec.action === "RotateKey" && runsRetiredKey(subject, status.plan?.keyNumber))
-    return undefined;
+  if (keepsOldChain && isStanding(facts)) return undefined;
   // While the chain stands, a validator without its sign state signs nothing. So its stop takes no vote away.
   const isLost = validAnswer(facts, subject, FRESH_MS)?.isStateLost === true;
   if (isLost && quorate.status !== "True") return undefined;
   const ruling = mayStop(facts, subject, quorate);
-  return ruling.allowed ? undefined : ruling.verdict.message;
+  if (ruling.allowed) return undefined;
+  const other = isRunning ? "" : `. To back up ${member.name} while it is down, fence it first`;
+  return `${ruling.verdict.message}${other}`;
 }
 
-/** Its pod is older than the key that votes now. So its stop takes no vote away, and its start brings one back. */
-const runsRetiredKey = ({ member, identity, pod }: MemberFacts, keyNumber: number | undefined) =>
-  member.keyNumber === keyNumber &&
-  identity.state === "Present" &&
-  Date.parse(identity.createdAt ?? "") > (pod?.createdAtMs ?? Number.NaN);
+/** The spec keeps it down, with or without a task. */
+export const isMeantDown = ({ network: { spec } }: Facts, { member }: MemberFacts): boolean =>
+  spec.suspend || isFenced(spec, member);
+
+/** The members answer, and say that no block is decided. A short pause does not count. */
+export const isStanding = (facts: Facts): boolean =>
+  toldQuorate(facts, healthOf(facts)).status === "False";

@@ -7,6 +7,7 @@ import { NETWORK_KIND } from "../../api/network.ts";
 import { intentOf } from "../../desired/intent-hash.ts";
 import {
   CHECK_LABEL,
+  KEY_NUMBER_ANNOTATION,
   SIGNS_FOR_ANNOTATION,
   TASK_LABEL,
   TEMPLATE_ANNOTATION,
@@ -45,6 +46,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
   const readiness = conditions.find((each) => textIn(each, "type") === "Ready");
   const turnedAtMs = Date.parse(textIn(readiness, "lastTransitionTime"));
   const own = withoutSidecars(containers);
+  const keyNumber = pod.metadata.annotations?.[KEY_NUMBER_ANNOTATION];
   return {
     name: pod.metadata.name ?? "",
     uid: pod.metadata.uid ?? "",
@@ -59,6 +61,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
     halted: own.some(isHalted),
     image: textIn(nodeContainerIn(pod.spec), "image"),
     ...stopHeightIn(nodeContainerIn(pod.spec)),
+    ...(keyNumber === undefined ? {} : { keyNumber: Number(keyNumber) }),
     restarts: Number(nodeContainerOf(pod)?.["restartCount"] ?? 0),
     createdAtMs: Date.parse(pod.metadata.creationTimestamp ?? ""),
   };
@@ -111,7 +114,10 @@ export const workerFactsOf = (pods: Iterable<KubeObject>): readonly WorkerFacts[
   [...pods].flatMap((pod) => {
     const task = pod.metadata.labels?.[TASK_LABEL];
     if (task === undefined) return [];
-    const { name, uid, deleting, noNode, waiting } = podFactsOf(pod);
+    const { name, uid, deleting, noNode, waiting, createdAtMs } = podFactsOf(pod);
+    const isOnClaim = listIn(pod.spec, "volumes").some(
+      (each) => textIn(each, "name") === "data" && "persistentVolumeClaim" in each,
+    );
     const state = objectIn(nodeContainerOf(pod), "state");
     const end = objectIn(state, "terminated");
     const hasPassed = end["exitCode"] === 0;
@@ -119,7 +125,7 @@ export const workerFactsOf = (pods: Iterable<KubeObject>): readonly WorkerFacts[
     const words = hasPassed
       ? textIn(end, "message").trim().slice(0, MAX_WORDS)
       : noNode || checkFailure(pod, state) || waiting;
-    return [{ name, uid, task, deleting, hasPassed, hasFailed, words }];
+    return [{ name, uid, task, isOnClaim, createdAtMs, deleting, hasPassed, hasFailed, words }];
   });
 
 const MAX_WORDS = 400;

@@ -1,0 +1,143 @@
+// What goes wrong around a backup or a restore: no member stays down in vain, and no last copy of a block is deleted.
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { OperatorBench } from "../../test/operator-bench.ts";
+import { TaskBench, type TaskFields } from "../../test/task-bench.ts";
+import { BACKUP_LABEL } from "../desired/labels.ts";
+import { taskReconcile } from "./task.ts";
+
+const backup = { claimName: "saved" };
+const SNAPSHOT: TaskFields = { action: "Snapshot", member: "val-2", backup };
+const RESTORE: TaskFields = { action: "Restore", member: "val-2", source: "Backup", backup };
+const RUNS = { running: {} };
+
+let bench: OperatorBench;
+let tasks: TaskBench;
+
+beforeEach(async () => {
+  bench = await OperatorBench.start();
+  tasks = new TaskBench(bench);
+  bench.applyNetwork();
+  await bench.converge();
+  await tasks.makeClaim("saved", { [BACKUP_LABEL]: "demo" });
+});
+afterEach(() => bench.close());
+
+const hasPod = () => bench.object("Pod", "demo-val-2-0") !== undefined;
+const claimUid = () => bench.object("PersistentVolumeClaim", "demo-val-2-data")?.metadata.uid;
+
+async function approve(fields: TaskFields): Promise<void> {
+  tasks.apply(fields);
+  await tasks.reach("AwaitingApproval");
+  tasks.approve();
+}
+
+function stopChain(): void {
+  for (const member of ["val-0", "val-1"]) bench.cluster.lostStates.add(`demo-${member}-0`);
+}
+
+it.each([
+  ["is applied again", () => bench.reapplyNetwork()],
+  [
+    "loses its status",
+    () => bench.change("TimeCoinNetwork", "demo", (network) => ({ ...network, status: {} })),
+  ],
+])("no member starts beside its worker where the network %s", async (_, mishap) => {
+  await approve(RESTORE);
+  const name = await tasks.stopWorker(RUNS);
+  const uid = bench.object("TimeCoinNetwork", "demo")?.metadata.uid ?? "";
+  mishap();
+  if (bench.object("TimeCoinNetwork", "demo")?.metadata.uid !== uid) {
+    bench.remove("StatefulSet", "demo-val-2");
+    await bench.collect(uid);
+  }
+  for (let i = 0; i < 10; i++) {
+    await tasks.turns(1);
+    expect(hasPod()).toBe(false);
+  }
+  bench.change("Pod", name, (pod) => ({ ...pod, status: {} }));
+  await tasks.finish();
+  expect([hasPod(), tasks.commands().length]).toEqual([true, 1]);
+});
+
+describe("a backup", () => {
+  it("holds a member that is down only where the others can spare it, or it is fenced", async () => {
+    bench.cluster.halt("demo-val-0-0");
+    bench.cluster.halt("demo-val-2-0");
+    tasks.apply(SNAPSHOT);
+    await tasks.turns(8);
+    expect(tasks.state()).toMatch(/^Waiting: stopping val-2 needs 3 .* fence it first/);
+    bench.applyNetwork({
+      spec: { validators: { replicas: 4, members: [{ name: "val-2", state: "Stop" }] } },
+    });
+    await tasks.finish();
+  });
+
+  async function neverStarts(): Promise<void> {
+    const name = await tasks.stopWorker({ waiting: { reason: "ContainerCreating" } });
+    await tasks.turns(3);
+    expect(tasks.state()).toMatch(/^Running: .* waits: ContainerCreating/);
+    bench.change("Pod", name, (pod) => ({
+      ...pod,
+      metadata: { ...pod.metadata, creationTimestamp: "2000-01-01T00:00:00Z" },
+    }));
+  }
+
+  async function isRefusedOnce(): Promise<void> {
+    await tasks.until(() => tasks.status().step === "Working");
+    const fault = { type: "status", status: 403, reason: "Forbidden" } as const;
+    bench.fake.faults.inject({ verb: "create", path: /pods$/, times: 1 }, fault);
+    await bench.passOf(taskReconcile, "a");
+  }
+
+  it.each<[string, () => Promise<unknown>]>([
+    ["the disk is full", () => tasks.failWorker()],
+    ["did not start", neverStarts],
+    ["the chain needs val-2", () => tasks.stopWorker(RUNS).then(stopChain)],
+    ["403 Forbidden", isRefusedOnce],
+  ])("gives up, and its member starts again: %s", async (words, mishap) => {
+    tasks.apply(SNAPSHOT);
+    await mishap();
+    await tasks.reach("Refused");
+    expect(tasks.state()).toContain(words);
+    await tasks.until(hasPod);
+    expect([tasks.workers(), tasks.permit()]).toEqual([[], undefined]);
+  });
+});
+
+describe("a restore", () => {
+  function notReady(): void {
+    for (const name of ["demo-val-0-0", "demo-val-1-0"])
+      bench.change("Pod", name, (pod) => ({ ...pod, status: { ...pod.status, conditions: [] } }));
+  }
+
+  it.each([
+    ["the chain stands", stopChain],
+    ["its own damage stops the chain", () => [stopChain(), bench.cluster.halt("demo-val-2-0")]],
+    ["the network is suspended", () => bench.applyNetwork({ spec: { suspend: true } })],
+    ["only one other member is ready with all blocks", notReady],
+  ])("runs, and sets the old chain aside, where %s", async (_, mishap) => {
+    mishap();
+    await tasks.turns(4);
+    await approve(RESTORE);
+    expect(tasks.status().plan?.risks[0]).toContain("set aside");
+    await tasks.finish();
+    expect(tasks.commands()).toEqual([expect.stringMatching(/^chain restore .* --keep-old$/)]);
+  });
+
+  it("deletes no claim on the word of one other member", async () => {
+    notReady();
+    tasks.apply({ ...RESTORE, newClaim: true });
+    await tasks.reach("Unsafe");
+  });
+
+  it("stops nobody and deletes no claim for a backup that fails its check", async () => {
+    const before = claimUid();
+    await approve({ ...RESTORE, newClaim: true });
+    await tasks.until(() => tasks.workers().length > 0);
+    expect(JSON.stringify(bench.object("Pod", tasks.workers()[0] ?? ""))).not.toContain("2-data");
+    await tasks.failWorker();
+    await tasks.reach("Refused");
+    expect(tasks.commands()).toEqual([expect.stringMatching(/^chain check /)]);
+    expect([claimUid(), bench.cluster.evicted]).toEqual([before, []]);
+  });
+});
