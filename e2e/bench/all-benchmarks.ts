@@ -1,6 +1,8 @@
 // Every benchmark by name: the one list that main.ts serves.
 
 import type { Benchmark } from "./benchmark.ts";
+import { LEDGER_BENCHMARKS } from "./chain/ledger-benchmarks.ts";
+import { MEMBERSHIP_BENCHMARKS } from "./chain/membership-benchmarks.ts";
 import { CLUSTER_BARS } from "./chaos/cluster-bars.ts";
 import { MUTATION_BAR } from "./chaos/mutation.ts";
 import { OVERHEAD_BAR } from "./chaos/overhead.ts";
@@ -25,6 +27,8 @@ import { SYNC_BENCHMARKS } from "./network/sync-benchmarks.ts";
 import { OPERATOR_CALM_BENCHMARKS } from "./operator/calm-benchmarks.ts";
 import { OPERATOR_CHANGE_BENCHMARKS } from "./operator/change-benchmarks.ts";
 import { OPERATOR_CONTROL_PLANE_BENCHMARKS } from "./operator/control-plane-benchmarks.ts";
+import { OPERATOR_COST_BENCHMARKS } from "./operator/cost-benchmarks.ts";
+import { OPERATOR_CRASH_BENCHMARKS } from "./operator/crash-benchmarks.ts";
 import { OPERATOR_DRAIN_BENCHMARKS } from "./operator/drain-benchmarks.ts";
 import { OPERATOR_DRIFT_BENCHMARKS } from "./operator/drift-benchmarks.ts";
 import { OPERATOR_FAILOVER_BENCHMARKS } from "./operator/failover-benchmarks.ts";
@@ -42,6 +46,8 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...PATHS_BENCHMARKS,
   ...CLUSTER_BENCHMARKS,
   ...OPERATOR_PLANNER_BENCHMARKS,
+  ...OPERATOR_CRASH_BENCHMARKS,
+  ...OPERATOR_COST_BENCHMARKS,
   ...OPERATOR_CHANGE_BENCHMARKS,
   ...OPERATOR_DRIFT_BENCHMARKS,
   ...OPERATOR_SPECS_BENCHMARKS,
@@ -59,6 +65,8 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...FIRST_MINUTE_BENCHMARKS,
   ...SIM_BENCHMARKS,
   ...SIM_COVER_BENCHMARKS,
+  ...MEMBERSHIP_BENCHMARKS,
+  ...LEDGER_BENCHMARKS,
   ...STRANGER_BENCHMARKS,
   ...PARTITION_BENCHMARKS,
   ...DOUBLE_SPEND_BENCHMARKS,

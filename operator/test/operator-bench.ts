@@ -73,6 +73,8 @@ export class OperatorBench {
   writes = 0;
   /** The pass is cut off at this write: undefined for never. */
   crashAt: number | undefined;
+  /** This operator dies before the write after so many. Below 0 it is dead, until `restart`. */
+  writesLeft = Number.POSITIVE_INFINITY;
   /** Called with the name of an object before the operator reads it from the API server. */
   beforeGet: (name: string) => void = () => undefined;
   /** Moves with the passes. By the real clock a busy machine would make the answers of members too old. */
@@ -99,6 +101,7 @@ export class OperatorBench {
 
   /** Ends this operator and starts another, which knows nothing but what the API server holds. */
   restart(): void {
+    this.writesLeft = Number.POSITIVE_INFINITY;
     this.#stop.abort();
     this.#stop = new AbortController();
     [this.#reflectors, this.#options] = this.#operator();
@@ -334,7 +337,8 @@ export class OperatorBench {
         const verb = target[property as Write].bind(target) as (
           ...args: unknown[]
         ) => Promise<unknown>;
-        return (...args: unknown[]) => note(verb(...args));
+        return (...args: unknown[]) =>
+          --this.writesLeft < 0 ? Promise.reject(new Crash()) : note(verb(...args));
       },
     });
   }

@@ -1,7 +1,9 @@
 // One share of the crash points, in a process of its own: node e2e/bench/consensus/crash-points-part.ts STRIDE
-// OFFSET prints the report as JSON. Started by the benchmark sim.crash-points, one for each core.
+// OFFSET [members] prints the report as JSON. Started by the benchmarks sim.crash-points and chain.crash-points.
 
 import { crashPoints } from "../../../node/sim/modes/crash-points.ts";
 
-const [stride = 1, offset = 0] = process.argv.slice(2).map(Number);
-console.log(JSON.stringify(crashPoints({ stride, offset })));
+const [stride = 1, offset = 0] = process.argv.slice(2, 4).map(Number);
+console.log(
+  JSON.stringify(crashPoints({ stride, offset, members: process.argv[4] === "members" })),
+);

@@ -1,5 +1,5 @@
-// sim.crash-points and sim.speed: a crash at every boundary of log, sign state and database, and how
-// many complete runs the simulator does in a second of CPU time.
+// sim.crash-points, chain.crash-points and sim.speed: a crash at every boundary of log, sign state and database, and
+// how many complete runs the simulator does in a second of CPU time.
 
 import { availableParallelism } from "node:os";
 import type { CrashPointsReport } from "../../../node/sim/modes/crash-points.ts";
@@ -11,13 +11,17 @@ import type { SimulationSpeed } from "./speed-part.ts";
 /** Shares a core: the last ones even out what each took. */
 const PARTS_A_CORE = 8;
 
-async function measureCrashPoints(say: Say, scale: number): Promise<Measurement> {
+async function measureCrashPoints(
+  say: Say,
+  scale: number,
+  script: "" | "members" = "",
+): Promise<Measurement> {
   const parts = PARTS_A_CORE * availableParallelism();
   const stride = Math.max(1, Math.round(1 / scale)) * parts;
   const offsets = Array.from({ length: parts }, (_, part) => part);
   const reports: CrashPointsReport[] = [];
   await onAllCores(offsets, async (offset) => {
-    const args = ["e2e/bench/consensus/crash-points-part.ts", `${stride}`, `${offset}`];
+    const args = ["e2e/bench/consensus/crash-points-part.ts", `${stride}`, `${offset}`, script];
     const { code, output } = await runProgram(args, say);
     if (code !== 0) throw new Error(`the crash points from ${offset} on ended with code ${code}`);
     reports.push(JSON.parse(output) as CrashPointsReport);
@@ -34,7 +38,7 @@ async function measureCrashPoints(say: Say, scale: number): Promise<Measurement>
     figure: `${recovered} of ${tried} deaths recovered, ${doubleSigns} double signs${scale === 1 ? "" : `, scale ${scale}`}`,
     pass: scale === 1 && tried === deaths && recovered === deaths && doubleSigns === 0,
     detail:
-      `${points.disk} disk, ${points.store} store and ${points.send} send boundaries of four nodes over eight heights, ${deaths} deaths in all` +
+      `${points.disk} disk, ${points.store} store and ${points.send} send boundaries of four nodes, ${deaths} deaths in all` +
       (failures.length === 0 ? "" : `; ${failures.slice(0, 5).join("; ")}`),
   };
 }
@@ -73,6 +77,12 @@ export const DRIVER_BENCHMARKS: readonly Benchmark[] = [
     bar: "all recover, 0 double signs",
     what: "a crash at every boundary of log, sign state and database",
     measure: measureCrashPoints,
+  },
+  {
+    name: "chain.crash-points",
+    bar: "every death recovered, 0 double signs",
+    what: "a crash at every boundary while a validator joins and another changes its key, beside a silent one",
+    measure: (say, scale) => measureCrashPoints(say, scale, "members"),
   },
   {
     name: "sim.speed",

@@ -4,14 +4,15 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { docker } from "../../tools/cluster/docker.ts";
-import { KubeAccess } from "../../tools/network/kube-access.ts";
+import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
-import { type InstalledProduct, OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
+import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
 import { onCluster } from "../on-cluster.ts";
 import { NAME, Payer, stressNetwork } from "../stress/stress-network.ts";
+import { operatorMetrics, operatorOf, type Sent, sentBetween } from "./operator-metrics.ts";
 import { onOwnCluster, SETTLED_MS } from "./workers.ts";
 
 const WATCHED_MS = 600_000;
@@ -30,45 +31,15 @@ const REFUSED_REQUESTS = 20;
 const REFUSED_LINES = 20;
 const CHANGES = 10;
 
-const METRICS = `fetch("http://127.0.0.1:8080/metrics").then((r) => r.text()).then((t) => console.log(t))`;
-
-const operatorOf = ({ cluster }: KubeAccess) => new KubeAccess(cluster, OPERATOR_NAMESPACE);
-
-/** Requests to the API server so far, watches left out, by verb and resource. */
-async function requests(kube: KubeAccess): Promise<ReadonlyMap<string, number>> {
-  const exec = ["exec", "deployment/timecoin-operator", "--", "node", "-e", METRICS];
-  const { stdout } = await operatorOf(kube).run(exec, { timeoutMs: 120_000 });
-  const counts = new Map<string, number>();
-  const line = /api_request_duration_seconds_count{verb="(\w+)",resource="([\w/]+)",.*} (\d+)/g;
-  for (const [, verb, resource, count] of stdout.matchAll(line)) {
-    const name = `${verb} ${resource}`;
-    counts.set(name, (counts.get(name) ?? 0) + Number(count));
-  }
-  return counts;
-}
-
-interface Sent {
-  readonly reads: number;
-  readonly writes: number;
-}
-
 /** What the operator sends beside its Lease, once the first minute is over. */
 async function sentIn(
   watchedMs: number,
   { kube, say }: { readonly kube: KubeAccess; readonly say: Say },
 ): Promise<Sent> {
   await delay(60_000);
-  const before = await requests(kube);
+  const before = await operatorMetrics(kube);
   await delay(watchedMs);
-  const after = await requests(kube);
-  const sent = [...after]
-    .map(([name, count]) => ({ name, count: count - (before.get(name) ?? 0) }))
-    .filter(({ name, count }) => count > 0 && !name.endsWith(" leases"));
-  say(sent.map(({ name, count }) => `${count} ${name}`).join(", "));
-  const isRead = ({ name }: { readonly name: string }) => /^(get|list) /.test(name);
-  const sum = (list: typeof sent) => list.reduce((total, { count }) => total + count, 0);
-  const reads = sum(sent.filter(isRead));
-  return { reads, writes: sum(sent) - reads };
+  return sentBetween(before, await operatorMetrics(kube), say);
 }
 
 type Place = Parameters<typeof sentIn>[1];

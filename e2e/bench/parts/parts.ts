@@ -2,65 +2,22 @@
 // and what the driver takes for a height. CPU time, the least of some rounds: other work on the machine makes it
 // longer, never shorter. Whole networks are measured by `npm run bench`.
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { assertOk } from "../../../node/sim/command/run-report.ts";
 import { Simulation } from "../../../node/sim/modes/simulation.ts";
 import { devnetRun } from "../../../node/sim/timed/devnet.ts";
-import { openLevelStore } from "../../../node/src/adapters/level-store/open.ts";
 import { decodeBlock, encodeBlock } from "../../../node/src/codec/chain.ts";
 import { applyBlock } from "../../../node/src/ledger/apply-block.ts";
 import type { Store } from "../../../node/src/ports.ts";
-import type { Transaction } from "../../../node/src/types/chain.ts";
 import type { BlockCommit } from "../../../node/src/types/ledger.ts";
-import {
-  GENESIS_HASH,
-  ledgerWorld,
-  sampleGenesis,
-  transfer,
-  walletOf,
-} from "../../../node/test/ledger-fixtures.ts";
-import { close, commit, nextCommit } from "../../../node/test/store-commits.ts";
+import { nextCommit } from "../../../node/test/store-commits.ts";
 import { cpuUsOf } from "./costs/stopwatch.ts";
+import { PAYMENTS, payments, withStore, world, writeUsOf } from "./full-block.ts";
 
-/** As many as fit into 1 MiB. */
-const PAYMENTS = 2_900;
 const ROUNDS = 3;
-const FEE = 50_000n;
 /** In the first ones code is compiled. */
 const WARM_HEIGHT = 10;
 const LAST_HEIGHT = 30;
 const SIZES = [4, 16, 50];
-
-const world = ledgerWorld(sampleGenesis(2 * PAYMENTS));
-
-function payments(): readonly Transaction[] {
-  const coins = world.utxos;
-  return Array.from({ length: PAYMENTS }, (_, i) => {
-    const inputs = coins.slice(2 * i, 2 * i + 2);
-    const value = (inputs.reduce((sum, coin) => sum + coin.value, 0n) - FEE) / 2n;
-    const outputs = [1, 2].map((next) => ({ value, address: walletOf((i + next) % 200).address }));
-    return transfer(inputs, outputs);
-  });
-}
-
-/** A store of its own that holds the genesis. */
-async function withStore<T>(use: (store: Store) => Promise<T>): Promise<T> {
-  const directory = mkdtempSync(join(tmpdir(), "timecoin-parts-"));
-  try {
-    const store = await openLevelStore({ directory });
-    const { utxos, head } = world;
-    await new Promise<void>((resolve, reject) => {
-      store.initialise(GENESIS_HASH, utxos, head, (error) => (error ? reject(error) : resolve()));
-    });
-    const result = await use(store);
-    await close(store);
-    return result;
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
-}
 
 function say(part: string, us: number, each = ""): void {
   const ms = us / 1_000;
@@ -109,11 +66,7 @@ function measureHeights(nodes: number): number {
 }
 
 const full = await withStore(measureBlock);
-const written: number[] = [];
-for (let round = 0; round < ROUNDS; round++) {
-  written.push(await withStore((store) => cpuUsOf(1, () => commit(store, full), 1)));
-}
-const writeUs = Math.min(...written);
+const writeUs = await writeUsOf(full, ROUNDS);
 say("write it to the store", writeUs, eachPayment(writeUs));
 for (const nodes of SIZES) {
   say(`a height in the driver of one of ${nodes} nodes`, measureHeights(nodes));

@@ -62,6 +62,11 @@ export class DaemonProcess {
     return Number(/VmRSS:\s+(\d+)/.exec(this.#told("status"))?.[1] ?? 0) / 1024;
   }
 
+  /** The largest that it has been. */
+  peakResidentMiB(): number {
+    return Number(/VmHWM:\s+(\d+)/.exec(this.#told("status"))?.[1] ?? 0) / 1024;
+  }
+
   /** CPU time of the running process so far, all threads; 0 where there is none, or no /proc. */
   cpuMs(): number {
     const stat = this.#told("stat");

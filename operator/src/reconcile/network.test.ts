@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { z } from "zod";
-import { Crash, OperatorBench } from "../../test/operator-bench.ts";
+import { OperatorBench } from "../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../api/network-spec.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import { KUBE_ERRORS } from "../kube/errors.ts";
@@ -31,17 +31,6 @@ function argsOf(kind: "StatefulSet" | "Pod", name: string): readonly string[] {
 
 const PodSpec = z.object({ containers: z.array(z.object({ args: z.array(z.string()) })) });
 const StatefulSetSpec = z.object({ template: z.object({ spec: PodSpec }) });
-
-/** Whether the network came up before the write at which the operator crashes. */
-async function endsWithoutCrash(): Promise<boolean> {
-  try {
-    await bench.converge();
-    return true;
-  } catch (error) {
-    if (error instanceof Crash) return false;
-    throw error;
-  }
-}
 
 describe("a network", () => {
   it("comes up, is Ready, and another pass writes nothing", async () => {
@@ -100,37 +89,6 @@ describe("a network", () => {
     const node = bench.object("TimeCoinNode", "demo-val-1");
     expect(node?.status?.["claimUID"]).toBe(claim?.metadata.uid);
     expect(node?.status?.["publicKey"]).toMatch(/^[0-9a-f]{64}$/);
-  });
-
-  it("is the same after a crash at any write", async () => {
-    // Two members: every kind of write, and what one member waits for of the other.
-    const spec = { validators: { replicas: 2, allowNoFaultTolerance: true } };
-    let crashes = 0;
-    for (let ended = false; !ended; ) {
-      bench.applyNetwork({ spec });
-      bench.crashAt = crashes + 1;
-      ended = await endsWithoutCrash();
-      bench.crashAt = undefined;
-      bench.restart();
-      await bench.converge();
-      expect(bench.condition("Ready").status).toBe("True");
-      // Wherever the first operator died: every first pod begins its sign state, and no later one would.
-      for (const member of ["demo-val-0", "demo-val-1"]) {
-        expect(argsOf("Pod", `${member}-0`)).toContain("--init");
-        expect(argsOf("StatefulSet", member)).not.toContain("--init");
-      }
-      expect(bench.cluster.evicted).toEqual([]);
-      bench.restart();
-      for (let i = 0; i < 2; i++) expect(await bench.pass()).toBe(0);
-      // A key and a workload for each, wherever the first operator died; and one treasury.
-      expect(bench.names("Secret")).toHaveLength(3);
-      expect(bench.names("StatefulSet")).toHaveLength(2);
-      if (!ended) crashes += 1;
-      await bench.close();
-      bench = await OperatorBench.start();
-    }
-    // Nothing is left untried: the last network needed fewer writes than it was allowed.
-    expect(crashes).toBeGreaterThan(20);
   });
 
   it("of another class is left alone", async () => {

@@ -1,7 +1,8 @@
 // `kubectl scale` on the fake API server, with the real ledger behind the pretended nodes.
 
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { Crash, OperatorBench } from "../../../test/operator-bench.ts";
+import { endsWithoutCrash, settled } from "../../../test/crash-trials.ts";
+import { OperatorBench } from "../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
 import type { NetworkStatus } from "../../api/network-status.ts";
 
@@ -102,7 +103,7 @@ describe("a step", () => {
       scaleTo(replicas);
       for (let isDone = false; !isDone; ) {
         bench.crashAt = bench.writes + 1;
-        isDone = await endsWithoutCrash();
+        isDone = await endsWithoutCrash(settled(bench));
         bench.crashAt = undefined;
         bench.restart();
         if (!isDone) crashes += 1;
@@ -117,18 +118,6 @@ describe("a step", () => {
     expect(bench.cluster.stalls).toEqual([]);
   });
 });
-
-/** Passes until one crashes at its first write, or nothing is left to write. */
-async function endsWithoutCrash(): Promise<boolean> {
-  try {
-    await bench.settle();
-    await bench.converge();
-    return true;
-  } catch (error) {
-    if (error instanceof Crash) return false;
-    throw error;
-  }
-}
 
 describe("the treasury", () => {
   const validators = (replicas: number) => ({

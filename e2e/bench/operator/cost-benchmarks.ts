@@ -1,0 +1,124 @@
+// operator.api-cost: what fifty real members cost the API server and the operator. operator.thousand-pods: how long a
+// pass takes with ten networks of a hundred pods on kwok's nodes. No process answers in those pods.
+
+import { setTimeout as delay } from "node:timers/promises";
+import type { KubeAccess } from "../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import { PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
+import { smallNetwork } from "../../tools/network/small-network.ts";
+import { Progress } from "../../tools/progress.ts";
+import { waitFor } from "../../tools/wait-for.ts";
+import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import { onCluster } from "../on-cluster.ts";
+import { NAME, Payer, stressNetwork } from "../stress/stress-network.ts";
+import { KWOK_TEMPLATE, kwokProgram, withKwokNodes } from "./kwok-nodes.ts";
+import { operatorMetrics, passesBetween, residentMbOf, sentBetween } from "./operator-metrics.ts";
+
+const MEMBERS = 50;
+const WRITES_A_MEMBER = 8;
+const READS_A_MEMBER_MINUTE = 0.2;
+const MOST_MB = 120;
+const STARTED_MS = 1_800_000;
+const WATCHED_MS = 300_000;
+
+async function measureCost(say: Say, scale: number): Promise<Measurement> {
+  const members = Math.max(4, Math.round(MEMBERS * scale));
+  const watchedMs = WATCHED_MS * scale;
+  return await onCluster("cost-figures", async (kube, product) => {
+    const volumes = await PreparedVolumes.make(kube, members);
+    try {
+      const network = new NetworkHandle(kube, NAME);
+      const size = { validators: members, fullNodes: 0 };
+      const before = await operatorMetrics(kube);
+      await kube.apply(stressNetwork(size, new Payer(), { product, isPrepared: true }));
+      await network.waitForCondition("Ready", "True", STARTED_MS);
+      await network.waitForRest(STARTED_MS);
+      const made = await operatorMetrics(kube);
+      const madeAtMs = performance.now();
+      await delay(watchedMs);
+      const rested = await operatorMetrics(kube);
+      const minutes = (performance.now() - madeAtMs) / 60_000;
+      const writes = sentBetween(before, made, say).writes / members;
+      const reads = sentBetween(made, rested, say).reads / members / minutes;
+      const mb = Math.max(residentMbOf(made), residentMbOf(rested));
+      return {
+        figure: `${writes.toFixed(1)} writes a member, ${reads.toFixed(2)} reads a member and minute, ${mb} MB`,
+        pass:
+          scale === 1 &&
+          writes <= WRITES_A_MEMBER &&
+          reads < READS_A_MEMBER_MINUTE &&
+          mb <= MOST_MB,
+        detail: `${members} members; all writes until Ready, with Events and dry runs; reads in the ${seconds(watchedMs)} after that`,
+      };
+    } finally {
+      await volumes.remove();
+    }
+  });
+}
+
+const PODS = 1_000;
+const PODS_A_NETWORK = 100;
+const PASS_MS = 500;
+/** So that passes have news to look at. */
+const DELETE_EVERY_MS = 5_000;
+
+async function runningPods(kube: KubeAccess): Promise<readonly string[]> {
+  const running = ["-l", "timecoin.dev/member", "--field-selector=status.phase=Running"];
+  const { stdout } = await kube.run(["get", "pods", ...running, "-o", "name"], {
+    timeoutMs: 120_000,
+  });
+  return stdout.split("\n").filter((name) => name !== "");
+}
+
+/** Waits until so many pods run, and then deletes one after the other. The metrics before and after the deletions. */
+async function watchPods(kube: KubeAccess, count: number, watchedMs: number) {
+  const allRun = async () => {
+    const running = await runningPods(kube);
+    return running.length === count ? { done: running } : { waiting: `${running.length} run` };
+  };
+  const pods = await waitFor(`${count} pods run`, STARTED_MS, allRun, DELETE_EVERY_MS);
+  const made = await operatorMetrics(kube);
+  const deletions = Math.ceil(watchedMs / DELETE_EVERY_MS);
+  for (let i = 0; i < deletions; i++) {
+    await kube.run(["delete", pods[Math.floor((i * count) / deletions)] ?? "", "--wait=false"]);
+    await delay(DELETE_EVERY_MS);
+  }
+  return { made, watched: await operatorMetrics(kube) };
+}
+
+async function measureThousand(say: Say, scale: number): Promise<Measurement> {
+  const program = await kwokProgram(new Progress());
+  const networks = Math.ceil((PODS * scale) / PODS_A_NETWORK);
+  const replicas = Math.max(4, Math.round((PODS * scale) / networks));
+  const pods = networks * replicas;
+  return await onCluster("thousand-figures", (kube, product) =>
+    withKwokNodes(kube, { program, pods }, async () => {
+      const before = await operatorMetrics(kube);
+      const spec = { validators: { replicas }, template: KWOK_TEMPLATE };
+      for (let i = 0; i < networks; i++) await kube.apply(smallNetwork(`many-${i}`, product, spec));
+      const { made, watched } = await watchPods(kube, pods, WATCHED_MS * scale);
+      sentBetween(made, watched, say);
+      const { passes, p99Ms } = passesBetween(made, watched);
+      return {
+        figure: `99 % of ${passes} passes within ${p99Ms} ms`,
+        pass: scale === 1 && p99Ms <= PASS_MS,
+        detail: `${pods} pods, one deleted every ${seconds(DELETE_EVERY_MS)}; while they were made, within ${passesBetween(before, made).p99Ms} ms; the operator has ${residentMbOf(watched)} MB`,
+      };
+    }),
+  );
+}
+
+export const OPERATOR_COST_BENCHMARKS: readonly Benchmark[] = [
+  {
+    name: "operator.api-cost",
+    bar: "<= 8 writes a member to create, < 0.2 reads a member and minute beside watches, <= 120 MB",
+    what: "a network of 50 validators is made, and rests",
+    measure: measureCost,
+  },
+  {
+    name: "operator.thousand-pods",
+    bar: "99 % of the passes within 500 ms",
+    what: "ten networks of 100 pods on nodes that kwok plays",
+    measure: measureThousand,
+  },
+];

@@ -1,0 +1,60 @@
+// A full block of payments with two inputs and two outputs, and a store on disk that holds their coins. Used by parts.ts
+// and ledger-apply.ts.
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { openLevelStore } from "../../../node/src/adapters/level-store/open.ts";
+import type { Store } from "../../../node/src/ports.ts";
+import type { Transaction } from "../../../node/src/types/chain.ts";
+import type { BlockCommit } from "../../../node/src/types/ledger.ts";
+import {
+  GENESIS_HASH,
+  ledgerWorld,
+  sampleGenesis,
+  transfer,
+  walletOf,
+} from "../../../node/test/ledger-fixtures.ts";
+import { close, commit } from "../../../node/test/store-commits.ts";
+import { cpuUsOf } from "./costs/stopwatch.ts";
+
+/** As many as fit into 1 MiB. */
+export const PAYMENTS = 2_900;
+const FEE = 50_000n;
+
+export const world = ledgerWorld(sampleGenesis(2 * PAYMENTS));
+
+export function payments(): readonly Transaction[] {
+  const coins = world.utxos;
+  return Array.from({ length: PAYMENTS }, (_, i) => {
+    const inputs = coins.slice(2 * i, 2 * i + 2);
+    const value = (inputs.reduce((sum, coin) => sum + coin.value, 0n) - FEE) / 2n;
+    const outputs = [1, 2].map((next) => ({ value, address: walletOf((i + next) % 200).address }));
+    return transfer(inputs, outputs);
+  });
+}
+
+/** A store of its own that holds the genesis. */
+export async function withStore<T>(use: (store: Store) => Promise<T>): Promise<T> {
+  const directory = mkdtempSync(join(tmpdir(), "timecoin-parts-"));
+  try {
+    const store = await openLevelStore({ directory });
+    const { utxos, head } = world;
+    await new Promise<void>((resolve, reject) => {
+      store.initialise(GENESIS_HASH, utxos, head, (error) => (error ? reject(error) : resolve()));
+    });
+    const result = await use(store);
+    await close(store);
+    return result;
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+/** CPU time of writing the block to a new store, in microseconds: the least of some rounds. */
+export async function writeUsOf(full: BlockCommit, rounds: number): Promise<number> {
+  const written: number[] = [];
+  for (let round = 0; round < rounds; round++)
+    written.push(await withStore((store) => cpuUsOf(1, () => commit(store, full), 1)));
+  return Math.min(...written);
+}

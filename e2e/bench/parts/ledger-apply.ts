@@ -1,0 +1,29 @@
+// Prints, as one line of JSON, the microseconds of CPU time that a payment of a full block takes: to apply it with its
+// signatures, to apply it after the mempool has checked it, and to write it. All threads count, and the coins are read from
+// a store on disk. Each is the least of some rounds. Started by the benchmark ledger.apply.
+
+import { toHex } from "../../../node/src/codec/hex.ts";
+import { applyBlock } from "../../../node/src/ledger/apply-block.ts";
+import type { TxRules } from "../../../node/src/ledger/validate-transaction.ts";
+import { orThrow } from "../../../node/src/types/errors.ts";
+import { checkedOf } from "../../../node/test/ledger-fixtures.ts";
+import { nextCommit } from "../../../node/test/store-commits.ts";
+import { cpuUsOf } from "./costs/stopwatch.ts";
+import { PAYMENTS, payments, withStore, world, writeUsOf } from "./full-block.ts";
+
+const ROUNDS = 10;
+
+const { full, ...applied } = await withStore(async (store) => {
+  const commit = nextCommit(store, payments());
+  const { block } = commit.certified;
+  const checked = checkedOf(block.transactions, store, world.rules);
+  const pool = new Map(checked.map((one) => [toHex(one.witnessId), one]));
+  // By id, as for a block that came whole: each payment is hashed again.
+  const known: TxRules = { ...world.rules, checked: (_tx, id) => id && pool.get(toHex(id)) };
+  const usOf = async (rules: TxRules): Promise<number> => {
+    const apply = () => orThrow(applyBlock({ view: store, head: world.head, block }, rules));
+    return (await cpuUsOf(1, apply, ROUNDS)) / PAYMENTS;
+  };
+  return { full: commit, signedUs: await usOf(world.rules), checkedUs: await usOf(known) };
+});
+console.log(JSON.stringify({ ...applied, writeUs: (await writeUsOf(full, ROUNDS)) / PAYMENTS }));

@@ -1,0 +1,192 @@
+/**
+ * Changes of a network during which the operator dies. A change is played once without a death. Then it is played again
+ * for each write, and the operator dies just before that write: what it has sent to the chain by then is sent. The next
+ * operator must reach the same end. `node crash-trials.ts STRIDE` tries all changes and prints JSON, for the benchmark
+ * operator.crash.
+ */
+import type { NetworkSpecInput } from "../src/api/network-spec.ts";
+import { KINDS } from "../src/kube/kinds.ts";
+import type { KubeObject } from "../src/kube/types.ts";
+import { Crash, OperatorBench, OWNED } from "./operator-bench.ts";
+import { TaskBench } from "./task-bench.ts";
+
+type Spec = Partial<NetworkSpecInput>;
+
+export interface Change {
+  /** The network that is there before; undefined for none. */
+  readonly from?: Spec;
+  /** All members start or stop, so the chain may stand still. */
+  readonly isWhole?: true;
+  /** What the user does. */
+  readonly ask: (bench: OperatorBench) => void | Promise<void>;
+  /** Passes until all is done; it may be called again after a death. `uid` is that of the network before. */
+  readonly finish?: (bench: OperatorBench, uid: string) => Promise<void>;
+}
+
+const apply = (spec: Spec) => (bench: OperatorBench) => bench.applyNetwork({ spec });
+const size = (replicas: number): Spec => ({ validators: { replicas } });
+
+export async function settled(bench: OperatorBench): Promise<void> {
+  await bench.settle();
+  await bench.converge();
+}
+
+export const CHANGES = {
+  // Two members: every kind of write, and what one member waits for of the other.
+  create: {
+    isWhole: true,
+    ask: apply({ validators: { replicas: 2, allowNoFaultTolerance: true } }),
+  },
+  rollout: {
+    from: {},
+    ask: apply({
+      image: { repository: "registry.example/timed", tag: "2.0.0" },
+      upgrade: { canary: 0 },
+    }),
+  },
+  "scale-up": { from: size(4), ask: apply(size(5)) },
+  "scale-down": { from: size(5), ask: apply(size(4)) },
+  rotation: {
+    from: {},
+    ask: (bench) => new TaskBench(bench).apply({ action: "RotateKey", member: "val-2" }),
+    finish: async (bench) => {
+      await new TaskBench(bench).finish();
+      await settled(bench);
+    },
+  },
+  // The operator writes nothing when a user deletes a network. It does when the ttl is over.
+  deletion: {
+    isWhole: true,
+    from: {},
+    ask: (bench) => {
+      const template = { storage: { deletionPolicy: "Delete" } } as const;
+      bench.applyNetwork({ spec: { template, ttl: "1h" } });
+      bench.makeOld();
+    },
+    finish: async (bench, uid) => {
+      await bench.converge();
+      await bench.collect(uid);
+    },
+  },
+  "return after a deletion": {
+    isWhole: true,
+    from: {},
+    ask: (bench) => bench.reapplyNetwork(),
+    finish: async (bench, uid) => {
+      await bench.collect(uid);
+      await settled(bench);
+    },
+  },
+} as const satisfies Record<string, Change>;
+
+/** Whether `work` ended before the operator died. */
+export const endsWithoutCrash = (work: Promise<void>): Promise<boolean> =>
+  work.then(
+    () => true,
+    (error: unknown) => {
+      if (error instanceof Crash) return false;
+      throw error;
+    },
+  );
+
+/** What differs from run to run by chance: hashes and keys, UIDs, times. */
+const BY_CHANCE = /[0-9a-f-]{36}[0-9a-f]*|[0-9a-f]{10,}|\d{4}-\d\d-\d\dT[\d:.]+Z/g;
+
+function lineOf({ kind, metadata, spec }: KubeObject): string {
+  const { name, labels, annotations, ownerReferences } = metadata;
+  const own = kind === "Pod" ? { ...spec, nodeName: undefined } : spec;
+  const text = JSON.stringify({ labels, annotations, ownerReferences, spec: own });
+  return `${kind} ${name} ${text.replace(BY_CHANCE, "#")}`;
+}
+
+/** What cannot be made again, by UID. */
+const treasuresOf = (bench: OperatorBench): readonly string[] =>
+  (["Secret", "PersistentVolumeClaim", "ConfigMap"] as const)
+    .flatMap((kind) => bench.fake.table.all(KINDS[kind]))
+    .filter(({ kind, metadata }) => kind !== "ConfigMap" || metadata.name?.endsWith("-genesis"))
+    .map(({ metadata }) => `${metadata.name} ${metadata.uid}`);
+
+/** All objects, the conditions, what the chain was asked, and who was stopped: one fact a line. */
+function endOf(bench: OperatorBench, isWhole: boolean): string[] {
+  const kinds = ["TimeCoinNetwork", "Pod", ...OWNED] as const;
+  const { evicted, stalls } = bench.cluster;
+  const chain = bench.cluster.chainOf("demo");
+  const isThere = bench.names("TimeCoinNetwork").length > 0;
+  const conditions = isThere ? ["Accepted", "Ready", "Quorate", "Progressing"] : [];
+  return [
+    ...kinds.flatMap((kind) => bench.fake.table.all(KINDS[kind]).map(lineOf)),
+    ...conditions.map((type) => `${type} ${bench.condition(type).reason}`),
+    chain === undefined
+      ? "no chain"
+      : `${chain.voters.length} validators after ${chain.requests.length} requests`,
+    `stopped: ${evicted.toSorted().join()}`,
+    ...(isWhole || stalls.length === 0 ? [] : ["the chain stood still"]),
+  ];
+}
+
+/** The end, where the first operator may make so many writes; `writes`: those of all operators. */
+async function play({ from, ask, finish = settled, isWhole }: Change, allowed: number) {
+  const bench = await OperatorBench.start();
+  try {
+    if (from !== undefined) {
+      bench.applyNetwork({ spec: from });
+      await settled(bench);
+    }
+    const uid = bench.object("TimeCoinNetwork", "demo")?.metadata.uid ?? "";
+    const before = bench.writes;
+    bench.cluster.stalls.length = 0;
+    await ask(bench);
+    bench.writesLeft = allowed;
+    await endsWithoutCrash(finish(bench, uid));
+    const hasDied = bench.writesLeft < 0;
+    const treasures = treasuresOf(bench);
+    bench.restart();
+    await finish(bench, uid);
+    const now = treasuresOf(bench);
+    const isRemade = (one: string): boolean =>
+      !now.includes(one) && now.some((other) => other.split(" ")[0] === one.split(" ")[0]);
+    const remade = treasures.filter(isRemade).map((one) => `made again: ${one}`);
+    return {
+      end: [...endOf(bench, isWhole === true), ...remade],
+      writes: bench.writes - before,
+      hasDied,
+    };
+  } finally {
+    await bench.close();
+  }
+}
+
+export interface CrashTrial {
+  /** Without a death. */
+  readonly end: readonly string[];
+  readonly deaths: number;
+  /** One for each death that led to another end, with the lines that differ. */
+  readonly failures: readonly string[];
+}
+
+/** Lets the operator die before every `stride`-th write of the change. */
+export async function crashTrial(change: Change, stride = 1): Promise<CrashTrial> {
+  const { end, writes } = await play(change, Infinity);
+  const failures: string[] = [];
+  let deaths = 0;
+  for (let allowed = stride - 1; allowed < writes; allowed += stride) {
+    const other = await play(change, allowed);
+    deaths += Number(other.hasDied);
+    const differing = [
+      ...end.filter((line) => !other.end.includes(line)).map((line) => `- ${line}`),
+      ...other.end.filter((line) => !end.includes(line)).map((line) => `+ ${line}`),
+    ];
+    if (differing.length > 0) failures.push([`after ${allowed} writes:`, ...differing].join("\n"));
+  }
+  return { end, deaths, failures };
+}
+
+if (import.meta.main) {
+  const trials = [];
+  for (const [name, change] of Object.entries(CHANGES)) {
+    const { deaths, failures } = await crashTrial(change, Number(process.argv[2] ?? 1));
+    console.error(`${name}: ${deaths} deaths, ${failures.length} with another end`);
+    trials.push({ change: name, deaths, failures: failures.map((text) => `${name}, ${text}`) });
+  }
+  console.log(JSON.stringify(trials));
+}
