@@ -68,15 +68,19 @@ function genesisThere(facts: Facts): Verdict | undefined {
   );
 }
 
-function keysDistinct({ members }: Facts): Verdict | undefined {
+function keysDistinct({ members, network }: Facts): Verdict | undefined {
   const seen = new Map<string, string>();
   for (const { member, identity } of members) {
     if (identity.state !== "Present") continue;
-    const other = seen.get(identity.identity.keyHash);
+    const { keyHash, nodeID } = identity.identity;
+    const other = seen.get(keyHash) ?? seen.get(nodeID);
     if (other !== undefined) {
-      return refused("DuplicateKey", `${other} and ${member.name} hold the same key`);
+      const which = seen.has(keyHash) ? "key" : "node key";
+      const secret = keysName(network.name, member);
+      const message = `${other} and ${member.name} hold the same ${which}. Each needs keys of its own: look at Secret ${secret}`;
+      return refused("DuplicateKey", message);
     }
-    seen.set(identity.identity.keyHash, member.name);
+    seen.set(keyHash, member.name).set(nodeID, member.name);
   }
   return undefined;
 }

@@ -198,6 +198,8 @@ export interface ReservationFacts {
   readonly state: "Held" | "Free" | "Inherited" | "Taken";
   /** Who has taken it; undefined where the reservation cannot be read. */
   readonly holder?: Holder | undefined;
+  /** That holder has a pod with the key, and no reservation. */
+  readonly isUnreserved?: true;
   /** The member has a StatefulSet, and a pod with this key. */
   readonly isInUse: boolean;
 }

@@ -1,6 +1,7 @@
 /** `import`: makes the Secret of a validator from two key files. The keys reach kubectl on its standard input only. */
 import { readFileSync } from "node:fs";
 import { loadSeed } from "@timecoin/node/key-file";
+import { VALIDATOR_GROUP } from "../api/network-spec.ts";
 import { keysSecret } from "../desired/keys-secret.ts";
 import { validatorNamed } from "../desired/names.ts";
 import { filesOf, identityOfSeeds } from "../reconcile/custody/key-custody.ts";
@@ -17,7 +18,7 @@ export async function importKeys(
     const words = `network ${network.name} makes its own keys: set spec.validators.keys.source to Import first`;
     throw new PluginError("PLUGIN_USAGE", words);
   }
-  if (!/^[a-z][a-z0-9]*-(0|[1-9]\d*)$/.test(name))
+  if (!new RegExp(`^${VALIDATOR_GROUP}-(0|[1-9]\\d*)$`).test(name))
     throw new PluginError("PLUGIN_USAGE", `${name} is no name of a validator, such as val-0`);
   const seeds = { validatorSeed: seedIn(paths.validator), nodeSeed: seedIn(paths.node) };
   if (Buffer.compare(seeds.validatorSeed, seeds.nodeSeed) === 0)

@@ -121,7 +121,7 @@ async function judgeBy(options: ReconcileOptions, seen: Gathered): Promise<Judge
   // A new operator asks before it judges: until then silence would look like an outage.
   if (!options.collector.hasAsked(seen.key)) return undefined;
   const refusal = await options.specTrial.refusalOf(options, seen);
-  const reservations = reservationsOf(options.reflectors, seen);
+  const reservations = await reservationsOf(options, seen);
   const sourceFault = await sourceFaultOf(options, seen.facts);
   const gathered = { ...seen, facts: { ...seen.facts, refusal, reservations, sourceFault } };
   return { gathered, decision: plan(gathered.facts) };

@@ -42,3 +42,8 @@ export const NAMED_BY_ITS_KEY: Required<Rule> = {
 /** The holder of a stored reservation; undefined where it cannot be read. */
 export const holderOf = (object: { readonly spec?: unknown }): Holder | undefined =>
   ReservationSpecSchema.safeParse(object.spec).data?.holder;
+
+export const isSameHolder = (one: Holder | undefined, other: Holder): boolean =>
+  one?.namespace === other.namespace &&
+  one.network === other.network &&
+  one.member === other.member;

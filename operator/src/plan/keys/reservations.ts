@@ -23,14 +23,17 @@ export function withReservations(facts: Facts, decision: Decision): Decision {
 export function keysReserved({ reservations }: Facts): Verdict | undefined {
   const [first, ...more] = [...(reservations ?? [])].filter(([, { state }]) => state === "Taken");
   if (first === undefined) return undefined;
-  const [name, { key, holder, isInUse }] = first;
+  const [name, { key, holder, isInUse, isUnreserved = false }] = first;
   const who =
     holder === undefined
       ? "somebody else"
       : `${holder.member} of network ${holder.namespace}/${holder.network}`;
+  const wayOut = isUnreserved
+    ? ""
+    : `. If they are gone and no operator serves that network any more: kubectl delete tckey ${reservationName(key)}`;
   const effect = isInUse
     ? `Both may sign, and the chain ejects a validator that signs twice. Delete one of the two networks now`
-    : `${name} gets no pod until that member's StatefulSet and pod are gone. If they are gone and no operator serves that network any more: kubectl delete tckey ${reservationName(key)}`;
+    : `${name} gets no pod until that member's StatefulSet and pod are gone${wayOut}`;
   const rest = more.length === 0 ? "" : ` (${more.length} more keys are taken, too)`;
   const message = `${who} has the key of ${name} on this chain${rest}. ${effect}`;
   return { status: "False", reason: "DuplicateKey", message };

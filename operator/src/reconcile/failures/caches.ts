@@ -12,10 +12,12 @@ export async function checkCaches(
   { http, reflectors, attempts }: ReconcileOptions,
   { key, facts: { network } }: Gathered,
 ): Promise<void> {
-  const scope = { namespace: network.namespace, labelSelector: `${NETWORK_LABEL}=${network.name}` };
-  for (const kind of CHILD_KINDS.filter((each) => reflectors[each].listFails)) {
+  const labelSelector = `${NETWORK_LABEL}=${network.name}`;
+  const kinds = [...CHILD_KINDS, "TimeCoinKeyReservation"] as const;
+  for (const kind of kinds.filter((each) => reflectors[each].listFails)) {
+    const scope = KINDS[kind].clusterScoped ? {} : { namespace: network.namespace };
     await attempts.run({ what: `list ${kind} of network ${key}`, intent: network.uid }, () =>
-      http.list({ kind: KINDS[kind], ...scope }),
+      http.list({ kind: KINDS[kind], ...scope, labelSelector }),
     );
   }
 }

@@ -72,6 +72,27 @@ describe("NodeCollector", () => {
     expect(collector.answerOf("n", "val-3", "uid-3")?.firstHeight).toBe(50);
   });
 
+  it.each([
+    [
+      [500, 20],
+      [["now"], []],
+    ],
+    [
+      [500, 499, 9_999, 20],
+      [["now"], ["now"], ["now"], []],
+    ],
+  ])("takes no word on who signs from a member that is behind: %j", async (heights, told) => {
+    const { collector } = bench({
+      status: async ({ address }) => {
+        const height = heights[Number(address.at(-1))] ?? 0;
+        return { ...ANSWER, height, signedRecently: [height === 20 ? "long ago" : "now"] };
+      },
+    });
+    collector.track("n", targets(heights.length));
+    await collector.askRound("n");
+    expect(collector.signedRecently("n", Number.POSITIVE_INFINITY)).toEqual(told);
+  });
+
   it("keeps a list for a new leader only while members confirm it", async () => {
     const list = {
       height: 1,

@@ -18,7 +18,7 @@ import {
   type ProbeTarget,
   type SafetyAnswer,
 } from "./node-probe.ts";
-import { type KnownList, readList, tellersOf } from "./validator-list.ts";
+import { type KnownList, readList, signersTold, tellersOf } from "./validator-list.ts";
 
 export interface CollectorTarget extends ProbeTarget {
   readonly rpcPort: number;
@@ -190,11 +190,8 @@ export class NodeCollector {
 
   /** What each member says of who signed the last blocks. An answer older than `maxAgeMs` names nobody. */
   signedRecently(networkKey: string, maxAgeMs: number): readonly (readonly string[])[] {
-    const sinceMs = this.#options.clock.monotonicMs() - maxAgeMs;
     const answers = this.#networks.get(networkKey)?.answers.values() ?? [];
-    return [...answers].map(({ status, askedAtMs }) =>
-      askedAtMs < sinceMs ? [] : (status?.signedRecently ?? []),
-    );
+    return signersTold([...answers], this.#options.clock.monotonicMs() - maxAgeMs);
   }
 
   /** A client for the member with the most blocks, among those that agree on the validators. Undefined while too few agree. */

@@ -7,6 +7,7 @@ import { listDigest, type MemberTimes, membersDigest } from "@timecoin/node/memb
 import { ask, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
 import { CodedError } from "@timecoin/node/types/errors";
 import { z } from "zod";
+import { SIGNING_WINDOW } from "../../plan/facts.ts";
 import { toleratedFaults } from "../../plan/quorum.ts";
 import type { NodeAnswer } from "./node-probe.ts";
 
@@ -58,6 +59,23 @@ export function tellersOf<Target>(
   const [most = []] = [...byList.values()].toSorted((a, b) => b.length - a.length);
   if (most.length <= toleratedFaults(targets.length)) return [];
   return most.toSorted((a, b) => b.status.height - a.status.height);
+}
+
+/**
+ * For each answer, the validators in its last certificates. One from before `sinceMs` names nobody. Nor does that of
+ * a member that is behind: it tells who signed long ago. The chain's height is one that more than a third have reached.
+ */
+export function signersTold(
+  answers: readonly { readonly status: NodeAnswer | undefined; readonly askedAtMs: number }[],
+  sinceMs: number,
+): readonly (readonly string[])[] {
+  const heights = answers.map(({ status }) => status?.height ?? 0).toSorted((a, b) => b - a);
+  const behind = (heights[toleratedFaults(answers.length)] ?? 0) - SIGNING_WINDOW;
+  return answers.map(({ status, askedAtMs }) =>
+    status === undefined || askedAtMs < sinceMs || status.height <= behind
+      ? []
+      : (status.signedRecently ?? []),
+  );
 }
 
 /** The list as `teller` has it; undefined where it does not answer, or the list has just changed. */

@@ -100,6 +100,30 @@ describe("a genesis from elsewhere", () => {
     for (let i = 0; i < 3; i++) expect(await bench.pass()).toBe(0);
   });
 
+  it("does not return to a key that a rotation has retired", async () => {
+    outside(true, 0, 1, 2);
+    apply();
+    await importAs(bench, "val-0", { ...seedsOf(3), validatorSeed: seedsOf(8).validatorSeed });
+    await importAs(bench, "val-9", seedsOf(3));
+    const { data = {} } = bench.object("Secret", "demo-val-9-keys") ?? {};
+    const metadata = { name: "demo-val-0-keys-2", namespace: "chain" };
+    await bench.createForeign("Secret", { apiVersion: "v1", kind: "Secret", metadata, data });
+    await give();
+    await beats(12);
+    expect(JSON.stringify(bench.object("Pod", "demo-val-0-0")?.spec)).toContain(metadata.name);
+    expect(quorum()).toMatchObject({ total: 4, signing: 4 });
+  });
+
+  it("refuses two validators with one node key before it copies anything", async () => {
+    await give();
+    apply({}, 2);
+    await importAs(bench, "val-0", seedsOf(7));
+    await importAs(bench, "val-1", { ...seedsOf(8), nodeSeed: seedsOf(7).nodeSeed });
+    await beats(6);
+    expect(bench.condition("Accepted").message).toContain("the same node key");
+    expect(bench.names("ConfigMap")).toEqual(["given"]);
+  });
+
   it("stops its validator only while all others sign", async () => {
     outside(true, 0, 1);
     outside(false, 2);

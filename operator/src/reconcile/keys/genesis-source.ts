@@ -5,16 +5,17 @@
  */
 import { toHex } from "@timecoin/node/codec/hex";
 import { genesisHashOf, parseGenesis } from "@timecoin/node/genesis";
-import type { GenesisFacts } from "../../desired/context.ts";
+import type { GenesisFacts, GenesisValidatorFacts } from "../../desired/context.ts";
 import { genesisConfigMap } from "../../desired/genesis-config-map.ts";
 import { keysName, namedGroupOf } from "../../desired/names.ts";
 import { firstRoster, formatRoster } from "../../desired/roster.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { isAlreadyExists } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
-import { type Facts, isValidator } from "../../plan/facts.ts";
+import type { Facts } from "../../plan/facts.ts";
 import { nodeKeyFault } from "../../plan/keys/imported.ts";
 import { isUnbegun } from "../../plan/spec-checks.ts";
+import { newestKeys } from "../custody/rotated-keys.ts";
 import { contextOf, type Gathered } from "../gather/gather.ts";
 import { sha256Of, validatorsIn } from "../gather/genesis-reader.ts";
 import type { NetworkObject, ReconcileOptions } from "../options.ts";
@@ -67,13 +68,21 @@ export async function sourceFaultOf(
   return "fault" in source ? source.fault : undefined;
 }
 
-/** The validators of the network with the keys that their Secrets have now. */
-const firstMembersOf = ({ members }: Facts): GenesisFacts["validators"] =>
-  members.filter(isValidator).flatMap(({ member, identity }) => {
-    if (identity.state !== "Present") return [];
-    const { publicKey = "", nodeID } = identity.identity;
-    return [{ name: member.name, publicKey, nodeID, group: namedGroupOf(member) }];
-  });
+/** The validators of the network with their newest keys; undefined where a Secret has gone meanwhile. */
+async function firstMembersOf(
+  options: ReconcileOptions,
+  gathered: Gathered,
+): Promise<GenesisFacts["firstMembers"]> {
+  const entries: GenesisValidatorFacts[] = [];
+  for (const member of await newestKeys(options, gathered)) {
+    const known = await options.custody.identityOf(gathered.facts.network, member, 0);
+    if (known.state !== "Present") return undefined;
+    const { publicKey = "", nodeID } = known.identity;
+    const { name, keyNumber } = member;
+    entries.push({ name, publicKey, nodeID, keyNumber, group: namedGroupOf(member) });
+  }
+  return entries;
+}
 
 export async function copyGenesis(
   options: ReconcileOptions,
@@ -82,7 +91,8 @@ export async function copyGenesis(
 ): Promise<void> {
   const source = await readSource(options, gathered.facts, from);
   if ("fault" in source) throw new TerminalError(source.fault);
-  const firstMembers = firstMembersOf(gathered.facts);
+  const firstMembers = await firstMembersOf(options, gathered);
+  if (firstMembers === undefined) return;
   const rosterText = formatRoster(firstRoster(firstMembers));
   const genesis = { ...source, firstClaims: {}, firstMembers, rosterText };
   try {

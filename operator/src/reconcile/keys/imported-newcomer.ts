@@ -6,7 +6,7 @@
 import type { GenesisFacts, Identity } from "../../desired/context.ts";
 import { memberManifests } from "../../desired/desired.ts";
 import { keysName, type Member } from "../../desired/names.ts";
-import { howToImport, nodeKeyFault } from "../../plan/keys/imported.ts";
+import { howToImport, importsKeys, nodeKeyFault } from "../../plan/keys/imported.ts";
 import { standingOf } from "../../plan/membership.ts";
 import { applyOne } from "../apply.ts";
 import { contextOf, type Gathered } from "../gather/gather.ts";
@@ -32,7 +32,8 @@ export async function prepareImported(
   const fault =
     known.state === "Damaged" ? known.reason : faultOf(options, gathered, genesis, known.identity);
   if (fault !== undefined) {
-    const words = `Secret ${keysName(network.name, member)} ${fault}. Delete it, and import another key`;
+    const next = importsKeys(network) ? "import another key" : "the operator makes a new one";
+    const words = `Secret ${keysName(network.name, member)} ${fault}. Delete it, and ${next}`;
     throw new ScaleRefusal("KeyUnusable", words);
   }
   const { claim } = memberManifests(contextOf(options, gathered), member, "");
@@ -41,7 +42,7 @@ export async function prepareImported(
 
 function faultOf(
   { collector }: ReconcileOptions,
-  { key }: Gathered,
+  { key, facts }: Gathered,
   genesis: GenesisFacts,
   identity: Identity,
 ): string | undefined {
@@ -50,7 +51,8 @@ function faultOf(
     (each) => each.publicKey === publicKey || each.nodeID === nodeID,
   );
   if (twin !== undefined) return `has a key of ${twin.name}`;
-  const list = collector.listOf(key);
+  // Under Generate such a member is removed again, and the next number gets a new key.
+  const list = importsKeys(facts.network) ? collector.listOf(key) : undefined;
   const standing = list && standingOf(list, publicKey, genesis);
   if (standing === "Left" || standing === "Leaving" || standing === "Ejected")
     return `has key ${keyHash}, which has left the chain or was ejected, and never votes again`;

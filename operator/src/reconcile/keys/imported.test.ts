@@ -41,7 +41,8 @@ it("the plugin makes no Secret that cannot work", async () => {
   const { nodeSeed } = seedsOf(0);
   const same = { validatorSeed: nodeSeed, nodeSeed };
   expect(await importAs(bench, "val-0", same)).toContain("PLUGIN_KEY_FILE");
-  expect(await importAs(bench, "val0", seedsOf(0))).toContain("no name of a validator");
+  for (const name of ["val0", "rpc-0"])
+    expect(await importAs(bench, name, seedsOf(0))).toContain("no name of a validator");
   apply(1, "Generate");
   expect(await importAs(bench, "val-0", seedsOf(0))).toContain("makes its own keys");
   expect(bench.names("Secret")).toEqual([]);
@@ -77,6 +78,13 @@ describe("one more validator", () => {
     await bench.converge();
     expect(bench.condition("ScaleRefused").message).toContain("has a key of val-0");
     expect(bench.names("TimeCoinNode")).toEqual(["demo-val-0"]);
+  });
+
+  it("is checked also where the spec has gone back to Generate", async () => {
+    await bring(0);
+    apply(2, "Generate");
+    await bench.converge();
+    expect(bench.condition("ScaleRefused").message).toContain("has a key of val-0");
   });
 
   it("is refused with a key that has left", async () => {

@@ -147,6 +147,55 @@ describe("a network that runs without a reservation", () => {
   });
 });
 
+describe("the pod of another member, which has no reservation", () => {
+  /** A copy of the pod of `demo` in the namespace `far`, with or without the Secret. */
+  function rival(...kinds: readonly ("Pod" | "Secret")[]): void {
+    for (const kind of kinds) {
+      const original = bench.object(kind, kind === "Pod" ? "demo-val-0-0" : "demo-val-0-keys");
+      if (original === undefined) throw new Error(`no ${kind}`);
+      const metadata = { ...original.metadata, namespace: "far", uid: `far-${kind}` };
+      put(kind, { ...original, metadata });
+    }
+  }
+
+  it("blocks nobody with labels alone", async () => {
+    rival("Pod");
+    deleteReservations();
+    await bench.pass();
+    expect(holders()).toEqual([holder("demo")]);
+    expect(bench.condition("Accepted").status).toBe("True");
+  });
+
+  it("is told to the holder of the reservation, where it has the key", async () => {
+    rival("Pod", "Secret");
+    await bench.pass();
+    expect(bench.condition("Ready")).toMatchObject({
+      reason: "DuplicateKey",
+      message: expect.stringMatching(/network far\/demo .* Both may sign/),
+    });
+  });
+
+  it("keeps that holder from starting beside it", async () => {
+    rival("Pod", "Secret");
+    bench.remove("StatefulSet", "demo-val-0");
+    bench.remove("Pod", "demo-val-0-0");
+    await bench.pass();
+    expect(bench.names("StatefulSet")).toEqual([]);
+    expect(bench.condition("Accepted").message).not.toContain("delete tckey");
+  });
+});
+
+it("says so where the reservations cannot be listed any more", async () => {
+  bench.forbid("list", /timecoinkeyreservations/);
+  await bench.passOf((options) => {
+    const { store } = options.reflectors.TimeCoinKeyReservation;
+    const TimeCoinKeyReservation = { store, listFails: true } as Reflector;
+    const reflectors = { ...options.reflectors, TimeCoinKeyReservation };
+    return networkReconcile({ ...options, reflectors });
+  }, "demo");
+  expect(bench.condition("Accepted").reason).toBe("Refused");
+});
+
 describe("the reservation of a deleted network", () => {
   it("stays while its StatefulSet is there", async () => {
     bench.remove("TimeCoinNetwork", "demo");

@@ -4,13 +4,13 @@
  */
 import {
   type ChainKey,
-  type Holder,
   holderOf,
+  isSameHolder,
   RESERVATION_KIND,
   reservationName,
 } from "../../api/keys/reservation.ts";
 import { API_VERSION, type TimeCoinNetwork } from "../../api/network.ts";
-import { KEY_LABEL, MEMBER_LABEL, NETWORK_LABEL } from "../../desired/labels.ts";
+import { NETWORK_LABEL } from "../../desired/labels.ts";
 import { podName, workloadName } from "../../desired/names.ts";
 import { isAlreadyExists } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
@@ -19,7 +19,6 @@ import type { ReservationFacts } from "../../plan/facts.ts";
 import { eachLimited } from "../each-limited.ts";
 import type { Gathered } from "../gather/gather.ts";
 import type { ReconcileOptions } from "../options.ts";
-import type { Reflectors } from "../stores.ts";
 import { keyOf, mayHave } from "./mounted-key.ts";
 import {
   CLASS_ANNOTATION,
@@ -27,16 +26,17 @@ import {
   releaseWithoutNamespace,
   unlessOvertaken,
 } from "./release.ts";
+import { rivalOf } from "./rival.ts";
 
 /** On a reservation: the network object that has relied on it last. */
 const NETWORK_UID_ANNOTATION = "timecoin.dev/network-uid";
 const PARALLEL = 8;
 
-/** By member name, from the caches alone. */
-export function reservationsOf(
-  reflectors: Reflectors,
+/** By member name. From the caches alone, unless the pod of another member names one of the keys. */
+export async function reservationsOf(
+  options: ReconcileOptions,
   { facts: { network }, workloads, live }: Gathered,
-): ReadonlyMap<string, ReservationFacts> {
+): Promise<ReadonlyMap<string, ReservationFacts>> {
   const found = new Map<string, ReservationFacts>();
   for (const [member, { statefulSet }] of workloads) {
     const key = keyOf(statefulSet);
@@ -44,42 +44,27 @@ export function reservationsOf(
     const isInUse =
       live.statefulSets.has(workloadName(network.name, member)) &&
       mayHave(live.pods.get(podName(network.name, member)), reservationName(key));
-    found.set(member, { key, isInUse, ...stateOf(reflectors, key, { network, member }) });
+    found.set(member, { key, isInUse, ...(await stateOf(options, key, { network, member })) });
   }
   return found;
 }
 
-function stateOf(
-  reflectors: Reflectors,
+async function stateOf(
+  options: ReconcileOptions,
   key: ChainKey,
   { network, member }: { readonly network: TimeCoinNetwork; readonly member: string },
-): Pick<ReservationFacts, "state" | "holder"> {
-  const isSelf = (holder: Holder | undefined) =>
-    holder?.namespace === network.namespace &&
-    holder.network === network.name &&
-    holder.member === member;
-  const reservation = reflectors.TimeCoinKeyReservation.store.get(reservationName(key));
-  if (reservation === undefined) {
-    // A pod that runs without a reservation goes first: it is of an older operator, or somebody deleted its reservation.
-    const holder = podsWith(reflectors, key).find((each) => !isSelf(each));
-    return holder === undefined ? { state: "Free" } : { state: "Taken", holder };
-  }
-  const holder = holderOf(reservation);
-  if (!isSelf(holder)) return { state: "Taken", holder };
+): Promise<Omit<ReservationFacts, "key" | "isInUse">> {
+  const self = { namespace: network.namespace, network: network.name, member };
+  const reservation = options.reflectors.TimeCoinKeyReservation.store.get(reservationName(key));
+  const holder = reservation && holderOf(reservation);
+  if (reservation !== undefined && !isSameHolder(holder, self)) return { state: "Taken", holder };
+  // A pod that runs without a reservation goes first: it is of an older operator, or somebody deleted its reservation.
+  const rival = await rivalOf(options, key, self);
+  if (rival !== undefined) return { state: "Taken", holder: rival, isUnreserved: true };
+  if (reservation === undefined) return { state: "Free" };
   const isOwn = reservation.metadata.annotations?.[NETWORK_UID_ANNOTATION] === network.uid;
   return { state: isOwn ? "Held" : "Inherited" };
 }
-
-/** The members whose pods have the key, in all namespaces that this operator serves. */
-const podsWith = ({ Pod }: Reflectors, key: ChainKey): readonly Holder[] =>
-  Pod.store
-    .byLabel(KEY_LABEL, key.fingerprint)
-    .filter((pod) => keyOf(pod)?.genesisHash === key.genesisHash)
-    .map(({ metadata: { namespace = "", labels = {} } }) => ({
-      namespace,
-      network: labels[NETWORK_LABEL] ?? "",
-      member: labels[MEMBER_LABEL] ?? "",
-    }));
 
 /** Reserves the keys that the validators need, and releases those that they need no more. */
 export async function keepReservations(
@@ -87,7 +72,8 @@ export async function keepReservations(
   gathered: Gathered,
 ): Promise<void> {
   const { network, reservations = new Map<string, ReservationFacts>(), members } = gathered.facts;
-  await eachLimited([...reservations], PARALLEL, async ([member, { key, state }]) => {
+  await eachLimited([...reservations], PARALLEL, async ([member, { key, state, isUnreserved }]) => {
+    if (isUnreserved === true) return;
     const stored = options.reflectors.TimeCoinKeyReservation.store.get(reservationName(key));
     if (state === "Free") await reserve(options, network, { key, member });
     if (state === "Inherited" && stored !== undefined) await inherit(options, network, stored);

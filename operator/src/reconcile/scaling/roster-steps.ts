@@ -41,8 +41,10 @@ export async function addValidator(
 ): Promise<string> {
   const { network } = gathered.facts;
   const member = validatorNamed(`${VALIDATOR_GROUP}-${genesis.roster.nextNumber}`, group);
-  if (importsKeys(network)) await prepareImported(options, gathered, { member, genesis, object });
-  else await options.custody.create(contextOf(options, gathered), member);
+  const isMade =
+    !importsKeys(network) && (await options.custody.create(contextOf(options, gathered), member));
+  // A Secret that is there already may have been imported before the spec went back to Generate.
+  if (!isMade) await prepareImported(options, gathered, { member, genesis, object });
   const known = await options.custody.identityOf(network, member);
   if (known.state !== "Present" || known.identity.publicKey === undefined) {
     const reason = known.state === "Damaged" ? known.reason : "cannot be read";

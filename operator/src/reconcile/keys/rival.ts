@@ -1,0 +1,52 @@
+/**
+ * Finds the pod of another member that has a validator's key (docs/adr/0052). Anybody can write a public key into the
+ * labels of a pod. So a pod counts only where the Secret of its member holds the private key. Called by reserve.ts.
+ */
+import { type ChainKey, type Holder, isSameHolder } from "../../api/keys/reservation.ts";
+import {
+  KEY_LABEL,
+  KEY_NUMBER_ANNOTATION,
+  MEMBER_LABEL,
+  NETWORK_LABEL,
+} from "../../desired/labels.ts";
+import { validatorNamed } from "../../desired/names.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import type { ReconcileOptions } from "../options.ts";
+import { keyOf } from "./mounted-key.ts";
+
+/** Each pod with false labels costs a request in each pass. */
+const MAX_PODS = 4;
+
+/** In all namespaces that this operator serves. Undefined where no other member than `self` has a pod with the key. */
+export async function rivalOf(
+  options: ReconcileOptions,
+  key: ChainKey,
+  self: Holder,
+): Promise<Holder | undefined> {
+  const pods = options.reflectors.Pod.store
+    .byLabel(KEY_LABEL, key.fingerprint)
+    .filter((pod) => keyOf(pod)?.genesisHash === key.genesisHash)
+    .filter((pod) => !isSameHolder(memberOfPod(pod), self));
+  for (const pod of pods.slice(0, MAX_PODS))
+    if ((await fingerprintOf(options, pod)) === key.fingerprint) return memberOfPod(pod);
+  return undefined;
+}
+
+const memberOfPod = ({ metadata: { namespace = "", labels = {} } }: KubeObject): Holder => ({
+  namespace,
+  network: labels[NETWORK_LABEL] ?? "",
+  member: labels[MEMBER_LABEL] ?? "",
+});
+
+/** Of the key in the member's Secret. It is remembered by the pod's UID: a pod keeps a key whose Secret is deleted. */
+async function fingerprintOf({ custody }: ReconcileOptions, pod: KubeObject) {
+  const { namespace, network: name, member } = memberOfPod(pod);
+  const { uid = "", annotations = {} } = pod.metadata;
+  const number = annotations[KEY_NUMBER_ANNOTATION];
+  const known = await custody.identityOf(
+    { namespace, name, uid },
+    { ...validatorNamed(member), ...(number === undefined ? {} : { keyNumber: Number(number) }) },
+    Number.POSITIVE_INFINITY,
+  );
+  return known.state === "Present" ? known.identity.keyHash : undefined;
+}
