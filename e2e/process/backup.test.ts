@@ -1,11 +1,13 @@
 // `timed chain` on the data of a real validator: a backup holds no sign state, and a restore leaves the one that is there.
 
 import { spawnSync } from "node:child_process";
-import { cpSync, readdirSync, readFileSync, truncateSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { systemDisk } from "../../node/src/adapters/disk.ts";
 import { openDatabase } from "../../node/src/adapters/level-store/reads.ts";
 import { KEYS } from "../../node/src/adapters/level-store/records.ts";
+import { readSignState, signStatePath } from "../../node/src/adapters/signer/sign-state-file.ts";
 import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
@@ -108,6 +110,23 @@ it.each([
   const before = signState();
   expect(chain(command, command === "restore" ? backup : undefined)).toContain(words);
   expect(signState()).toBe(before);
+  await signsAgain();
+  expect((await network.node(0).status())?.validators.ejected).toEqual([]);
+});
+
+it("restores into an empty directory, where the validator waits and then signs", async () => {
+  network.node(3).start();
+  const publicKey = await waitFor("node-4 answers", WAIT_MS, async () => {
+    const key = (await network.node(3).status())?.self.publicKey;
+    return typeof key === "string" ? { done: key } : { waiting: "no status" };
+  });
+  await network.node(3).end("SIGTERM");
+  const before = signState();
+  expect(chain("restore", backup, "--public-key", publicKey)).toContain("restored blocks");
+  expect(signState()).toBe(before);
+  for (const name of readdirSync(data)) rmSync(join(data, name), { recursive: true });
+  expect(chain("restore", backup, "--public-key", publicKey)).toContain("restored blocks");
+  expect(readSignState(signStatePath(data), systemDisk)?.last).toBe("unknown");
   await signsAgain();
   expect((await network.node(0).status())?.validators.ejected).toEqual([]);
 });

@@ -63,7 +63,10 @@ export async function perform(
     case "StartWorker": {
       const config = gathered.workloads.get(member.name)?.config;
       if (config === undefined) throw new TerminalError(`the key of ${member.name} is missing`);
-      const pod = workerPod(context, task, { member, config, isCheck: act.kind === "CheckBackup" });
+      const { identity } = act.subject;
+      const publicKey = identity.state === "Present" ? identity.identity.publicKey : undefined;
+      const isCheck = act.kind === "CheckBackup";
+      const pod = workerPod(context, task, { member, config, publicKey, isCheck });
       const made = await http.create(KINDS.Pod, pod).catch(unless(isAlreadyExists));
       return made && `started pod ${pod.metadata.name}`;
     }

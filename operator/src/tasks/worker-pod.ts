@@ -32,11 +32,13 @@ interface Work {
   readonly member: Member;
   /** The member's configuration file. */
   readonly config: string;
+  /** Of its validator key, as hex; undefined for a full node. */
+  readonly publicKey: string | undefined;
   /** The pod only checks the backup. It has an empty folder in the place of the member's claim. */
   readonly isCheck: boolean;
 }
 
-function argsOf({ spec: { action, backup }, status }: TimeCoinTask, { isCheck }: Work) {
+function argsOf({ spec: { action, backup }, status }: TimeCoinTask, { isCheck, publicKey }: Work) {
   if (action === "RecoverQuorum")
     return ["init", "--config", CONFIG_FILE, "--signed-up-to", `${status.plan?.signedUpTo}`];
   const command = action === "Snapshot" ? "save" : backup === undefined ? "drop" : "restore";
@@ -44,7 +46,9 @@ function argsOf({ spec: { action, backup }, status }: TimeCoinTask, { isCheck }:
     backup === undefined ? [] : ["--genesis-file", GENESIS_FILE, "--backup", BACKUP_FOLDER];
   const keep = status.plan?.keepsOldChain === true ? ["--keep-old"] : [];
   const folders = ["--data-dir", DATA_FOLDER, "--report-file", REPORT_FILE];
-  return ["chain", isCheck ? "check" : command, ...folders, ...copy, ...keep];
+  if (isCheck) return ["chain", "check", ...folders, ...copy];
+  const key = command === "restore" && publicKey !== undefined ? ["--public-key", publicKey] : [];
+  return ["chain", command, ...folders, ...copy, ...keep, ...key];
 }
 
 /** Only `timed init` reads a key. */

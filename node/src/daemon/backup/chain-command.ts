@@ -44,6 +44,10 @@ export function addChainCommands(program: Command): void {
     command.requiredOption("--genesis-file <file>", "the network's genesis.json");
   for (const command of [...copies, restore])
     command.requiredOption("--backup <directory>", "the directory of one backup");
+  restore.option(
+    "--public-key <hex>",
+    "of a validator whose dataDir has no sign state: it gets a lost one, and waits before it signs",
+  );
   const drop = add("drop", "delete the chain, so that the node takes it from its peers", dropChain);
   for (const command of [restore, drop])
     command.option("--keep-old", "set the old chain aside as chain.before-restore-N");

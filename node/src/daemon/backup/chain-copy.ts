@@ -25,7 +25,8 @@ import {
   restoringName,
   takeRestoredPlace,
 } from "../../adapters/level-store/restored-database.ts";
-import { toHex } from "../../codec/hex.ts";
+import { signStatePath, writeSignState } from "../../adapters/signer/sign-state-file.ts";
+import { fromHex, toHex } from "../../codec/hex.ts";
 import { genesisHashOf } from "../../genesis.ts";
 import { CodedError, reasonOf } from "../../types/errors.ts";
 import type { ChainHead } from "../../types/ledger.ts";
@@ -38,6 +39,8 @@ export interface ChainCopyOptions {
   readonly backup: string;
   /** The chain that is replaced is set aside, and not deleted. */
   readonly keepOld?: boolean | undefined;
+  /** Of the node's validator key, as hex. Only a restore uses it. */
+  readonly publicKey?: string | undefined;
 }
 
 /**
@@ -67,10 +70,22 @@ export async function saveChain({
 /** Puts the backup in the place of the node's chain. The backup is only read. @throws as saveChain. */
 export async function restoreChain(options: ChainCopyOptions): Promise<string> {
   const from = chainDirectory(options.backup);
-  return await replaceChain(
-    options,
-    async (to) => `restored ${await copyChecked(from, to, options.genesisFile)}`,
-  );
+  return await replaceChain(options, async (to) => {
+    noteLostSignState(options);
+    return `restored ${await copyChecked(from, to, options.genesisFile)}`;
+  });
+}
+
+/**
+ * A validator refuses to start with blocks that it has signed and no sign state. So a directory without one gets what a
+ * start on an empty disk writes: a lost state. With that the validator waits before it signs.
+ */
+function noteLostSignState({ dataDir, genesisFile, publicKey }: ChainCopyOptions): void {
+  const path = signStatePath(dataDir);
+  if (publicKey === undefined || existsSync(path)) return;
+  const genesisHash = genesisHashOf(readGenesis(genesisFile));
+  const owner = { genesisHash, publicKey: fromHex(publicKey, 32) };
+  writeSignState(path, { ...owner, minHeight: 0, last: "unknown" }, systemDisk);
 }
 
 /** Leaves the node without blocks. @throws CodedError DATA_DIR_*, NODE_HALTED, STORE_*. */
