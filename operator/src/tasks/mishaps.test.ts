@@ -121,7 +121,8 @@ describe("a restore", () => {
     await approve(RESTORE);
     expect(tasks.status().plan?.risks[0]).toContain("set aside");
     await tasks.finish();
-    expect(tasks.commands()).toEqual([expect.stringMatching(/^chain restore .* --keep-old$/)]);
+    const restore = /^chain restore .* --keep-old --public-key [0-9a-f]{64}$/;
+    expect(tasks.commands()).toEqual([expect.stringMatching(restore)]);
   });
 
   it("deletes no claim on the word of one other member", async () => {
