@@ -17,6 +17,13 @@ describe("SignHold", () => {
     expect(hold.maySign(51)).toBe(true);
   });
 
+  it("neither begins nor signs a height above the stop height", () => {
+    const hold = new SignHold({ ...lost, isLost: false, stopHeight: 7 });
+    expect([hold.mayBegin(7), hold.maySign(7)]).toEqual([true, true]);
+    expect(hold.mayBegin(8)).toBe(false);
+    expect(hold.refusal(8)).toContain("stopped after height 7");
+  });
+
   it("holds a wiped node for the stated heights above what it had to learn", () => {
     const hold = new SignHold(lost);
     for (let height = 1; height <= 40; height++) hold.learned(height);
@@ -29,16 +36,16 @@ describe("SignHold", () => {
 
   it("lets a key that never voted sign once q - 1 others are no further", () => {
     const hold = new SignHold(lost);
-    hold.neverVoted(1);
+    expect(hold.neverVoted(1)).toBe(false);
     expect(hold.maySign(1)).toBe(false);
-    hold.neverVoted(2);
+    expect(hold.neverVoted(2)).toBe(true);
     expect(hold.maySign(1)).toBe(true);
   });
 
   it("does not take a key for new whose signature was seen", () => {
     const hold = new SignHold(lost);
     hold.signedElsewhere(3);
-    hold.neverVoted(2);
+    expect(hold.neverVoted(2)).toBe(false);
     expect(hold.maySign(4)).toBe(false);
   });
 
