@@ -10,7 +10,7 @@ import { CHAOS_CONDITIONS } from "./chaos-conditions.ts";
 import { ConditionsSchema } from "./condition.ts";
 import { conditionsHelp } from "./conditions.ts";
 import { readStatus } from "./read-status.ts";
-import { dateTime, rules, unchanged } from "./schema-parts.ts";
+import { dateTime, rules, StoredObjectSchema, unchanged } from "./schema-parts.ts";
 
 export const CHAOS_KIND = "TimeCoinChaos";
 /** Leaves room for the suffixes of its Job and of that Job's pod. */
@@ -47,19 +47,6 @@ export const ChaosStatusSchema = z
 
 export type ChaosStatus = z.output<typeof ChaosStatusSchema>;
 
-const ObjectSchema = z.object({
-  metadata: z.object({
-    name: z.string(),
-    namespace: z.string(),
-    uid: z.string(),
-    generation: z.int(),
-    creationTimestamp: z.string(),
-    deletionTimestamp: z.string().optional(),
-  }),
-  spec: z.unknown(),
-  status: z.looseObject({}).default({}),
-});
-
 export interface TimeCoinChaos {
   readonly name: string;
   readonly namespace: string;
@@ -79,7 +66,7 @@ export interface TimeCoinChaos {
  * verdict such a status ends the experiment: it must never start a second run.
  */
 export function parseChaos(object: unknown): TimeCoinChaos | undefined {
-  const { data } = ObjectSchema.safeParse(object);
+  const { data } = StoredObjectSchema.safeParse(object);
   if (data === undefined || data.metadata.deletionTimestamp !== undefined) return undefined;
   const { status, faults } = readStatus(ChaosStatusSchema, CHAOS_CONDITIONS, data.status);
   if (faults !== "" && "verdict" in data.status) return undefined;

@@ -76,3 +76,17 @@ export function quantity(example: string, least = "0") {
 /** CEL: quantity `a` is not above quantity `b`. True where one of them is none, which another rule tells. */
 export const notAbove = (a: string, b: string) =>
   `!isQuantity(string(${a})) || !isQuantity(string(${b})) || quantity(string(${a})).compareTo(quantity(string(${b}))) <= 0`;
+
+/** An experiment or a task as the API server returns it. Its spec and its status are parsed afterwards. */
+export const StoredObjectSchema = z.object({
+  metadata: z.object({
+    name: z.string(),
+    namespace: z.string(),
+    uid: z.string(),
+    generation: z.int(),
+    creationTimestamp: z.string(),
+    deletionTimestamp: z.string().optional(),
+  }),
+  spec: z.unknown(),
+  status: z.looseObject({}).default({}),
+});

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { ConditionsSchema } from "../condition.ts";
 import { conditionsHelp } from "../conditions.ts";
 import { readStatus } from "../read-status.ts";
-import { dateTime, rules, text, unchanged } from "../schema-parts.ts";
+import { dateTime, rules, StoredObjectSchema, text, unchanged } from "../schema-parts.ts";
 import { TASK_CONDITIONS } from "./task-conditions.ts";
 import { memberNames, TaskAction } from "./task-permit.ts";
 
@@ -127,19 +127,6 @@ export const TaskStatusSchema = z
 
 export type TaskStatus = z.output<typeof TaskStatusSchema>;
 
-const ObjectSchema = z.object({
-  metadata: z.object({
-    name: z.string(),
-    namespace: z.string(),
-    uid: z.string(),
-    generation: z.int(),
-    creationTimestamp: z.string(),
-    deletionTimestamp: z.string().optional(),
-  }),
-  spec: z.unknown(),
-  status: z.looseObject({}).default({}),
-});
-
 interface TaskHead {
   readonly name: string;
   readonly namespace: string;
@@ -160,7 +147,7 @@ interface UnreadableTask extends TaskHead {
 
 /** Undefined where there is none, it is being deleted, or it is over. */
 export function parseTask(object: unknown): TimeCoinTask | UnreadableTask | undefined {
-  const { data } = ObjectSchema.safeParse(object);
+  const { data } = StoredObjectSchema.safeParse(object);
   if (data === undefined || data.metadata.deletionTimestamp !== undefined) return undefined;
   if ("completionTime" in data.status) return undefined;
   const { status, faults } = readStatus(TaskStatusSchema, TASK_CONDITIONS, data.status);
