@@ -46,7 +46,7 @@ export function addChainCommands(program: Command): void {
     command.requiredOption("--backup <directory>", "the directory of one backup");
   restore.option(
     "--public-key <hex>",
-    "of a validator whose dataDir has no sign state: it gets a lost one, and waits before it signs",
+    "the validator's public key. Give it where the dataDir has no sign state. The validator then waits before it signs",
   );
   const drop = add("drop", "delete the chain, so that the node takes it from its peers", dropChain);
   for (const command of [restore, drop])
