@@ -21,7 +21,6 @@ interface Member {
   readonly state: string;
   readonly from?: number;
   readonly until?: number;
-  readonly signsFrom?: number;
 }
 interface Commit {
   readonly validators: number;
@@ -114,7 +113,7 @@ it("leads to a validator that signs, and out again, while the chain goes on", as
   await asWritten("keys generate");
   const { nodeId } = await network.node(0).rpc<{ nodeId: string }>("getnetworkinfo");
   const { host, p2pPort } = network.node(0).plan;
-  const [, keys = ""] = /```yaml\n(.*?)```/s.exec(page) ?? [];
+  const [keys, bothKeys] = [...page.matchAll(/```yaml\n(.*?)```/gs)].map(([, text]) => text);
   const peers = `p2p:\n  host: 127.0.0.1\n  port: 0\n  peers:\n  - ${nodeId}@${host}:${p2pPort}\n`;
   const rest = `profile: Devnet\ndataDir: data\ngenesisFile: genesis.json\n${peers}`;
   writeFileSync(join(directory, "node.yaml"), `${rest}${keys}`);
@@ -132,22 +131,16 @@ it("leads to a validator that signs, and out again, while the chain goes on", as
   expect((await commitWith(firstKey, joiner)).validators).toBe(5);
 
   await asWritten("keys generate new-validator-key.json");
-  await asWritten("validator rotate");
-  const rotated = (await members()).find((member) => member.from === from);
-  const { publicKey = "", signsFrom = 0 } = rotated ?? {};
-  expect(publicKey).not.toBe(firstKey);
-  await waitFor("the node has the change", WAIT_MS, async () =>
-    joiner.log().includes(`"height":${signsFrom},`)
-      ? { done: undefined }
-      : { waiting: `block ${signsFrom}` },
-  );
   expect(await joiner.stop()).toBe(0);
-  const config = readFileSync(join(directory, "node.yaml"), "utf8");
-  writeFileSync(
-    join(directory, "node.yaml"),
-    config.replace(" validator-key.json", " new-validator-key.json"),
-  );
+  writeFileSync(join(directory, "node.yaml"), `${rest}${bothKeys}`);
   joiner = await startJoiner();
+  // The page asks the validator's own node.
+  const othersUrl = rpcUrl;
+  rpcUrl = /"rpc":"(.*?)"/.exec(joiner.log())?.[1] ?? "";
+  await asWritten("validator rotate");
+  rpcUrl = othersUrl;
+  const { publicKey = "" } = (await members()).find((member) => member.from === from) ?? {};
+  expect(publicKey).not.toBe(firstKey);
   expect((await commitWith(publicKey, joiner)).validators).toBe(5);
 
   // From here on the page's command means the new key.

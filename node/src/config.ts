@@ -62,6 +62,9 @@ const Keys = z.strictObject({
   validatorKeyFile: filePath(
     "Key file that signs votes; absent for a node without a vote",
   ).optional(),
+  nextValidatorKeyFile: filePath(
+    "Key file that takes the place of validatorKeyFile by `time-cli validator rotate`. The node holds both, and signs each height with the one that the chain names",
+  ).optional(),
   nodeKeyFile: filePath("Key file that authenticates the node's peer links"),
   signAboveHeight: z
     .int()

@@ -1,7 +1,8 @@
 // A run in which the validators change while the chain goes on. Every node is the production one. The run does what a
 // person would do. It sends the steps one after the other, each again with every block until the chain shows it done. It
 // starts a joiner's node, without a sign state, before `register`, and sends `ready` once that node may sign. It starts
-// a node again that has died, or whose key has changed. One founder is silent for good, so all others are needed.
+// a node again that has died. Before `rotate` it gives the node its next key, and two blocks after the change it takes
+// the old one away. One founder is silent for good, so all others are needed.
 // A run ends well where the last set has decided some blocks. The checks are those of every other run.
 // Extended by members.ts, member-crashes.ts and churn.ts.
 
@@ -27,6 +28,8 @@ export interface MembersRunOptions extends Omit<CheckedRunOptions, "culprits"> {
   /** The founder that never starts, or is not started again. Only it may be convicted. */
   readonly silent: number;
   readonly disks: DisksMode;
+  /** No node gets a next key. It is started with the new key once the chain has changed it. */
+  readonly isWithoutOverlap?: boolean;
   /** A frame takes between this and twice as long. */
   readonly delayMs: number;
   /** Virtual time after which the run is stuck. */
@@ -131,6 +134,10 @@ export abstract class MembersRun extends CheckedRun {
       this.live.add(machine);
       this.start(machine);
     }
+    const spare = this.chain.spareKeys[step.index];
+    const needsNextKey = step.kind === "rotate" && this.#options.isWithoutOverlap !== true;
+    if (needsNextKey && spare !== undefined && !machine.hasNextKey)
+      return machine.addNextKey(spare);
     const isCaughtUp = machine.height >= head.height - CAUGHT_UP_BLOCKS;
     const maySign = machine.node?.driver.signing.fromHeight === 1;
     if (step.kind === "ready" && !(isCaughtUp && maySign)) return;
@@ -138,12 +145,13 @@ export abstract class MembersRun extends CheckedRun {
     senders[this.rng.int(senders.length)]?.submit(step.tx(head));
   }
 
-  /** The key of the height after its last block. A process with another key ends. */
+  /** The key of the height after its last block. A process with another key ends. One with both keys ends later. */
   #giveKey(machine: Machine): void {
     const { index } = machine.options;
     const head = machine.store.head() ?? this.chain.state.head;
     const member = memberAt(this.chain, head, index);
-    machine.changeKey(signingKeyAt(this.chain, { index, member }, head.height + 1));
+    const height = head.height + (machine.hasNextKey ? -1 : 1);
+    machine.changeKey(signingKeyAt(this.chain, { index, member }, height));
   }
 
   /** Sends evidence to everybody, over the links of the silent one. */

@@ -39,6 +39,8 @@ const MOST_DOWN_MS = 500;
 /** One run in so many has the second ledger; one in so many the file formats of log and sign state. */
 const SECOND_EVERY = 4;
 const WHOLE_EVERY = 8;
+/** In one run of so many a key changes without overlap. */
+const GAP_EVERY = 5;
 
 /** Runs a seed until everybody has come and gone. */
 export const simulateMembers = (options: SeedOptions): RunReport => new SeededRun(options).run();
@@ -61,6 +63,7 @@ class SeededRun extends MembersRun {
       second: rng.int(SECOND_EVERY) === 0,
       disks: rng.int(WHOLE_EVERY) === 0 ? "whole" : "fast",
       delayMs: rng.pick(DELAYS_MS),
+      isWithoutOverlap: rng.int(GAP_EVERY) === 0,
       deadlineMs: DEADLINE_MS,
     });
     this.machines[silent]?.start();

@@ -12,10 +12,13 @@ import type { ProcessGate } from "./process-gate.ts";
 /** EIO: every change fails. ENOSPC: half of a write is done, then it fails. */
 export type DiskTrouble = "EIO" | "ENOSPC" | undefined;
 
+export type Seen = (wal: Wal, publicKey: Uint8Array) => Height;
+
 /** What one process works with. */
 export interface OpenDisks {
   readonly wal: Wal;
   readonly signer: LastingSigner;
+  readonly nextSigner: LastingSigner | undefined;
 }
 
 /** `last`: what the key signed in blocks that stand when it begins. */
@@ -32,10 +35,12 @@ export interface Disks {
   lies: boolean;
   /**
    * Opens both for a process; each change from then on is a point of its gate.
-   * @param seen the highest height at which the chain data beside them shows a signature of the key.
+   * @param seen the highest height at which the chain data beside them shows a signature of a key.
    */
-  open(gate: ProcessGate, seen: (wal: Wal) => Height): OpenDisks;
-  /** From the next process on the validator has this key. The disks hold the sign state of the key before it. */
+  open(gate: ProcessGate, seen: Seen): OpenDisks;
+  /** From the next process on the validator has this key beside its own. */
+  addNextKey(key: SigningKey): void;
+  /** From the next process on the validator has this key alone. The disks hold the sign state of the key before it. */
   changeKey(key: SigningKey): void;
   /** Power off: what was not durable is lost, or kept as told. */
   crash(keeps: CrashKeeps): void;

@@ -4,13 +4,13 @@
 import type { Disk } from "../../src/adapters/disk.ts";
 import { openFileWal } from "../../src/adapters/file-wal.ts";
 import { guardKey } from "../../src/adapters/signer/file-signer.ts";
+import { guardNextKey } from "../../src/adapters/signer/next-key.ts";
 import type { SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
-import { writeSignState } from "../../src/adapters/signer/sign-state-file.ts";
+import { asidePath, writeSignState } from "../../src/adapters/signer/sign-state-file.ts";
 import type { SigningKey } from "../../src/crypto/keys.ts";
-import type { Wal } from "../../src/ports.ts";
 import type { Height } from "../../src/types/chain.ts";
 import { type CrashKeeps, MemoryDisk } from "../../test/memory/memory-disk.ts";
-import type { Disks, DiskTrouble, OpenDisks } from "./disks.ts";
+import type { Disks, DiskTrouble, OpenDisks, Seen } from "./disks.ts";
 import { KeptLog } from "./kept-log.ts";
 import type { ProcessGate } from "./process-gate.ts";
 
@@ -24,6 +24,7 @@ export class FileDisks implements Disks {
   readonly #genesisHash: Uint8Array;
   readonly #first: SignedPlace | undefined;
   #key: SigningKey;
+  #nextKey: SigningKey | undefined;
   #formerKey: Uint8Array | undefined;
   #trouble: DiskTrouble;
   #forgot = false;
@@ -45,21 +46,27 @@ export class FileDisks implements Disks {
     this.#memory.fill(trouble === "ENOSPC");
   }
 
-  open(gate: ProcessGate, seen: (wal: Wal) => Height): OpenDisks {
+  open(gate: ProcessGate, seen: Seen): OpenDisks {
     const disk = this.#gated(gate);
     const genesisHash = this.#genesisHash;
     const file = openFileWal({ path: WAL_PATH, genesisHash, disk });
     const wal = this.lies ? file : this.#log.opened(file);
     // The daemon's own check would refuse a key that was wrongly vouched for; here it starts all the same.
-    const seenHeight = (): Height => (this.#forgot ? 0 : seen(wal));
+    const seenHeight = (key: Uint8Array): Height => (this.#forgot ? 0 : seen(wal, key));
     const formerKey = () => this.#formerKey;
     const state = { statePath: STATE_PATH, genesisHash, seenHeight, formerKey, disk };
-    return { wal, signer: guardKey(this.#key, state) };
+    const signer = guardKey(this.#key, state);
+    return { wal, signer, nextSigner: this.#nextKey && guardNextKey(this.#nextKey, signer, state) };
+  }
+
+  addNextKey(key: SigningKey): void {
+    this.#nextKey = key;
   }
 
   changeKey(key: SigningKey): void {
     this.#formerKey = this.#key.publicKey;
     this.#key = key;
+    this.#nextKey = undefined;
   }
 
   crash(keeps: CrashKeeps): void {
@@ -70,6 +77,8 @@ export class FileDisks implements Disks {
     this.#log.forget();
     this.#memory.remove(WAL_PATH);
     this.#memory.remove(STATE_PATH);
+    const { publicKey } = this.#nextKey ?? this.#key;
+    this.#memory.remove(asidePath(STATE_PATH, { genesisHash: this.#genesisHash, publicKey }));
   }
 
   putBack(): void {

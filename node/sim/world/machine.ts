@@ -13,7 +13,6 @@ import {
   type NodePorts,
 } from "../../src/daemon/consensus-node.ts";
 import { seenSigning } from "../../src/daemon/seen-signing.ts";
-import { SignHold } from "../../src/driver/watches/sign-hold.ts";
 import { around } from "../../src/faults/around.ts";
 import type { LastingSigner, Log, Metrics, SignRequest, Transport } from "../../src/ports.ts";
 import type { CertifiedBlock, Height, Transaction } from "../../src/types/chain.ts";
@@ -26,6 +25,7 @@ import { MemoryTransport } from "../../test/memory/memory-transport.ts";
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { addressesOf, type Chain, identityOf, keyOf } from "./chain.ts";
 import type { Disks, NewDisks } from "./disks.ts";
+import { forgetful, HeedlessHold } from "./forgetful.ts";
 import type { FrameReader } from "./frame-reader.ts";
 import { lastSigned } from "./history.ts";
 import { fakeVerify } from "./keyring.ts";
@@ -117,6 +117,8 @@ export class Machine {
   nextDiesAt = Infinity;
   /** Where set, later processes write their points down. */
   trace: PointKind[] | undefined;
+  /** It has a next key beside its own. */
+  hasNextKey = false;
   #key: SigningKey;
   #running: Running | undefined;
   #starts = 0n;
@@ -171,10 +173,18 @@ export class Machine {
     if (this.#running !== undefined) this.#stop(undefined);
   }
 
-  /** The process ends, and the next one has this validator key. Nothing happens where it has the key already. */
+  /** The process ends, and the next one has this key beside its own. */
+  addNextKey(key: SigningKey): void {
+    this.hasNextKey = true;
+    this.disks.addNextKey(key);
+    this.crash();
+  }
+
+  /** The process ends, and the next one has only this validator key. Nothing happens where it has the key already. */
   changeKey(key: SigningKey): void {
     if (key === this.#key) return;
     this.#key = key;
+    this.hasNextKey = false;
     this.disks.changeKey(key);
     this.crash();
   }
@@ -202,8 +212,7 @@ export class Machine {
     const processClock = this.clock.forProcess(power);
     const { store } = this;
     const lastBlocks = config.consensus.doubleSignCheckHeight;
-    const { publicKey } = this.#key;
-    const { wal, signer } = this.disks.open(gate, (log) =>
+    const { wal, signer, nextSigner } = this.disks.open(gate, (log, publicKey) =>
       seenSigning({ publicKey, store, wal: log, lastBlocks }),
     );
     const links = this.options.openLinks?.() ?? newTransport(this.options);
@@ -217,6 +226,7 @@ export class Machine {
         came: (peerId, frame) => events.heard && reader.came(frame, peerId),
       }),
       signer: this.#heard(this.options.forgetful === true ? forgetful(this.#key) : signer),
+      nextSigner: nextSigner && this.#heard(nextSigner),
       identity: identityOf(chain, this.options.index),
       startNonce: (BigInt(this.options.index) << 32n) + ++this.#starts,
       metrics,
@@ -308,33 +318,6 @@ function newStore(
   for (const commit of history) store.commit([commit], () => undefined);
   isNew = false;
   return store;
-}
-
-/** Signs whatever it is asked to, as if nothing had been signed before. */
-const forgetful = (key: SigningKey): LastingSigner => ({
-  publicKey: key.publicKey,
-  minHeight: 0,
-  last: undefined,
-  isLost: false,
-  forget: () => undefined,
-  beginAsNew: () => undefined,
-  sign: ({ signBytes }) => ({ ok: true, signature: key.sign(signBytes) }),
-});
-
-/** Lets everything be signed at once. */
-class HeedlessHold extends SignHold {
-  constructor() {
-    const none = { isLost: false, holdHeights: 0, head: 0, floor: 0 };
-    super({ ...none, othersNeeded: () => 0, comparedNeeded: () => 0 });
-  }
-
-  override refusal(): undefined {
-    return undefined;
-  }
-
-  override mayBegin(): boolean {
-    return true;
-  }
 }
 
 const nothing = (): void => undefined;

@@ -30,6 +30,8 @@ export class QuickDisks implements Disks {
   #last: SignedPlace | undefined;
   #isLost = false;
   #minHeight: Height = 0;
+  /** Only its sign state is used. */
+  #next: QuickDisks | undefined;
 
   /** @param last what the key signed in blocks that stand already. */
   constructor(key: SigningKey, last?: SignedPlace) {
@@ -39,13 +41,20 @@ export class QuickDisks implements Disks {
   }
 
   open(gate: ProcessGate): OpenDisks {
-    return { wal: this.#openLog(gate), signer: this.#openSigner(gate) };
+    const nextSigner = this.#next === undefined ? undefined : this.#next.#openSigner(gate);
+    return { wal: this.#openLog(gate), signer: this.#openSigner(gate), nextSigner };
+  }
+
+  addNextKey(key: SigningKey): void {
+    this.#next = new QuickDisks(key);
+    this.#next.#isLost = this.#isLost && this.#last === undefined;
   }
 
   changeKey(key: SigningKey): void {
     this.#key = key;
     this.#isLost &&= this.#last === undefined;
-    this.#last = undefined;
+    this.#last = this.#next === undefined ? undefined : this.#next.#last;
+    this.#next = undefined;
   }
 
   crash(keeps: CrashKeeps): void {

@@ -7,7 +7,13 @@ type Place = readonly (string | number)[];
 export type Contradiction = readonly [path: Place, message: string];
 
 export function contradictionsOf(config: NodeConfig): readonly Contradiction[] {
-  return [...ofBlocksKept(config), ...ofPeers(config), ...ofTimeouts(config), ...ofPorts(config)];
+  return [ofKeys, ofBlocksKept, ofPeers, ofTimeouts, ofPorts].flatMap((check) => check(config));
+}
+
+function ofKeys({ keys }: NodeConfig): readonly Contradiction[] {
+  if (keys.nextValidatorKeyFile === undefined || keys.validatorKeyFile !== undefined) return [];
+  const message = "needs keys.validatorKeyFile: name the only key there";
+  return [[["keys", "nextValidatorKeyFile"], message]];
 }
 
 function ofBlocksKept({ store }: NodeConfig): readonly Contradiction[] {

@@ -16,6 +16,7 @@ import { EvidencePool } from "../mempool/evidence-pool.ts";
 import { DEFAULT_MEMPOOL_LIMITS, Mempool } from "../mempool/mempool.ts";
 import type { LastingSigner } from "../ports.ts";
 import type { Height } from "../types/chain.ts";
+import { TwoKeys } from "./two-keys.ts";
 
 type DriverPorts =
   | "clock"
@@ -29,6 +30,8 @@ type DriverPorts =
   | "log";
 
 export interface NodePorts extends Pick<DriverOptions, DriverPorts | "decode" | "snapshots"> {
+  /** Of the key that the chain is to put in the place of the key of `signer`. */
+  readonly nextSigner?: LastingSigner | undefined;
   /** Decides every signature that arrives; by default libsodium behind a cache (crypto/verify/verify.ts). */
   readonly verify?: VerifyFunction;
   /** When the key may sign; by default driver/watches/sign-hold.ts with what signer and store remember. */
@@ -48,6 +51,9 @@ export interface ConsensusNode {
   readonly chain: ChainState;
   readonly driver: Driver;
   readonly mempool: Mempool;
+  /** What the driver signs with: both keys as one, where there are two. */
+  readonly signer: LastingSigner | undefined;
+  readonly nextKey: Uint8Array | undefined;
 }
 
 /** How long a voter gives its own consensus before it asks for the block in progress. */
@@ -65,17 +71,19 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
   // Blocks ask the mempool what it has checked, so it adds nothing to the memory of signatures.
   const poolRules = { params, verify: cache?.verifyOnce ?? plain };
   const mempool = new Mempool(poolRules, { ...DEFAULT_MEMPOOL_LIMITS, ...config.mempool });
-  const { store, signer } = ports;
+  const { store, signer: first, nextSigner: next, log } = ports;
   const chain = new ChainState(store, {
     genesisHash,
     rules: { ...rules, checked: (tx, witnessId) => mempool.checked(tx, witnessId) },
     rulesOnce,
     // Votes have a memory of their own (driver/chain/verified-votes.ts).
     verify: rulesOnce.verify,
-    self: signer?.publicKey,
+    self: first?.publicKey,
+    nextSelf: next?.publicKey,
     clock: ports.clock,
     metrics: ports.metrics,
   });
+  const signer = first && next ? new TwoKeys({ first, next, chain, log }) : first;
   const { minBlockMs, emptyBlockIntervalMs, precisionMs, messageDelayMs } = genesis.parameters;
   const hold = ports.hold ?? signHoldOf(chain, signer, config.consensus);
   if (options.signedElsewhere !== undefined) {
@@ -84,6 +92,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
   }
   const driver = new Driver({
     ...ports,
+    signer,
     chain,
     pool: waitingTransactions({ ...ports, mempool, params }),
     evidence: new EvidencePool(rules),
@@ -99,7 +108,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     onFork: options.onFork ?? (() => undefined),
     onDivergence: options.onDivergence ?? (() => undefined),
   });
-  return { chain, driver, mempool };
+  return { chain, driver, mempool, signer, nextKey: next?.publicKey };
 }
 
 function signHoldOf(

@@ -17,7 +17,6 @@ import {
 import type { LevelStore } from "../adapters/level-store/level-store.ts";
 import type { NodeLog } from "../adapters/log.ts";
 import { createMetrics, type PromMetrics } from "../adapters/metrics.ts";
-import type { FileSigner } from "../adapters/signer/file-signer.ts";
 import { readSeedFile } from "../adapters/signer/seed-file.ts";
 import { systemClock } from "../adapters/system-clock.ts";
 import { systemRandom } from "../adapters/system-random.ts";
@@ -42,7 +41,7 @@ import { openControl } from "./control.ts";
 import { openOps, openRpc } from "./listeners.ts";
 import { harmDiskAsOrdered, loadFaults } from "./load-faults.ts";
 import { finished, type OpenChain, openChain, sayWhatIsDamaged } from "./open-chain.ts";
-import { openSigner } from "./open-signer.ts";
+import { openSigners, type Signers } from "./open-signer.ts";
 import { openTransport, protectValidators } from "./open-transport.ts";
 import { checkOwnKeys, isValidatorOf } from "./own-keys.ts";
 import { seenSigning } from "./seen-signing.ts";
@@ -104,8 +103,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
 }
 
 /** Everything that was opened before the node is put together. */
-interface Opened extends OpenChain, Tools {
-  readonly signer: FileSigner | undefined;
+interface Opened extends OpenChain, Tools, Signers {
   readonly identity: NodeIdentity;
   readonly transport: WsTransport;
   /** The same as the node uses it: with faults between, where an experiment may ask for them. */
@@ -173,7 +171,7 @@ async function join(
   lifecycle: Lifecycle,
   { stopAsked }: DaemonOptions,
 ): Promise<(Opened & Pick<NodeOptions, "signedElsewhere">) | undefined> {
-  const { config, held, trust, signer, wal } = opened;
+  const { config, held, trust, signer, nextSigner, wal } = opened;
   if (trust === undefined) return undefined;
   const store = await joinBySnapshot({
     ...opened,
@@ -192,10 +190,14 @@ async function join(
   if (store === opened.store) return undefined;
   held.store = store;
   const joined = { ...opened, store };
-  if (signer === undefined) return joined;
+  const own = [signer, nextSigner].filter((one) => one !== undefined);
   const lastBlocks = config.consensus.doubleSignCheckHeight;
-  const seen = seenSigning({ publicKey: signer.publicKey, store, wal, lastBlocks });
-  const known = Math.max(signer.last?.height ?? 0, signer.minHeight);
+  const seenOf = own.map(({ publicKey }) => seenSigning({ publicKey, store, wal, lastBlocks }));
+  const seen = Math.max(0, ...seenOf);
+  const known = Math.max(
+    0,
+    ...own.flatMap(({ last, minHeight }) => [last?.height ?? 0, minHeight]),
+  );
   return seen > known ? { ...joined, signedElsewhere: seen } : joined;
 }
 
@@ -213,7 +215,9 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   const trust = config.sync.trust === undefined ? undefined : parseTrust(config.sync.trust);
   if (trust !== undefined) checkTrust(chain.store, trust);
   checkOwnKeys(config, chain, log);
-  const signer = openSigner(options, chain);
+  const signers = openSigners(options, chain);
+  const { signer, nextSigner } = signers;
+  if (nextSigner !== undefined) steps.add("next validator key", () => nextSigner.close());
   if (signer !== undefined) steps.add("validator key", () => signer.close());
   const identity = openNodeIdentity(readSeedFile(config.keys.nodeKeyFile).seed);
   const tools = { config, log, metrics: createMetrics({ runtime: true }) };
@@ -223,7 +227,7 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   const links = faults?.transport(transport) ?? transport;
   steps.add("peers", () => finished((done) => links.stop(() => done())));
   steps.add("faults", () => faults?.close());
-  return { ...chain, ...tools, signer, identity, transport, links, faults, held, trust };
+  return { ...chain, ...tools, ...signers, identity, transport, links, faults, held, trust };
 }
 
 /** The node over what was opened, and what RPC and operations show of it. */
@@ -232,7 +236,7 @@ function assemble(
   lifecycle: Lifecycle,
   { env, onFatal }: DaemonOptions,
 ) {
-  const { config, log, metrics, genesis, genesisHash, signer, identity, store, transport } = opened;
+  const { config, log, metrics, genesis, genesisHash, identity, store, transport } = opened;
   const upkeep = new ChainUpkeep({ ...opened, clock: systemClock, onFatal });
   const commits = new CommitListeners();
   const ports = {
@@ -261,7 +265,7 @@ function assemble(
         log.warn({ height }, "consensus.stopHeight is reached: no further block is taken");
     },
   });
-  const { chain, driver } = node;
+  const { chain } = node;
   protectValidators(transport, chain);
   const signers = new RecentSigners(chain, store);
   const sync = syncStateOf(node, 2 * genesis.parameters.emptyBlockIntervalMs);
@@ -270,7 +274,7 @@ function assemble(
   const about = { version, nodeId: identity.nodeId, genesis, genesisHash };
   const status = (): NodeStatus =>
     nodeStatus(
-      { ...about, signer, chain, driver, signers, sync },
+      { ...about, ...node, signers, sync },
       {
         lastCommitAtMs: lifecycle.lastCommitAtMs,
         draining: lifecycle.draining,

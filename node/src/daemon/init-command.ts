@@ -10,8 +10,8 @@ import type { NodeConfig } from "../config.ts";
 import type { Height } from "../types/chain.ts";
 import { CodedError } from "../types/errors.ts";
 import { finished, openChain } from "./open-chain.ts";
-import { initKey } from "./open-signer.ts";
-import { joinedWith, memberOf } from "./own-keys.ts";
+import { initKey, nextKeyFileOf } from "./open-signer.ts";
+import { validatorWith } from "./own-keys.ts";
 
 /**
  * What was done, for the user.
@@ -31,8 +31,8 @@ export async function initValidator(
     const chain = await openChain(config);
     try {
       const publicKey = readPublicKey(validatorKeyFile);
-      const founder = memberOf(chain.genesis, publicKey);
-      if (founder === undefined && joinedWith(chain.store, publicKey) === undefined) {
+      const files = [validatorKeyFile, nextKeyFileOf(config) ?? validatorKeyFile];
+      if (files.every((file) => validatorWith(chain, readPublicKey(file)) === undefined)) {
         const reason = `${validatorKeyFile} holds no validator of ${chain.genesis.chainId}; nothing was begun`;
         throw new CodedError("KEY_NOT_VALIDATOR", reason);
       }

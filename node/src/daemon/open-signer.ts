@@ -1,15 +1,19 @@
-// The validator key of a node, opened behind its sign state, and the one beginning of that state. Both look
+// The validator keys of a node, each opened behind its sign state, and the one beginning of that state. Both look
 // at what the chain data shows of the key's signatures first. Called by daemon.ts and init-command.ts.
 
+import { rmSync } from "node:fs";
 import { type FileSigner, openFileSigner } from "../adapters/signer/file-signer.ts";
 import { type InitOutcome, initSignState } from "../adapters/signer/init-sign-state.ts";
-import { readPublicKey } from "../adapters/signer/seed-file.ts";
-import { signStatePath } from "../adapters/signer/sign-state-file.ts";
+import { guardNextKey } from "../adapters/signer/next-key.ts";
+import { readPublicKey, readSeedFile } from "../adapters/signer/seed-file.ts";
+import { asidePath, signStatePath } from "../adapters/signer/sign-state-file.ts";
+import { equalBytes } from "../codec/bytes.ts";
 import type { NodeConfig } from "../config.ts";
+import { openSigningKey } from "../crypto/keys.ts";
 import type { Log } from "../ports.ts";
 import type { Height } from "../types/chain.ts";
 import type { OpenChain } from "./open-chain.ts";
-import { joinedWith, memberOf } from "./own-keys.ts";
+import { joinedWith, memberOf, validatorWith } from "./own-keys.ts";
 import { seenSigning } from "./seen-signing.ts";
 
 export interface SignerOptions {
@@ -22,35 +26,50 @@ export interface SignerOptions {
 const LOST =
   "what this key has signed is not known: its data was lost, or the validator was never initialised (`timed init` before its first start). It follows the chain, and signs once others have made enough further blocks. Where no validator was initialised no block can come: `timed init --signed-up-to 0` on each, and start them again";
 
-/**
- * Undefined for a node without a vote.
- * @throws CodedError KEY_FILE_DAMAGED, SIGN_STATE_DAMAGED, SIGN_STATE_MISSING, SIGN_STATE_OLD, SIGN_DISK.
- */
-export function openSigner(options: SignerOptions, chain: OpenChain): FileSigner | undefined {
-  const { config, log, isFirstStart } = options;
-  const { validatorKeyFile: keyPath, signAboveHeight: minHeight } = config.keys;
-  if (keyPath === undefined) return undefined;
-  // A damaged log was set aside, and with it what it showed of the key: this is no first start.
-  if (isFirstStart && chain.wal.damage === undefined) beginKey(options, keyPath, chain);
-  const signer = openFileSigner({
-    keyPath,
-    statePath: signStatePath(config.dataDir),
-    genesisHash: chain.genesisHash,
-    seenHeight: seenBy(config, chain),
-    formerKey: (publicKey) => joinedWith(chain.store, publicKey)?.former?.publicKey,
-    minHeight,
-  });
-  const holdBlocks = config.consensus.doubleSignCheckHeight;
-  if (signer.isLost && isKnown(signer, chain))
-    log.warn({ code: "SIGN_STATE_UNKNOWN", holdBlocks }, LOST);
-  if (signer.isLost && isFirstStart)
-    log.warn({}, "--init did nothing: the node was started without it before");
-  return signer;
+export interface Signers {
+  /** Undefined for a node without a vote. */
+  readonly signer: FileSigner | undefined;
+  readonly nextSigner: FileSigner | undefined;
 }
 
-/** A key that the chain does not know has nothing to forget; that it has no vote is said already. */
-const isKnown = ({ publicKey }: FileSigner, { genesis, store }: OpenChain): boolean =>
-  memberOf(genesis, publicKey) !== undefined || joinedWith(store, publicKey) !== undefined;
+/** @throws CodedError KEY_FILE_DAMAGED, SIGN_STATE_DAMAGED, SIGN_STATE_MISSING, SIGN_STATE_OLD, SIGN_DISK. */
+export function openSigners(options: SignerOptions, chain: OpenChain): Signers {
+  const { config, log, isFirstStart } = options;
+  const { validatorKeyFile: keyPath, signAboveHeight: minHeight } = config.keys;
+  if (keyPath === undefined) return { signer: undefined, nextSigner: undefined };
+  // A damaged log was set aside, and with it what it showed of the key: this is no first start.
+  if (isFirstStart && chain.wal.damage === undefined) beginKey(options, keyPath, chain);
+  const { genesisHash } = chain;
+  const statePath = signStatePath(config.dataDir);
+  const state = { statePath, genesisHash, seenHeight: seenBy(config, chain), minHeight };
+  const signer = openFileSigner({
+    ...state,
+    keyPath,
+    formerKey: (publicKey) => joinedWith(chain.store, publicKey)?.former?.publicKey,
+  });
+  // The state that it had as the next key is taken up now. What is left there would become an older copy.
+  rmSync(asidePath(statePath, { genesisHash, publicKey: signer.publicKey }), { force: true });
+  const nextPath = nextKeyFileOf(config);
+  const nextSigner =
+    nextPath === undefined
+      ? undefined
+      : guardNextKey(openSigningKey(readSeedFile(nextPath).seed), signer, state);
+  const holdBlocks = config.consensus.doubleSignCheckHeight;
+  const isLost = signer.isLost && nextSigner?.last === undefined;
+  // A key that the chain does not know has nothing to forget; that it has no vote is said already.
+  const isKnown = [signer, nextSigner].some((one) => one && validatorWith(chain, one.publicKey));
+  if (isLost && isKnown) log.warn({ code: "SIGN_STATE_UNKNOWN", holdBlocks }, LOST);
+  if (isLost && isFirstStart)
+    log.warn({}, "--init did nothing: the node was started without it before");
+  return { signer, nextSigner };
+}
+
+/** Undefined also where both files hold one key: that must not get two sign states. */
+export function nextKeyFileOf({ keys }: NodeConfig): string | undefined {
+  const { validatorKeyFile: first, nextValidatorKeyFile: next } = keys;
+  if (first === undefined || next === undefined) return undefined;
+  return equalBytes(readPublicKey(first), readPublicKey(next)) ? undefined : next;
+}
 
 /** A key without a vote needs no sign state; the start itself warns of it. */
 function beginKey({ config }: SignerOptions, keyPath: string, chain: OpenChain): void {
@@ -58,20 +77,24 @@ function beginKey({ config }: SignerOptions, keyPath: string, chain: OpenChain):
   if (memberOf(chain.genesis, publicKey) !== undefined) initKey(config, publicKey, chain);
 }
 
-/** Begins the sign state of the key, as in initSignState. */
+/** Begins the sign state of the key, as in initSignState. The word `signedUpTo` holds for the next key, too. */
 export function initKey(
   config: NodeConfig,
   publicKey: Uint8Array,
   chain: OpenChain,
   signedUpTo?: Height,
 ): InitOutcome {
-  return initSignState({
-    statePath: signStatePath(config.dataDir),
-    genesisHash: chain.genesisHash,
-    publicKey,
-    seenHeight: seenBy(config, chain)(publicKey),
-    signedUpTo,
-  });
+  const { genesisHash } = chain;
+  const path = signStatePath(config.dataDir);
+  const init = (key: Uint8Array, statePath: string): InitOutcome => {
+    const seenHeight = seenBy(config, chain)(key);
+    return initSignState({ statePath, genesisHash, publicKey: key, seenHeight, signedUpTo });
+  };
+  const nextPath = nextKeyFileOf(config);
+  if (nextPath === undefined || signedUpTo === undefined) return init(publicKey, path);
+  const next = readPublicKey(nextPath);
+  const ofNext = init(next, asidePath(path, { genesisHash, publicKey: next }));
+  return init(publicKey, path) === "begun" ? "begun" : ofNext;
 }
 
 function seenBy({ consensus }: NodeConfig, { store, wal }: OpenChain) {

@@ -42,7 +42,7 @@ function changedTo({ publicKey }: KeyPair): typeof nobodyJoined {
 function check(
   validator: KeyPair | undefined,
   node: KeyPair,
-  { mode = 0o600, chain = nobodyJoined } = {},
+  { mode = 0o600, chain = nobodyJoined, next = undefined as KeyPair | undefined } = {},
 ): void {
   const write = (name: string, { seed }: KeyPair): string => {
     const path = join(directory, name);
@@ -51,7 +51,8 @@ function check(
     return path;
   };
   const validatorKeyFile = validator === undefined ? undefined : write("validator.json", validator);
-  const keys = { validatorKeyFile, nodeKeyFile: write("node.json", node) };
+  const nextValidatorKeyFile = next && write("next.json", next);
+  const keys = { validatorKeyFile, nextValidatorKeyFile, nodeKeyFile: write("node.json", node) };
   const files = { dataDir: directory, genesisFile: "genesis.json" };
   checkOwnKeys(NodeConfigSchema.parse({ ...files, keys }), chain, log);
 }
@@ -78,6 +79,16 @@ it("knows who has joined or changed its key since the genesis, and its node key"
   expect(() => check(OTHER, RICH, { chain })).toThrow(
     expect.objectContaining({ code: "KEY_PAIR_MISMATCH" }),
   );
+});
+
+it("takes a next key that the chain does not know yet, and none of another node", () => {
+  check(VALIDATOR, NODE, { next: OTHER });
+  check(RICH, NODE, { next: OTHER, chain: changedTo(OTHER) });
+  expect(warned).toEqual([]);
+  expect(() => check(OTHER, RICH, { next: VALIDATOR })).toThrow(
+    expect.objectContaining({ code: "KEY_PAIR_MISMATCH" }),
+  );
+  expect(() => check(undefined, NODE, { next: OTHER })).toThrow("needs keys.validatorKeyFile");
 });
 
 it("warns of a key without a vote, and of each file that everybody can read", () => {

@@ -26,6 +26,12 @@ export const joinedWith = (store: Pick<Store, "head">, publicKey: Uint8Array): M
     .head()
     ?.validatorState.members.find(({ validator }) => equalBytes(validator.publicKey, publicKey));
 
+/** The validator of the genesis or of the chain that has this key. */
+export const validatorWith = (
+  { genesis, store }: { readonly genesis: Genesis; readonly store: Pick<Store, "head"> },
+  publicKey: Uint8Array,
+) => memberOf(genesis, publicKey) ?? joinedWith(store, publicKey)?.validator;
+
 /** Whether a peer's node key is that of a member of the genesis. */
 export const isValidatorOf =
   (genesis: Genesis) =>
@@ -41,24 +47,26 @@ export function checkOwnKeys(
   { genesis, store }: { readonly genesis: Genesis; readonly store: Pick<Store, "head"> },
   log: Log,
 ): void {
-  const { validatorKeyFile, nodeKeyFile } = keys;
+  const { validatorKeyFile, nextValidatorKeyFile, nodeKeyFile } = keys;
   const nodeKey = publicKeyIn(nodeKeyFile, log);
   if (validatorKeyFile === undefined) return;
   const publicKey = publicKeyIn(validatorKeyFile, log);
-  const founder = memberOf(genesis, publicKey);
-  const member = founder ?? joinedWith(store, publicKey)?.validator;
-  if (member === undefined) {
+  const next = nextValidatorKeyFile === undefined ? [] : [publicKeyIn(nextValidatorKeyFile, log)];
+  const members = [publicKey, ...next].flatMap(
+    (key) => validatorWith({ genesis, store }, key) ?? [],
+  );
+  if (members.length === 0) {
     const facts = { code: "KEY_NOT_VALIDATOR", publicKey: toHex(publicKey) };
     const known = `up to block ${store.head()?.height ?? 0}, the last one here`;
     log.warn(
       facts,
       `the key in ${validatorKeyFile} is no validator of ${genesis.chainId} ${known}`,
     );
-    return;
   }
-  if (equalBytes(member.nodeKey, nodeKey)) return;
+  const member = members.find((each) => !equalBytes(each.nodeKey, nodeKey));
+  if (member === undefined) return;
   const [wanted, has] = [nodeIdOf(member.nodeKey), nodeIdOf(nodeKey)];
-  const name = founder?.name ?? toHex(publicKey);
+  const name = memberOf(genesis, member.publicKey)?.name ?? toHex(member.publicKey);
   throw new CodedError(
     "KEY_PAIR_MISMATCH",
     `validator ${name} of ${genesis.chainId} has node id ${wanted}, but the key in ${nodeKeyFile} has ${has}`,

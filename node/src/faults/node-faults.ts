@@ -14,6 +14,7 @@ export interface MachinePorts {
   readonly store: Store;
   readonly wal: Wal;
   readonly signer: LastingSigner | undefined;
+  readonly nextSigner?: LastingSigner | undefined;
 }
 
 /** The answer to the request is on its way before the process stands still. */
@@ -64,7 +65,15 @@ export class NodeFaults {
 
   /** What the node is to use in the place of its ports. */
   around<P extends MachinePorts>(ports: P): P {
-    const { clock, store, wal, signer } = ports;
+    const { clock, store, wal } = ports;
+    const onDisk = (signer: LastingSigner | undefined) =>
+      signer &&
+      around(signer, {
+        sign: (request) => {
+          this.#write("SIGN_DISK");
+          return signer.sign(request);
+        },
+      });
     return {
       ...ports,
       clock: around(clock, { nowMs: () => clock.nowMs() + this.#skewMs() }),
@@ -75,14 +84,8 @@ export class NodeFaults {
           wal.sync();
         },
       }),
-      signer:
-        signer &&
-        around(signer, {
-          sign: (request) => {
-            this.#write("SIGN_DISK");
-            return signer.sign(request);
-          },
-        }),
+      signer: onDisk(ports.signer),
+      nextSigner: onDisk(ports.nextSigner),
     };
   }
 

@@ -64,6 +64,12 @@ export const NodeStatusSchema = z.object({
   self: z.object({
     nodeId: z.string().describe("Hex of the first 20 bytes of SHA-256(node key)"),
     publicKey: hash("Validator key").nullable().describe("Validator key; null where there is none"),
+    nextPublicKey: hash("Validator key")
+      .nullable()
+      .default(null)
+      .describe(
+        "The key in keys.nextValidatorKeyFile; null where there is none. Once it votes, it is publicKey, too",
+      ),
     validator: z.boolean().describe("True where that key votes at the current height"),
     power: whole("Its voting power; 0 where it does not vote"),
     lastSignedHeight: whole("Last height whose certificate it signed; 0 if none is known"),

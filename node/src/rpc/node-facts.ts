@@ -56,6 +56,8 @@ export interface NodeFacts {
   readonly genesisHash: Uint8Array;
   readonly version: string;
   readonly nodeId: string;
+  /** The next validator key, where the node holds one. */
+  readonly nextKey?: Uint8Array | undefined;
   /** How long the node runs. */
   uptimeMs(): number;
   /** Aborted once the node stops: what waits ends then. */

@@ -81,6 +81,10 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
     edit("adapters/signer/file-signer.ts", "isNext && seenHeight === 0", "false"),
   ),
   bug(
+    "a node with two keys does not vote with the next one",
+    edit("daemon/consensus-node.ts", "nextSelf: next?.publicKey,", ""),
+  ),
+  bug(
     "a joiner forgets at a restart that its key is new",
     edit("driver/driver.ts", "signer?.beginAsNew();", "void signer;"),
   ),

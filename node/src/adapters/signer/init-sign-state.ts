@@ -36,9 +36,10 @@ export function initSignState(options: InitOptions): InitOutcome {
   const isOwn = stored !== undefined && sameOwner(stored, own);
   if (isOwn && stored.last !== "unknown") return "kept";
   if (isOwn && signedUpTo === undefined) return "lost";
-  // The key comes back to a chain that it signed for before: its start takes that state up again.
+  // The key comes back to a chain that it signed for before, or was a next key. Its start takes that state up.
   const earlier = readSignState(asidePath(statePath, own), disk);
-  if (!isOwn && earlier !== undefined && sameOwner(earlier, own)) return "kept";
+  if (!isOwn && earlier !== undefined && sameOwner(earlier, own))
+    return initSignState({ ...options, statePath: asidePath(statePath, own) });
   const ofOtherKey = !isOwn && stored !== undefined && equalBytes(stored.genesisHash, genesisHash);
   const floor = signedUpTo ?? 0;
   if (seenHeight > floor || (ofOtherKey && signedUpTo === undefined)) {

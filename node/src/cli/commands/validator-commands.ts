@@ -63,6 +63,7 @@ interface RegisterOptions extends RequestOptions {
 }
 interface RotateOptions extends RequestOptions {
   readonly newKey: string;
+  readonly skipNodeCheck?: true;
 }
 interface AdmitOptions {
   readonly admissionKey: string;
@@ -190,8 +191,21 @@ async function exit(io: CliIo, options: RequestOptions, command: Command): Promi
   await request(io, { locked: 0n, payloadFor }, options, command);
 }
 
+const OwnKeys = z.object({ self: z.string().optional(), nextKey: z.string().optional() });
+
+/** The asked node must be the validator's own, and hold the new key. Else the validator loses its vote for a while. */
+async function requireBothKeys(client: RpcClient, old: string, next: string): Promise<void> {
+  const { self, nextKey } = await ask(client, "getconsensusinfo", {}, OwnKeys);
+  if (self !== old && self !== next)
+    throw new CodedError("NEXT_KEY_NOT_LOADED", `${client.url} does not vote with the key ${old}`);
+  if (nextKey !== next)
+    throw new CodedError("NEXT_KEY_NOT_LOADED", `${client.url} does not hold the key ${next}`);
+}
+
 async function rotate(io: CliIo, options: RotateOptions, command: Command): Promise<void> {
   const [old, next] = [signerIn(options.validatorKey), signerIn(options.newKey)];
+  if (options.skipNodeCheck !== true)
+    await requireBothKeys(clientOf(io, command), toHex(old.publicKey), toHex(next.publicKey));
   const payloadFor: Asking["payloadFor"] = (place) => rotatePayload(old, next, place);
   await request(io, { locked: 0n, payloadFor }, options, command);
 }
@@ -268,9 +282,10 @@ export function addValidatorCommands(program: Command, io: CliIo): void {
   addPayOptions(
     validator
       .command("rotate")
-      .description("give a validator another key; its node signs with that after a restart")
+      .description("give a validator another key; ask its own node, which must hold both keys")
       .requiredOption(...VALIDATOR_KEY)
-      .requiredOption("--new-key <file>", "the key file that it will sign with"),
+      .requiredOption("--new-key <file>", "the key file that it will sign with")
+      .option("--skip-node-check", "send it although the asked node does not hold both keys"),
   ).action((options: RotateOptions, command: Command) => rotate(io, options, command));
   addPayOptions(
     validator

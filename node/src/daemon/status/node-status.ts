@@ -34,6 +34,8 @@ export interface StatusOptions {
   readonly nodeId: string;
   /** The signer of this node's validator key, whether or not it is in the set. */
   readonly signer: Pick<LastingSigner, "publicKey" | "last" | "isLost"> | undefined;
+  /** The next validator key, where the node holds one. */
+  readonly nextKey?: Uint8Array | undefined;
   readonly chain: ChainState;
   readonly driver: Driver;
   readonly signers: RecentSigners;
@@ -80,6 +82,7 @@ export function nodeStatus(options: StatusOptions, lifecycle: ProcessStatus): No
     self: {
       nodeId: options.nodeId,
       publicKey: options.signer === undefined ? null : toHex(options.signer.publicKey),
+      nextPublicKey: options.nextKey === undefined ? null : toHex(options.nextKey),
       validator: selfIndex !== undefined,
       power: selfIndex === undefined ? 0 : (validators[selfIndex]?.power ?? 0),
       lastSignedHeight: signers.lastSignedHeight,

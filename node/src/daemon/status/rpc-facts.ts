@@ -9,7 +9,7 @@ import { ejectedOf } from "../../ledger/validator-state.ts";
 import type { ConsensusFacts, NodeFacts } from "../../rpc/node-facts.ts";
 import type { Height } from "../../types/chain.ts";
 
-type About = "version" | "nodeId" | "genesis" | "genesisHash";
+type About = "version" | "nodeId" | "genesis" | "genesisHash" | "nextKey";
 
 export interface RpcFactsOptions
   extends Pick<NodeFacts, About | "store" | "mempool" | "isCaughtUp" | "stopping" | "bans"> {

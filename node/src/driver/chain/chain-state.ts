@@ -43,6 +43,8 @@ export interface ChainStateOptions {
   readonly verify: VerifyFunction;
   /** Own validator key, if the node holds one. */
   readonly self: Uint8Array | undefined;
+  /** Its next key. It votes with that at heights whose set does not have `self`. */
+  readonly nextSelf?: Uint8Array | undefined;
   /** For block_apply_seconds only. */
   readonly clock: Clock;
   readonly metrics: Metrics;
@@ -110,6 +112,12 @@ export class ChainState {
     return this.#indexIn(this.validatorsAt(height));
   }
 
+  /** The own key that is in the set of `height`. */
+  selfKeyAt(height: Height): Uint8Array | undefined {
+    const validators = this.validatorsAt(height);
+    return validators[this.#indexIn(validators) ?? -1]?.publicKey;
+  }
+
   /** Whether this node's key is among a certificate's signers; `head` is its block or a later one. */
   hasSigned({ height, signers }: Certificate, head: ChainHead): boolean {
     const index = this.#indexIn(validatorsAt(head, height));
@@ -136,10 +144,10 @@ export class ChainState {
     );
   }
 
-  /** Whether this is this node's validator key. */
+  /** Whether this is this node's validator key, or its next one. */
   isSelf(publicKey: Uint8Array): boolean {
-    const { self } = this.#options;
-    return self !== undefined && equalBytes(publicKey, self);
+    const { self, nextSelf } = this.#options;
+    return [self, nextSelf].some((own) => own !== undefined && equalBytes(publicKey, own));
   }
 
   /** So many blocks after its height evidence still convicts. */
@@ -208,7 +216,7 @@ export class ChainState {
     nowMs: UnixMs,
     offered: Pick<BlockDraft, "candidates" | "evidence">,
   ): { block: Block; blockHash: Uint8Array; refused: readonly Uint8Array[] } {
-    const proposer = this.#options.self;
+    const proposer = this.selfKeyAt(this.#next.height) ?? this.#options.self;
     invariant(proposer !== undefined, "only a validator builds a block");
     const built = buildBlock(
       {
@@ -284,8 +292,11 @@ export class ChainState {
   }
 
   #indexIn(validators: ValidatorSet): number | undefined {
-    const index = validators.findIndex(({ publicKey }) => this.isSelf(publicKey));
-    return index === -1 ? undefined : index;
+    for (const own of [this.#options.self, this.#options.nextSelf]) {
+      const index = own && validators.findIndex(({ publicKey }) => equalBytes(publicKey, own));
+      if (index !== undefined && index !== -1) return index;
+    }
+    return undefined;
   }
 
   #verifyContext(validators: ValidatorSet): VerifyContext {

@@ -135,6 +135,7 @@ const getConsensusInfo = defineMethod({
     toleratedPower: z.int().describe("Power that may fail or lie; 0 below 4 validators"),
     leader: hash("Validator key of this round's leader"),
     self: hash("Own validator key").optional(),
+    nextKey: hash("Own next validator key, where the node holds one").optional(),
     validators: z.array(
       z.strictObject({
         publicKey: hash("Validator key"),
@@ -170,6 +171,7 @@ const getConsensusInfo = defineMethod({
       toleratedPower: Math.floor((totalPower - 1) / 3),
       leader: keys[leader] ?? "",
       ...(selfKey === undefined ? {} : { self: selfKey }),
+      ...(facts.nextKey === undefined ? {} : { nextKey: toHex(facts.nextKey) }),
       validators: validators.map(({ publicKey, nodeKey, power }, index) => ({
         publicKey: toHex(publicKey),
         nodeId: nodeIdOf(nodeKey),

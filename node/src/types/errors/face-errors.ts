@@ -117,6 +117,10 @@ export const FACE_ERRORS = {
     "The validator's own node was not seen running and caught up. Nothing was sent.",
     "Start it with the registered node key, let it catch up, and name it with --rpc-url.",
   ),
+  NEXT_KEY_NOT_LOADED: entry(
+    "The validator's own node was not seen holding both keys. It would sign nothing from the change until it is started with the new key. Nothing was sent.",
+    "Name the new key as keys.nextValidatorKeyFile, start the node again, and name it with --rpc-url. Or accept the gap with --skip-node-check.",
+  ),
   CLI_CHAIN_MISMATCH: entry(
     "The node serves another chain than the one that was asked for.",
     "Check --rpc-url and --genesis.",

@@ -1,0 +1,71 @@
+// The signers of a validator's key and of its next key, as one signer for the driver (docs/adr/0061). The set of a
+// height says which of them signs. Each has its own sign state, and together these are the memory of one validator.
+// Made by consensus-node.ts.
+
+import { equalBytes } from "../codec/bytes.ts";
+import { toHex } from "../codec/hex.ts";
+import type { ChainState } from "../driver/chain/chain-state.ts";
+import type { LastingSigner, Log, SignPlace, SignRequest, SignResult } from "../ports.ts";
+import type { Height } from "../types/chain.ts";
+
+export interface TwoKeysOptions {
+  readonly first: LastingSigner;
+  readonly next: LastingSigner;
+  readonly chain: Pick<ChainState, "head" | "selfKeyAt">;
+  readonly log: Pick<Log, "info">;
+}
+
+export class TwoKeys implements LastingSigner {
+  readonly #options: TwoKeysOptions;
+
+  constructor(options: TwoKeysOptions) {
+    this.#options = options;
+  }
+
+  /** Of the height in progress. */
+  get publicKey(): Uint8Array {
+    return this.#signerAt(this.#options.chain.head.height + 1).publicKey;
+  }
+
+  get last(): SignPlace | undefined {
+    const { first, next } = this.#options;
+    return (next.last?.height ?? 0) > (first.last?.height ?? 0) ? next.last : first.last;
+  }
+
+  get minHeight(): Height {
+    return Math.max(this.#options.first.minHeight, this.#options.next.minHeight);
+  }
+
+  /** One lost state is enough, until either key has signed above the floor: by then the validator has waited. */
+  get isLost(): boolean {
+    const { first, next } = this.#options;
+    return (first.isLost || next.isLost) && (this.last?.height ?? 0) <= this.minHeight;
+  }
+
+  sign(request: SignRequest): SignResult {
+    const { next, log } = this.#options;
+    const { height } = request;
+    const signer = this.#signerAt(height);
+    if (signer === next && next.last === undefined)
+      log.info({ height, publicKey: toHex(next.publicKey) }, "signing with the next key");
+    return signer.sign(request);
+  }
+
+  /** After a crash between the two writes the validator is lost, too. */
+  forget(height: Height): void {
+    const floor = Math.max(height, this.last?.height ?? 0);
+    this.#options.first.forget(floor);
+    this.#options.next.forget(floor);
+  }
+
+  beginAsNew(): void {
+    this.#options.next.beginAsNew();
+    this.#options.first.beginAsNew();
+  }
+
+  #signerAt(height: Height): LastingSigner {
+    const { first, next, chain } = this.#options;
+    const key = chain.selfKeyAt(height);
+    return key !== undefined && equalBytes(key, next.publicKey) ? next : first;
+  }
+}
