@@ -4299,6 +4299,10 @@ spec:
                     bySnapshot:
                       description: Its member starts from a snapshot of its peers
                       type: boolean
+                    nextKeyNumber:
+                      description: Its member starts with the key of this number beside its own
+                      type: integer
+                      minimum: 2
                     isRotating:
                       description: The change of a key may be on its way to the chain
                       type: boolean

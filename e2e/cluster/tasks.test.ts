@@ -3,6 +3,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { followGuide } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
 const WAIT_MS = 150_000;
@@ -60,7 +61,13 @@ describe("tasks on a network of four", () => {
     await expect(follow("keys", "Rotate a key", { member: "val-2" })).rejects.toThrow(
       "has changed its key before",
     );
+    await waitFor("val-2 drops its old key", WAIT_MS, async () => {
+      const now = await self("val-2").catch(() => undefined);
+      return now?.nextPublicKey === null ? { done: undefined } : { waiting: JSON.stringify(now) };
+    });
+    await network().waitForRest(WAIT_MS);
     const after = await self("val-2");
+    expect(after.signState).toBe("kept");
     expect(after).toMatchObject({ nodeId: before.nodeId, validator: true, notSigning: null });
     expect(after.publicKey).not.toBe(before.publicKey);
     expect(await network().lives()).toEqual({ ...lives, "demo-val-2-0": expect.any(String) });

@@ -6,7 +6,7 @@
  */
 
 import { fromHex, toHex } from "@timecoin/node/codec/hex";
-import { keyHashOf } from "@timecoin/node/keys";
+import { generateKeyPair, keyHashOf } from "@timecoin/node/keys";
 import type { RpcClient } from "@timecoin/node/rpc-client";
 import { CodedError } from "@timecoin/node/types/errors";
 import { intentHash } from "../src/desired/intent-hash.ts";
@@ -17,12 +17,14 @@ import {
   RUNNER_LABEL,
   TASK_LABEL,
 } from "../src/desired/labels.ts";
+import { NEXT_KEY_PATH } from "../src/desired/paths.ts";
 import { isJsonObject } from "../src/kube/errors.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
+import { fileIn } from "../src/reconcile/custody/key-custody.ts";
 import type { NodeProbe } from "../src/reconcile/gather/collector.ts";
 import type { NodeAnswer } from "../src/reconcile/gather/node-probe.ts";
-import { podFactsOf } from "../src/reconcile/gather/read.ts";
+import { listIn, objectIn, podFactsOf, textIn } from "../src/reconcile/gather/read.ts";
 import type { FakeApiServer } from "./fake-apiserver/server.ts";
 import { NAMESPACE } from "./kube-harness.ts";
 import { PretendedChain } from "./pretended-chain.ts";
@@ -41,6 +43,8 @@ export class PretendedCluster implements NodeProbe {
   readonly behind = new Map<string, number>();
   /** Images that are older than the flag for a stop at a height. */
   readonly tagsWithoutStop = new Set<string>();
+  /** The nodes are too old to hold two keys. */
+  holdsOneKey = false;
   /** Pods of members evicted so far, in order. */
   readonly evicted: string[] = [];
   /** Beats in which too few voting members ran for a block, by network. */
@@ -125,7 +129,27 @@ export class PretendedCluster implements NodeProbe {
       .filter((pod) => pod.status?.["podIP"] !== undefined)
       .filter((pod) => !this.lostStates.has(pod.metadata.name ?? ""))
       .filter((pod) => height < (podFactsOf(pod).stopHeight ?? Infinity))
-      .map((pod) => pod.metadata.labels?.[KEY_LABEL] ?? "");
+      .flatMap((pod) => this.#keyHashesOf(pod));
+  }
+
+  #keyHashesOf(pod: KubeObject): readonly string[] {
+    const next = this.#nextKeys.get(pod.metadata.uid ?? "");
+    const own = pod.metadata.labels?.[KEY_LABEL] ?? "";
+    return next === undefined ? [own] : [own, toHex(keyHashOf(fromHex(next)))];
+  }
+
+  /** By pod UID: the next key that it has read at its start. */
+  readonly #nextKeys = new Map<string, string>();
+
+  #loadNextKey({ spec, metadata }: KubeObject): void {
+    const mounted = listIn(spec, "volumes")
+      .flatMap((volume) => listIn(objectIn(volume, "projected"), "sources"))
+      .map((source) => objectIn(source, "secret"))
+      .find((secret) => listIn(secret, "items").some(({ path }) => path === NEXT_KEY_PATH));
+    const secret = this.#fake.table.row(KINDS.Secret, NAMESPACE, textIn(mounted, "name"));
+    const file = secret && fileIn(secret.object, "validator.json");
+    if (file?.ok === true)
+      this.#nextKeys.set(metadata.uid ?? "", toHex(generateKeyPair(file.seed).publicKey));
   }
 
   #networks(): readonly string[] {
@@ -142,8 +166,8 @@ export class PretendedCluster implements NodeProbe {
     if (this.mute.has(pod.metadata.name ?? "")) return undefined;
     const { name, stopHeight = Infinity } = podFactsOf(pod);
     const height = Math.min(chain.head.height, stopHeight, this.behind.get(name) ?? Infinity);
-    const own = pod.metadata.labels?.[KEY_LABEL];
-    const votes = chain.voters.some((key) => toHex(keyHashOf(fromHex(key))) === own);
+    const own = this.#keyHashesOf(pod);
+    const votes = chain.voters.some((key) => own.includes(toHex(keyHashOf(fromHex(key)))));
     const isStateLost = this.lostStates.has(pod.metadata.name ?? "");
     const stands = this.lostStates.size >= chain.voters.length / 3;
     return {
@@ -153,6 +177,8 @@ export class PretendedCluster implements NodeProbe {
       lastCommitAtMs: height === 0 || stands ? undefined : Date.now(),
       lastSignedHeight: votes && height > 0 && !isStateLost ? height : undefined,
       isStateLost,
+      nextKey: this.holdsOneKey ? undefined : (this.#nextKeys.get(pod.metadata.uid ?? "") ?? null),
+      isCaughtUp: height === chain.head.height,
       membersHash: await chain.membersHash(),
       signedRecently: chain.voters.filter((key) => this.outsiders.get(key) !== false),
     };
@@ -211,6 +237,7 @@ export class PretendedCluster implements NodeProbe {
       spec: { ...spec, nodeName: `node-${this.#addresses % 7}` },
       status,
     };
+    this.#loadNextKey(pod);
     // Where a quota or a limit refuses it, the StatefulSet is there and its pod is not.
     if (this.#fake.admission(pod) === undefined) this.#put("Pod", pod);
   }

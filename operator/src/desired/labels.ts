@@ -36,6 +36,8 @@ export const TEMPLATE_ANNOTATION = "timecoin.dev/template";
 export const CONFIG_ANNOTATION = "timecoin.dev/config";
 /** On the pod of a validator whose key was rotated: the number of its key. */
 export const KEY_NUMBER_ANNOTATION = "timecoin.dev/key-number";
+/** On the pod of a validator during a rotation: the number of the key that it holds beside its own. */
+export const NEXT_KEY_ANNOTATION = "timecoin.dev/next-key-number";
 export const GENESIS_HASH_ANNOTATION = "timecoin.dev/genesis-hash";
 /** On the pod: the spec.restartedAt that it was started for. */
 export const RESTARTED_ANNOTATION = "timecoin.dev/restarted-at";

@@ -9,13 +9,22 @@
 import { RUNNER_FILES } from "@timecoin/node/chaos-runner";
 import type { NodeConfigInput } from "@timecoin/node/config";
 import { stringify } from "yaml";
+import { nextKeyNumberOf } from "../api/task/task-permit.ts";
 import { hasFaultInjection } from "./chaos-secret.ts";
 import type { BuildContext, GenesisFacts } from "./context.ts";
 import { hostName, type Member } from "./names.ts";
-import { CONFIG_FOLDER, DATA_FOLDER, GENESIS_FILE, NODE_KEY, VALIDATOR_KEY } from "./paths.ts";
+import {
+  CONFIG_FOLDER,
+  DATA_FOLDER,
+  GENESIS_FILE,
+  NEXT_KEY_PATH,
+  NODE_KEY,
+  VALIDATOR_KEY,
+} from "./paths.ts";
 import { portsOf } from "./ports.ts";
 
 const ADMIN = { host: "0.0.0.0", tokenFile: `${CONFIG_FOLDER}/${RUNNER_FILES.token}` };
+const NEXT_KEY = { nextValidatorKeyFile: `${CONFIG_FOLDER}/${NEXT_KEY_PATH}` };
 const MAX_PEERS = 8;
 /**
  * Where pods are, and where a cluster translates the addresses of whoever comes from outside to. Limits and bans by
@@ -59,6 +68,7 @@ function nodeConfigOf(
     genesisFile: GENESIS_FILE,
     keys: {
       ...(member.role === "Validator" ? { validatorKeyFile: VALIDATOR_KEY } : {}),
+      ...(nextKeyNumberOf(network, member) === undefined ? {} : NEXT_KEY),
       nodeKeyFile: NODE_KEY,
     },
     p2p: {

@@ -5,5 +5,6 @@ export const CONFIG_NAME = "config.yaml";
 export const CONFIG_FILE = `${CONFIG_FOLDER}/${CONFIG_NAME}`;
 export const GENESIS_FILE = `${CONFIG_FOLDER}/genesis.json`;
 export const VALIDATOR_KEY = `${CONFIG_FOLDER}/keys/validator.json`;
+export const NEXT_KEY_PATH = "keys/next-validator.json";
 export const NODE_KEY = `${CONFIG_FOLDER}/keys/node.json`;
 export const DATA_FOLDER = "/var/lib/timecoin";

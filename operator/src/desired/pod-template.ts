@@ -10,6 +10,7 @@ import { FAST_VALIDATORS } from "@timecoin/node/genesis";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { JsonMap } from "../api/manifest.ts";
 import { quantityBytes } from "../api/quantity.ts";
+import { nextKeyNumberOf } from "../api/task/task-permit.ts";
 import { hasFaultInjection } from "./chaos-secret.ts";
 import type { BuildContext, GenesisFacts, Identity } from "./context.ts";
 import { GENESIS_KEY } from "./genesis-config-map.ts";
@@ -21,6 +22,7 @@ import {
   KEY_LABEL,
   KEY_NUMBER_ANNOTATION,
   memberLabels,
+  NEXT_KEY_ANNOTATION,
   TEMPLATE_ANNOTATION,
 } from "./labels.ts";
 import { configTextOf } from "./member-config.ts";
@@ -34,7 +36,7 @@ import {
   keysName,
   type Member,
 } from "./names.ts";
-import { CONFIG_FILE, CONFIG_FOLDER, CONFIG_NAME, DATA_FOLDER } from "./paths.ts";
+import { CONFIG_FILE, CONFIG_FOLDER, CONFIG_NAME, DATA_FOLDER, NEXT_KEY_PATH } from "./paths.ts";
 import { portsOf } from "./ports.ts";
 import { type Restarts, restartAnnotations } from "./restarts.ts";
 import { schedulingOf } from "./scheduling.ts";
@@ -76,12 +78,14 @@ export function podTemplate(context: BuildContext, input: PodInput): PodTemplate
   const { member, identity, genesis, restarts, trust } = input;
   const config = configTextOf(context, member, genesis);
   const template = templateOf(network.spec, member);
+  const nextKey = nextKeyNumberOf(network, member);
   const annotations = {
     ...template.metadata.annotations,
     ...restartAnnotations(network, restarts),
     [CONFIG_ANNOTATION]: config,
     [GENESIS_HASH_ANNOTATION]: genesis.hash,
     ...(member.keyNumber === undefined ? {} : { [KEY_NUMBER_ANNOTATION]: `${member.keyNumber}` }),
+    ...(nextKey === undefined ? {} : { [NEXT_KEY_ANNOTATION]: `${nextKey}` }),
   };
   const labels = {
     ...template.metadata.labels,
@@ -138,7 +142,7 @@ function podSpec(context: BuildContext, input: PodInput, flags: readonly string[
     ...(isFenced(network.spec, member) ? FENCE : {}),
     ...schedulingOf(network.name, member, template),
     containers: [container(context, input, flags)],
-    volumes: volumes(network.name, member, hasFaultInjection(network)),
+    volumes: volumes(network, member),
   };
 }
 
@@ -193,7 +197,14 @@ const PATIENT = {
 
 const probe = (path: string, pace: JsonMap) => ({ httpGet: { path, port: "ops" }, ...pace });
 
-function volumes(network: string, member: Member, hasToken: boolean): readonly JsonMap[] {
+function volumes(owner: BuildContext["network"], member: Member): readonly JsonMap[] {
+  const { name: network } = owner;
+  const hasToken = hasFaultInjection(owner);
+  const keyNumber = nextKeyNumberOf(owner, member);
+  const nextKey = {
+    name: keysName(network, { ...member, keyNumber }),
+    items: [{ key: VALIDATOR_KEY_FILE, path: NEXT_KEY_PATH }],
+  };
   const keyFiles =
     member.role === "Validator" ? [VALIDATOR_KEY_FILE, NODE_KEY_FILE] : [NODE_KEY_FILE];
   const token = { key: RUNNER_FILES.token, path: RUNNER_FILES.token };
@@ -206,6 +217,7 @@ function volumes(network: string, member: Member, hasToken: boolean): readonly J
         items: keyFiles.map((file) => ({ key: file, path: `keys/${file}` })),
       },
     },
+    ...(keyNumber === undefined ? [] : [{ secret: nextKey }]),
     ...(hasToken ? [{ secret: { name: chaosSecretName(network), items: [token] } }] : []),
   ];
   return [

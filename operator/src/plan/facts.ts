@@ -63,7 +63,7 @@ export interface PodFacts {
   readonly image: string;
   /** Its node signs and takes no block above this height. */
   readonly stopHeight?: number;
-  /** The number of the validator key that it was started with; absent for the first. */
+  /** The number of the newest validator key that it was started with; absent for the first. */
   readonly keyNumber?: number;
   /** How often the node's container has ended and was started again. */
   readonly restarts: number;

@@ -1,4 +1,5 @@
 /** Does the one act that steps.ts has chosen. Each may be done again: what is there already counts as done. */
+import { reservationName } from "../api/keys/reservation.ts";
 import type { TimeCoinTask } from "../api/task/task.ts";
 import { memberManifests } from "../desired/desired.ts";
 import { claimName, keysName, withNextKey } from "../desired/names.ts";
@@ -41,6 +42,15 @@ export async function perform(
   const { member } = act.subject;
   const name = claimName(network, member.name);
   switch (act.kind) {
+    case "MakeKey": {
+      const next = withNextKey(member);
+      const seeds = await options.custody.seedsOf(context.network, member);
+      seeds?.validatorSeed?.fill(0);
+      const isMade = seeds && (await options.custody.create(context, next, seeds.nodeSeed));
+      return isMade === true
+        ? `made Secret ${keysName(network, next)} with the new key`
+        : undefined;
+    }
     case "Rotate":
       return await rotate(options, gathered, act.subject);
     case "MakeBackupClaim": {
@@ -84,26 +94,20 @@ async function rotate(
   const context = contextOf(options, gathered);
   const client = collector.clientOf(gathered.key);
   if (client === undefined || genesis.state !== "Present" || identity.state !== "Present") return;
-  const { publicKey = "", nodeID } = identity.identity;
+  const { publicKey = "" } = identity.identity;
   const next = withNextKey(member);
-  const secret = keysName(network.name, next);
-  const known = await custody.identityOf(network, next, 0);
-  if (known.state === "Missing") {
-    const seeds = await custody.seedsOf(network, member);
-    seeds?.validatorSeed?.fill(0);
-    const isMade = seeds !== undefined && (await custody.create(context, next, seeds.nodeSeed));
-    return isMade ? `made Secret ${secret} with the new key` : undefined;
-  }
-  if (known.state !== "Present" || known.deleting === true || known.identity.nodeID !== nodeID)
+  const known = await custody.identityOf(network, next);
+  if (known.state !== "Present") return;
+  const key = { genesisHash: genesis.genesis.hash, fingerprint: known.identity.keyHash };
+  if (options.reflectors.TimeCoinKeyReservation.store.get(reservationName(key)) !== undefined)
     throw new TerminalError(
-      `Secret ${secret} is damaged, is being deleted, or has another node key. Delete it`,
+      `somebody else has the key in Secret ${keysName(network.name, next)}: kubectl get tckey ${reservationName(key)}`,
     );
   const treasury = await openTreasury(options, context);
   const seeds = await Promise.all([member, next].map((each) => custody.seedsOf(network, each)));
   try {
     const [old, fresh] = seeds;
     if (old?.validatorSeed === undefined || fresh?.validatorSeed === undefined) return undefined;
-    refuseOldRuling(options, gathered, member.name);
     const txid = await sendRequest(client, {
       kind: "Rotate",
       publicKey,

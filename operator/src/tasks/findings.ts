@@ -9,6 +9,7 @@ import { healthOf, validAnswer } from "../plan/health.ts";
 import type { ListedValidator } from "../plan/membership.ts";
 import { provenOf } from "../plan/tasks/trusted-block.ts";
 import type { Gathered } from "../reconcile/gather/gather.ts";
+import type { NodeAnswer } from "../reconcile/gather/node-probe.ts";
 import { answerOrNothing } from "../reconcile/gather/validator-list.ts";
 import type { ReconcileOptions } from "../reconcile/options.ts";
 import { readIfThere } from "../reconcile/read-if-there.ts";
@@ -18,8 +19,10 @@ export interface Findings {
   readonly backup?: "Missing" | "NoClass" | "Usable" | "OfMember" | "Foreign";
   /** The chain's entry of the member; absent while it is not known. */
   readonly listed?: ListedValidator | undefined;
-  /** The Secret of a rotation's new key, once the chain has changed the key. */
+  /** The Secret of a rotation's new key. */
   readonly nextKey?: IdentityFacts;
+  /** What the member of a rotation says of itself; absent while it does not answer. */
+  readonly own?: Pick<NodeAnswer, "nextKey"> | undefined;
   /** How many other members have every block from the first to the newest. Asked until a Restore begins. */
   readonly othersWithAllBlocks?: number;
 }
@@ -36,11 +39,12 @@ export async function findingsOf(
   const { plan, startTime } = task.status;
   if (action === "RotateKey") {
     const listed = listedOf(options, gathered, member);
-    const subject = gathered.facts.members.find((each) => each.member.name === member)?.member;
-    const keyNumber = plan?.keyNumber;
-    if (listed?.formerKey === undefined || !subject || keyNumber === undefined) return { listed };
-    const next = { ...subject, keyNumber };
-    return { listed, nextKey: await options.custody.identityOf(gathered.facts.network, next, 0) };
+    const subject = gathered.facts.members.find((each) => each.member.name === member);
+    const own = options.collector.answerOf(gathered.key, member, subject?.pod?.uid ?? "")?.status;
+    if (startTime === undefined || subject === undefined) return { listed, own };
+    const next = { ...subject.member, keyNumber: plan?.keyNumber };
+    const nextKey = await options.custody.identityOf(gathered.facts.network, next, 0);
+    return { listed, own, nextKey };
   }
   return {
     ...(backup === undefined ? {} : { backup: await backupOf(options, task) }),

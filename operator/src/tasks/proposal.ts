@@ -42,7 +42,7 @@ function takesVote(facts: Facts, { action }: TaskSpec, subject: MemberFacts): bo
   return subject.pod?.running === true && !(action === "Restore" && isStanding(facts));
 }
 
-function rotationOf({ facts, findings: { listed }, subject }: Scene): Proposal {
+function rotationOf({ facts, findings: { listed, own }, subject }: Scene): Proposal {
   const { member, standing, identity } = subject;
   const { name } = member;
   if (!isValidator(subject)) return refused(`${name} is a full node, and has no validator key`);
@@ -56,23 +56,26 @@ function rotationOf({ facts, findings: { listed }, subject }: Scene): Proposal {
   const after = keysName(facts.network.name, next);
   const { keys, membership } = facts.network.spec.validators;
   if (keys.source === "Import" || membership.mode === "Manual") return refused(byHand(after));
+  if (own === undefined) return waiting(`${name} must answer first`);
+  if (own.nextKey === undefined)
+    return refused(`the image of ${name} is too old to hold two keys. Upgrade the network first`);
   return {
     members: [name],
     keyNumber: next.keyNumber,
     steps: [
       `Make Secret ${after} with a new validator key. The node key stays, and so does Secret ${before}.`,
-      "Tell the chain of the new key. The treasury pays the fee.",
-      `Stop ${name}, and start it with the new key.`,
+      `Stop ${name}, and start it with both keys.`,
+      `Tell the chain of the new key. The treasury pays the fee. ${name} signs without a gap.`,
     ],
     risks: [
-      `${name} signs nothing from the change until it has started again.`,
+      `${name} is restarted twice: now, and after the task to drop the old key.`,
       "The change cannot be taken back. The key cannot change again while evidence against the old one counts.",
     ],
   };
 }
 
 const byHand = (secret: string) =>
-  `the operator makes no key under Import, and sends no request under Manual. Make Secret ${secret} with a new validator.json and the same node.json. Then run time-cli validator rotate. The operator gives the member its new key`;
+  `the operator makes no key under Import, and sends no request under Manual. Make Secret ${secret} with a new validator.json and the same node.json. Then run time-cli validator rotate --skip-node-check. The operator gives the member its new key`;
 
 const rotatedBefore = (name: string) =>
   `${name} has changed its key before. The chain allows the next change once evidence against the old key counts no more`;

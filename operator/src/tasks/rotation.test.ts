@@ -2,7 +2,10 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { OperatorBench } from "../../test/operator-bench.ts";
 import { TaskBench } from "../../test/task-bench.ts";
+import { API_VERSION } from "../api/network.ts";
 import { parseNode } from "../api/node.ts";
+import { NEXT_KEY_ANNOTATION } from "../desired/labels.ts";
+import { KINDS } from "../kube/kinds.ts";
 
 const ROTATE = { action: "RotateKey", member: "val-2" } as const;
 
@@ -11,6 +14,7 @@ let tasks: TaskBench;
 let oldKey: string | undefined;
 
 const node = () => parseNode(bench.object("TimeCoinNode", "demo-val-2")).status;
+const podText = () => JSON.stringify(bench.object("Pod", "demo-val-2-0") ?? {});
 const chain = () => bench.cluster.chainOf("demo");
 
 beforeEach(async () => {
@@ -27,7 +31,8 @@ function expectNewKeyVotes(): void {
   expect(node().keySecret).toBe("demo-val-2-keys-2");
   expect(chain()?.voters).toContain(node().publicKey);
   expect(chain()?.voters).not.toContain(oldKey);
-  expect(JSON.stringify(bench.object("Pod", "demo-val-2-0"))).toContain('"demo-val-2-keys-2"');
+  expect(podText()).toContain('"demo-val-2-keys-2"');
+  expect(podText()).not.toContain('"demo-val-2-keys"');
   expect(bench.condition("Ready").status).toBe("True");
   expect(bench.object("TimeCoinNetwork", "demo")?.status?.["quorum"]).toMatchObject({ total: 4 });
 }
@@ -40,6 +45,7 @@ it("the member keeps its old key until its own node has the block with the chang
   expect(node().publicKey).toBe(oldKey);
   bench.cluster.mute.clear();
   await tasks.finish();
+  await bench.settle();
   expectNewKeyVotes();
 });
 
@@ -56,7 +62,7 @@ it.each([{ keys: { source: "Import" } }, { membership: { mode: "Manual" } }] as 
   },
 );
 
-it("the old key is reserved until its pod is gone, and the new one before its pod is there", async () => {
+it("the old key is reserved until its pod is gone, and the new one before it is the only one of a pod", async () => {
   const unreserved: string[] = [];
   const reserved = () => bench.names("TimeCoinKeyReservation").map((name) => name.split(".")[1]);
   bench.fake.table.subscribe(() => {
@@ -64,37 +70,86 @@ it("the old key is reserved until its pod is gone, and the new one before its po
     if (key !== undefined && !reserved().includes(key)) unreserved.push(key);
   });
   await tasks.finish();
+  await bench.settle();
   await bench.converge();
   expectNewKeyVotes();
   expect([unreserved, reserved().length]).toEqual([[], 4]);
 });
 
-it("the chain is not told while the others cannot spare the member", async () => {
+it("the member is not restarted, and the chain is not told, while the others cannot spare it", async () => {
   await tasks.until(() => bench.object("Secret", "demo-val-2-keys-2") !== undefined);
   bench.cluster.lostStates.add("demo-val-0-0");
   await tasks.turns(6);
-  expect(tasks.state()).toContain("the change of the key waits");
-  expect(chain()?.requests).toEqual([]);
+  expect(tasks.state()).toContain("val-2 may not stop yet");
+  expect([chain()?.requests, bench.cluster.evicted]).toEqual([[], []]);
 });
 
-it("the member gets its new key although another validator has failed since the change", async () => {
-  await tasks.until(() => tasks.status().step === "Stopping");
+it("the chain goes on across the change although it needs the member, and the old key goes later", async () => {
+  await tasks.until(() => tasks.status().step === "Rotating");
   bench.cluster.lostStates.add("demo-val-0-0");
   await tasks.finish();
-  expect(node().keySecret).toBe("demo-val-2-keys-2");
+  await tasks.turns(8);
+  expect(chain()?.voters).not.toContain(oldKey);
+  expect([bench.cluster.stalls, bench.cluster.evicted]).toEqual([[], ["demo-val-2-0"]]);
+  expect(podText()).toContain("nextValidatorKeyFile");
+  bench.cluster.lostStates.clear();
+  await bench.settle();
+  expectNewKeyVotes();
 });
 
-/** Deletes the task once the chain was told, and lets the time of its permit pass. */
-async function deleteMidway(): Promise<void> {
-  await tasks.until(() => chain()?.requests.length === 1);
+it("the chain is not told of a key that the running member does not hold", async () => {
+  await tasks.until(() => tasks.status().step === "Rotating");
+  const { data: other = {} } = bench.object("Secret", "demo-val-1-keys") ?? {};
+  bench.change("Secret", "demo-val-2-keys-2", (secret) => ({
+    ...secret,
+    data: { ...secret.data, "validator.json": other["validator.json"] ?? "" },
+  }));
+  await tasks.reach("Refused");
+  expect([tasks.state(), chain()?.requests]).toEqual([
+    expect.stringContaining("does not hold"),
+    [],
+  ]);
+});
+
+it("the chain is not told of a key that somebody else has reserved", async () => {
+  await tasks.until(() => tasks.status().step === "Starting");
+  const { labels = {} } = bench.object("Secret", "demo-val-2-keys-2")?.metadata ?? {};
+  const metadata = { name: `${chain()?.genesisHash}.${labels["timecoin.dev/public-key"]}` };
+  const object = { apiVersion: API_VERSION, kind: "TimeCoinKeyReservation", metadata };
+  bench.fake.table.put({ kind: KINDS.TimeCoinKeyReservation, object, ownership: new Map() });
+  await tasks.reach("Failed");
+  expect([tasks.state(), chain()?.requests]).toEqual([expect.stringContaining("tckey"), []]);
+});
+
+it("an image that cannot hold two keys is not restarted", async () => {
+  bench.cluster.holdsOneKey = true;
+  bench.later(60_000);
+  await tasks.reach("Refused");
+  expect([tasks.state(), bench.cluster.evicted]).toEqual([expect.stringContaining("too old"), []]);
+});
+
+it("a task that is deleted before the chain was told leaves the member with its old key alone", async () => {
+  await tasks.until(() => tasks.status().step === "Rotating");
+  await bench.pass();
   bench.remove("TimeCoinTask", "a");
   await tasks.turns(4);
+  expect(podText()).toContain("keys-2");
   expect(tasks.permit()?.endsAt).toBeDefined();
   const task = { ...tasks.permit(), endsAt: "2000-01-01T00:00:00Z" };
   bench.change("TimeCoinNetwork", "demo", (network) => ({
     ...network,
     status: { ...network.status, task },
   }));
+  await tasks.until(() => !podText().includes("keys-2"));
+  await bench.settle();
+  expect([node().publicKey, chain()?.requests]).toEqual([oldKey, []]);
+});
+
+/** Deletes the task once the chain was told, and waits for the end of its permit. */
+async function deleteMidway(): Promise<void> {
+  await tasks.until(() => chain()?.requests.length === 1);
+  bench.remove("TimeCoinTask", "a");
+  await tasks.until(() => tasks.permit() === undefined);
 }
 
 it("a task that is deleted after the chain was told leaves the validator with its vote", async () => {
@@ -103,13 +158,26 @@ it("a task that is deleted after the chain was told leaves the validator with it
   expectNewKeyVotes();
 });
 
-it("so it does where another validator has failed, and no budget keeps the retired key", async () => {
+it("so it does where another validator has failed, and the pod with both keys is not stopped", async () => {
   await deleteMidway();
+  bench.cluster.halt("demo-val-0-0");
+  await tasks.turns(8);
+  expect(node().keySecret).toBe("demo-val-2-keys-2");
+  expect([bench.cluster.stalls, bench.cluster.evicted]).toEqual([[], ["demo-val-2-0"]]);
+});
+
+it("a pod with the retired key alone is replaced at once, and no budget keeps it", async () => {
+  await deleteMidway();
+  bench.change("Pod", "demo-val-2-0", (pod) => {
+    const { [NEXT_KEY_ANNOTATION]: _, ...annotations } = pod.metadata.annotations ?? {};
+    return { ...pod, metadata: { ...pod.metadata, annotations } };
+  });
+  await bench.pass();
   bench.cluster.halt("demo-val-0-0");
   const budget = bench.object("PodDisruptionBudget", "demo-validators");
   expect(JSON.stringify(budget?.spec)).toContain('"operator":"NotIn","values":["val-2"]');
   await tasks.turns(8);
-  expect(JSON.stringify(bench.object("Pod", "demo-val-2-0"))).toContain('"demo-val-2-keys-2"');
+  expect(podText()).not.toContain('"demo-val-2-keys"');
 });
 
 it("a key on the chain that is in no Secret ends the task with a warning", async () => {
@@ -125,6 +193,7 @@ it("a key on the chain that is in no Secret ends the task with a warning", async
 describe("after a rotation", () => {
   beforeEach(async () => {
     await tasks.finish();
+    await bench.settle();
     await bench.converge();
   });
 
@@ -188,6 +257,6 @@ describe("after a rotation", () => {
     bench.cluster.mute.add("demo-val-2-0");
     await bench.converge();
     expectNewKeyVotes();
-    expect(bench.cluster.evicted).toHaveLength(1);
+    expect(bench.cluster.evicted).toHaveLength(2);
   });
 });

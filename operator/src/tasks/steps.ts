@@ -28,6 +28,7 @@ import { checkerName, workerName } from "./worker-pod.ts";
 export type Act =
   | {
       readonly kind:
+        | "MakeKey"
         | "Rotate"
         | "MakeBackupClaim"
         | "CheckBackup"
@@ -61,7 +62,8 @@ export function nextStep(scene: Scene): Step {
     return ended(scene, refused(`${plan.members.join(", ")}: a member was removed`));
   if (task.status.step === "Rotating") return rotating(scene, subject);
   if (task.status.step === "Starting") return starting(scene, subjects);
-  if (task.status.step === "Preparing") return preparing(scene, subject);
+  if (task.status.step === "Preparing")
+    return (task.spec.action === "RotateKey" ? makingKey : preparing)(scene, subject);
   const hopeless = task.spec.action === "Snapshot" ? whyNoBackup(scene, subject) : undefined;
   if (hopeless !== undefined) return givenUp(hopeless);
   const { height = 0 } = healthOf(facts);
@@ -69,10 +71,8 @@ export function nextStep(scene: Scene): Step {
     return ended(scene, refused(`a member has block ${height} now, so the plan holds no more`));
   const up = subjects.find((each) => !isDown(facts, each));
   if (up !== undefined) return running(whyUp(scene, up));
-  if (task.spec.action === "RotateKey") {
-    const result = `${subject.member.name} has the key in Secret ${keysName(facts.network.name, subject.member)}. Back it up`;
-    return running(`${subject.member.name} starts`, { step: "Starting", result });
-  }
+  if (task.spec.action === "RotateKey")
+    return running(`${subject.member.name} starts with both keys`, { step: "Starting" });
   if (task.status.step === "Stopping") return running("the work begins", { step: "Working" });
   return claimStep(scene, subject) ?? working(scene, subjects);
 }
@@ -119,16 +119,38 @@ function whyNoBackup({ facts, task, findings }: Scene, subject: MemberFacts): st
 const doing = ({ name, words }: WorkerFacts): string =>
   `pod ${name} ${words === "" ? "works" : `waits: ${words}`}`;
 
+/** The Secret of the next key must be there and whole before a pod mounts it. */
+function makingKey({ facts, plan, findings }: Scene, subject: MemberFacts): Step {
+  const { nextKey = { state: "Unknown" } } = findings;
+  const { member, identity } = subject;
+  const secret = keysName(facts.network.name, { ...member, keyNumber: plan.keyNumber });
+  if (nextKey.state === "Unknown" || identity.state !== "Present")
+    return running(`the key of ${member.name} is not known`);
+  if (nextKey.state === "Missing")
+    return { ...running(`Secret ${secret} is made`), act: { kind: "MakeKey", subject } };
+  const isUsable =
+    nextKey.state === "Present" &&
+    nextKey.deleting !== true &&
+    nextKey.identity.nodeID === identity.identity.nodeID;
+  if (isUsable) return running(`${member.name} stops`, { step: "Stopping" });
+  const message = `Secret ${secret} is damaged, is being deleted, or has another node key. Delete it`;
+  return { reason: "Failed", message };
+}
+
+/** The chain is told only of a key that is both in its Secret and in the running node (docs/adr/0061). */
 function rotating({ facts, task, plan, findings }: Scene, subject: MemberFacts): Step {
-  const { listed, nextKey = { state: "Unknown" } } = findings;
+  const { listed, own, nextKey = { state: "Unknown" } } = findings;
   const { name, keyNumber } = subject.member;
-  if (keyNumber === plan.keyNumber) return running(`${name} stops`, { step: "Stopping" });
+  const secret = keysName(facts.network.name, { name, keyNumber: plan.keyNumber });
+  if (keyNumber === plan.keyNumber) {
+    const message = `${name} has the key in Secret ${secret}. Back it up. Its pod is replaced once more, to drop the old key`;
+    return { reason: "Done", message };
+  }
   if (subject.standing === "Ejected") return refused(`evidence has ejected ${name}`);
+  const saved = nextKey.state === "Present" ? nextKey.identity.publicKey : undefined;
   if (listed?.formerKey !== undefined) {
-    const secret = keysName(facts.network.name, { name, keyNumber: plan.keyNumber });
     const told = `the chain has key ${listed.publicKey} for ${name}`;
-    const isOwn = nextKey.state === "Present" && nextKey.identity.publicKey === listed.publicKey;
-    if (!isOwn && nextKey.state !== "Unknown")
+    if (saved !== listed.publicKey && nextKey.state !== "Unknown")
       return refused(
         `${told}, and Secret ${secret} does not hold it. If that Secret was lost, put it back. Else somebody who knew the old key has changed it, and has the vote of ${name} now`,
       );
@@ -136,10 +158,12 @@ function rotating({ facts, task, plan, findings }: Scene, subject: MemberFacts):
       `${told}. It waits until ${name} has that block. If ${name} has lost its data, delete task ${task.name} and restore ${name}: it gets the new key all the same`,
     );
   }
-  // With the change it loses its vote, so the change is ruled on like a stop.
-  const why =
-    subject.pod?.ready === true ? whyNotStop(facts, task, subject) : `${name} is not ready`;
-  if (why !== undefined) return running(`the change of the key waits: ${why}`);
+  if (subject.pod?.ready !== true || own === undefined)
+    return running(`the change of the key waits: ${name} is not ready, or does not answer`);
+  if (saved === undefined || own.nextKey !== saved)
+    return refused(`${name} does not hold the key in Secret ${secret}. Make a new task`);
+  // With this mark the member keeps both keys for a while, if the task is deleted.
+  if (facts.network.status.task?.isRotating !== true) return running("the key is changed next");
   return { ...running("the chain is told of the new key"), act: { kind: "Rotate", subject } };
 }
 
@@ -214,6 +238,8 @@ function ended({ facts, task }: Scene, last: Step): Step {
 function starting(scene: Scene, subjects: readonly MemberFacts[]): Step {
   const { task } = scene;
   const away = subjects.find((each) => !isBack(scene, each));
+  if (away === undefined && task.spec.action === "RotateKey")
+    return running("the key is changed next", { step: "Rotating" });
   if (away === undefined)
     return ended(scene, { reason: "Done", message: task.status.result ?? "" });
   const why = away.pod?.noNode || away.pod?.waiting || "it starts or catches up";

@@ -79,12 +79,13 @@ describe("a task", () => {
     if (fields.source === "Backup") await tasks.makeClaim("saved", { [BACKUP_LABEL]: "demo" });
     tasks.apply(fields);
     expect(await tasks.finishDying()).toBeGreaterThan(10);
+    await bench.settle();
     await bench.converge();
-    expect(bench.cluster.evicted).toEqual(["demo-val-2-0"]);
+    const rotations = Number(fields.action === "RotateKey");
+    expect(bench.cluster.evicted).toEqual(Array(1 + rotations).fill("demo-val-2-0"));
     expect(bench.cluster.stalls).toEqual([]);
     expect(tasks.workers()).toEqual([]);
     expect(claimUid() !== before).toBe(fields.newClaim === true);
-    const rotations = Number(fields.action === "RotateKey");
     expect(tasks.commands()).toHaveLength(fields.source === "Backup" ? 2 : 1 - rotations);
     expect(tasks.commands().join()).not.toContain("--keep-old");
     expect(bench.cluster.chainOf("demo")?.requests).toHaveLength(rotations);

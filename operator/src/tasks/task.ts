@@ -146,9 +146,8 @@ function beginning(
 }
 
 function firstStep({ action, backup }: TaskSpec, { deletesClaim }: TaskPlan) {
-  if (action === "RotateKey") return "Rotating";
   const checksFirst = backup !== undefined && deletesClaim !== undefined;
-  return action === "Snapshot" || checksFirst ? "Preparing" : "Stopping";
+  return action === "Snapshot" || action === "RotateKey" || checksFirst ? "Preparing" : "Stopping";
 }
 
 async function takeStep(

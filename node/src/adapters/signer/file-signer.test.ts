@@ -217,6 +217,13 @@ describe("file signer", () => {
     expect(open(disk, { minHeight: 9 }).sign(request(10, 0, 1)).ok).toBe(true);
   });
 
+  it("begins as lost beside the state of another key that has never signed here", () => {
+    const disk = diskWithKey();
+    open(disk).beginAsNew();
+    disk.place(keyPath, new TextEncoder().encode(formatSeed(new Uint8Array(32).fill(8))));
+    expect(open(disk).isLost).toBe(true);
+  });
+
   it("begins a new state for the key that the chain has put in the place of the old one", () => {
     const disk = diskWithKey();
     open(disk).sign(request(9, 0, 2));

@@ -161,7 +161,9 @@ function openState(options: SignStateOptions, publicKey: Uint8Array, disk: Disk)
   const isFormer = (one: SignState): boolean =>
     formerKey !== undefined && equalBytes(one.publicKey, formerKey);
   const isOfChain = stored !== undefined && equalBytes(stored.genesisHash, genesisHash);
-  const ofOtherKey = isOfChain && !isFormer(stored);
+  // Nor is that of a key which has never signed here.
+  const hasPast = (one: SignState): boolean => placeOf(one) !== undefined || one.minHeight > 0;
+  const ofOtherKey = isOfChain && !isFormer(stored) && hasPast(stored);
   if (!isBack && (ofOtherKey || seenHeight > 0)) {
     if (minHeight === 0 || minHeight < seenHeight) {
       throw signStateMissing(statePath, ofOtherKey, seenHeight);

@@ -14,6 +14,11 @@ export const TaskPermitSchema = z
     members: memberNames("The members that it works on"),
     held: memberNames("Of these, the ones that have no pod now"),
     bySnapshot: z.boolean().optional().describe("Its member starts from a snapshot of its peers"),
+    nextKeyNumber: z
+      .int()
+      .min(2)
+      .optional()
+      .describe("Its member starts with the key of this number beside its own"),
     isRotating: z
       .boolean()
       .optional()
@@ -39,6 +44,15 @@ export const taskInTheWay = ({ status: { task } }: WithPermit): string | undefin
 /** Whether the member must have no pod now, by the permit as it is written. */
 export const isHeldByTask = ({ status }: WithPermit, member: string): boolean =>
   status.task?.held.includes(member) === true;
+
+/** The number of the key that a validator's pod holds beside its own; undefined outside of a rotation. */
+export function nextKeyNumberOf(
+  { status: { task } }: WithPermit,
+  { name, keyNumber = 1 }: { readonly name: string; readonly keyNumber?: number | undefined },
+): number | undefined {
+  const isNext = task?.nextKeyNumber === keyNumber + 1 && task.members.includes(name);
+  return isNext ? keyNumber + 1 : undefined;
+}
 
 /** Whether a task has emptied the member's chain, and lets it start from a snapshot of its peers. */
 export const isRestoredBySnapshot = ({ status: { task } }: WithPermit, member: string): boolean =>

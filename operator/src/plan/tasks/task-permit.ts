@@ -17,7 +17,7 @@ import { frozenUpgrade } from "../lifecycle.ts";
 import type { Decision } from "../plan.ts";
 import { NOT_BLOCKED, outdatedMembers, patchPending } from "../rollout.ts";
 
-/** The transaction of a deleted rotation may be on its way, and then the validator loses its vote for a while. */
+/** The transaction of a deleted rotation may be on its way. The validator keeps both keys for so long. */
 const ROTATION_MS = 30_000;
 const BUSY_MS = 1_000;
 
@@ -70,10 +70,11 @@ function verdictsUnder(facts: Facts, task: TaskPermit | undefined, { verdicts }:
       ? "a task ends"
       : `task ${task.name} runs: ${task.action} of ${task.members.join(", ")}`;
   const Progressing: Verdict = { status: "True", reason: "RunningTask", message };
-  // The task replaces the pods of its own members, so no change waits for them.
+  // The task replaces the pods of its own members, so no change waits for them. What it leaves is replaced next.
+  const own = (task ?? facts.network.status.task)?.members;
   const isOwn =
     verdicts.DisruptionBlocked.reason === "TaskRunning" &&
-    outdatedMembers(facts).every(({ member }) => task?.members.includes(member.name));
+    outdatedMembers(facts).every(({ member }) => own?.includes(member.name));
   return { ...verdicts, Progressing, ...(isOwn ? { DisruptionBlocked: NOT_BLOCKED } : {}) };
 }
 
@@ -103,7 +104,8 @@ function adopted(facts: Facts, due: readonly TimeCoinTask[], decision: Decision)
 }
 
 function permitOf({ name, uid, spec: { action, source }, status }: TimeCoinTask): TaskPermit {
-  const { plan, step = "Rotating" } = status;
+  const { plan, step = "Preparing" } = status;
+  const nextKeyNumber = step === "Preparing" ? undefined : plan?.keyNumber;
   return {
     name,
     uid,
@@ -111,6 +113,7 @@ function permitOf({ name, uid, spec: { action, source }, status }: TimeCoinTask)
     members: plan?.members ?? [],
     held: [],
     ...(source === "PeerSnapshot" && step === "Starting" ? { bySnapshot: true } : {}),
+    ...(nextKeyNumber === undefined ? {} : { nextKeyNumber }),
     ...(action === "RotateKey" && step === "Rotating" ? { isRotating: true } : {}),
   };
 }
@@ -137,8 +140,10 @@ function kept(
   return { ...permitOf(holder), held };
 }
 
-function ending({ nowMs }: Facts, open: TaskPermit): TaskPermit | undefined {
-  if (open.isRotating !== true) return undefined;
+function ending({ nowMs, members }: Facts, open: TaskPermit): TaskPermit | undefined {
+  const own = members.find(({ member }) => open.members.includes(member.name))?.member;
+  const isChanged = open.nextKeyNumber !== undefined && own?.keyNumber === open.nextKeyNumber;
+  if (open.isRotating !== true || isChanged) return undefined;
   const { endsAt = rfc3339(nowMs + ROTATION_MS) } = open;
   return nowMs < Date.parse(endsAt) ? { ...open, held: [], endsAt } : undefined;
 }

@@ -9,11 +9,12 @@ import { keysName, type Member, namedGroupOf, withNextKey } from "../../desired/
 import { firstRoster, formatRoster, withKey } from "../../desired/roster.ts";
 import { isValidator } from "../../plan/facts.ts";
 import type { Gathered } from "../gather/gather.ts";
-import { isHashOf } from "../gather/validator-list.ts";
+import type { NodeAnswer } from "../gather/node-probe.ts";
+import { isHashOf, type KnownList } from "../gather/validator-list.ts";
 import type { NetworkObject, ReconcileOptions } from "../options.ts";
 import { writeRoster } from "../scaling/roster-steps.ts";
 
-/** Notes the new key of one validator. Its pod is outdated from then on. */
+/** Notes the key that the chain has for one validator, where the roster has another. Its pod is outdated from then on. */
 export async function followRotations(
   options: ReconcileOptions,
   gathered: Gathered,
@@ -26,28 +27,50 @@ export async function followRotations(
   const { roster } = genesis.genesis;
   for (const { member, pod } of members.filter(isValidator)) {
     const entry = roster.validators.find(({ name }) => name === member.name);
-    const listed = entry && list.members.find(({ formerKey }) => formerKey === entry.publicKey);
-    if (entry === undefined || listed === undefined) continue;
-    // A node starts with the new key only where it has the block with the change.
-    const answer = collector.answerOf(gathered.key, member.name, pod?.uid ?? "");
-    if (answer?.status === undefined || !isHashOf(list.members, answer.status.membersHash))
-      continue;
-    // The old key signs one more block.
-    if (answer.status.height + 1 < (listed.signsFrom ?? 0)) continue;
-    const next = withNextKey(member);
-    const known = await custody.identityOf(network, next, 0);
-    const { publicKey } = listed;
-    if (known.state !== "Present" || known.identity.publicKey !== publicKey) continue;
-    const { keyNumber } = next;
-    await writeRoster(options, gathered, withKey(roster, { ...entry, publicKey, keyNumber }));
-    const note = `${member.name} has the key in Secret ${keysName(network.name, next)} from now on. Back it up`;
+    const own = collector.answerOf(gathered.key, member.name, pod?.uid ?? "")?.status;
+    if (entry === undefined || own === undefined) continue;
+    const other = otherKeyOf(member, entry.publicKey, list, own);
+    if (other === undefined || !isHashOf(list.members, own.membersHash)) continue;
+    const known = await custody.identityOf(network, other.member, 0);
+    if (known.state !== "Present") continue;
+    const listed = other.listed.find(({ publicKey }) => publicKey === known.identity.publicKey);
+    if (listed === undefined) continue;
+    const { keyNumber } = other.member;
+    const noted = { ...entry, publicKey: listed.publicKey, keyNumber };
+    await writeRoster(options, gathered, withKey(roster, noted));
+    const note = `${member.name} has the key in Secret ${keysName(network.name, other.member)} from now on. Back it up`;
     const event = { type: "Normal", reason: "KeyRotated", action: "RotateKey", note } as const;
     events.record({ regarding: object, ...event });
     return;
   }
 }
 
-/** The validators of a new genesis. One that an earlier network has left does not return to a key that was retired. */
+/**
+ * The member with the Secret that should hold the chain's key, and the entries that may be its own. Undefined where
+ * the chain has `publicKey`, or it is too early to tell.
+ */
+function otherKeyOf(
+  member: Member,
+  publicKey: string,
+  { members }: KnownList,
+  own: NodeAnswer,
+): { readonly member: Member; readonly listed: KnownList["members"] } | undefined {
+  const changed = members.find(({ formerKey }) => formerKey === publicKey);
+  // The old key signs one block after the one with the change.
+  if (own.height + 1 < (changed?.signsFrom ?? 0)) return undefined;
+  if (changed !== undefined) return { member: withNextKey(member), listed: [changed] };
+  // A copied genesis takes the newest Secret. The chain may never have heard of its key.
+  const { keyNumber } = member;
+  if (keyNumber === undefined || own.isCaughtUp !== true) return undefined;
+  if (members.some((each) => each.publicKey === publicKey)) return undefined;
+  const before = { ...member, keyNumber: keyNumber === 2 ? undefined : keyNumber - 1 };
+  return { member: before, listed: members };
+}
+
+/**
+ * The validators of a new genesis. One that an earlier network has left does not return to a key that was retired.
+ * Where a chain from elsewhere has never heard of the newest key, followRotations goes back.
+ */
 export async function newestKeys(
   { custody }: ReconcileOptions,
   { facts: { network, members } }: Gathered,

@@ -57,6 +57,8 @@ describe("/status", () => {
       lastCommitAtMs: 1_700_000_000_000,
       lastSignedHeight: 40,
       isStateLost: false,
+      nextKey: null,
+      isCaughtUp: true,
       signedRecently: [],
       faults: [],
     });

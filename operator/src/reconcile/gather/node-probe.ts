@@ -17,6 +17,9 @@ export interface NodeAnswer {
   readonly lastSignedHeight: number | undefined;
   /** It does not know what its key has signed. */
   readonly isStateLost: boolean;
+  /** The validator key that it holds beside its own; null for none. Undefined from a node that is too old to hold two. */
+  readonly nextKey?: string | null | undefined;
+  readonly isCaughtUp?: boolean;
   /** The fullest hash that it has of the chain's list of validators; undefined from a node that is too old to tell. */
   readonly membersHash?: string | undefined;
   /** Validators in any of the last certificates. */
@@ -58,7 +61,12 @@ const StatusSchema = z.object({
     })
     .optional(),
   faults: z.array(z.object({ id: z.string(), endsAtMs: z.number() })).optional(),
-  self: z.object({ lastSignedHeight: z.int().min(0).nullish(), signState: z.string().nullish() }),
+  self: z.object({
+    lastSignedHeight: z.int().min(0).nullish(),
+    signState: z.string().nullish(),
+    nextPublicKey: z.string().nullish(),
+  }),
+  sync: z.object({ state: z.string() }).optional(),
 });
 
 const SafetySchema = z.object({ reason: z.string().max(500).catch("no reason given") });
@@ -81,6 +89,8 @@ export async function askStatus(
     // 0 is how a node says that it knows of none.
     lastSignedHeight: self.lastSignedHeight || undefined,
     isStateLost: self.signState === "lost",
+    nextKey: self.nextPublicKey,
+    isCaughtUp: parsed.data.sync?.state === "caughtUp",
     membersHash: validators?.listHash ?? validators?.membersHash,
     signedRecently: validators?.signedRecently ?? [],
     faults: parsed.data.faults,

@@ -8,6 +8,7 @@ import { intentOf } from "../../desired/intent-hash.ts";
 import {
   CHECK_LABEL,
   KEY_NUMBER_ANNOTATION,
+  NEXT_KEY_ANNOTATION,
   SIGNS_FOR_ANNOTATION,
   TASK_LABEL,
   TEMPLATE_ANNOTATION,
@@ -46,7 +47,8 @@ export function podFactsOf(pod: KubeObject): PodFacts {
   const readiness = conditions.find((each) => textIn(each, "type") === "Ready");
   const turnedAtMs = Date.parse(textIn(readiness, "lastTransitionTime"));
   const own = withoutSidecars(containers);
-  const keyNumber = pod.metadata.annotations?.[KEY_NUMBER_ANNOTATION];
+  const { annotations = {} } = pod.metadata;
+  const keyNumber = annotations[NEXT_KEY_ANNOTATION] ?? annotations[KEY_NUMBER_ANNOTATION];
   return {
     name: pod.metadata.name ?? "",
     uid: pod.metadata.uid ?? "",
