@@ -36,6 +36,7 @@ const { outputFiles } = await build({
     pathOf("src/timed.ts"),
     pathOf("src/time-cli.ts"),
     pathOf("src/adapters/level-store/merge-process.ts"),
+    pathOf("src/adapters/verify-threads/verify-thread.ts"),
   ],
   outdir: pathOf("dist"),
   write: false,

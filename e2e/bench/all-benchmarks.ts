@@ -16,6 +16,7 @@ import { DEVNET_BENCHMARKS } from "./devnet-benchmarks.ts";
 import { HOUSE_BENCHMARKS } from "./house-benchmarks.ts";
 import { MEMORY_BENCHMARKS } from "./memory-benchmarks.ts";
 import { CONVERGENCE_BENCHMARKS } from "./network/convergence-benchmarks.ts";
+import { CORES_BENCHMARKS } from "./network/cores-benchmarks.ts";
 import { DOUBLE_SPEND_BENCHMARKS } from "./network/double-spend-benchmarks.ts";
 import { FUZZ_BENCHMARKS } from "./network/fuzz-benchmarks.ts";
 import { OVERHEAD_BENCHMARKS } from "./network/overhead-benchmarks.ts";
@@ -72,6 +73,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...DOUBLE_SPEND_BENCHMARKS,
   ...MEMORY_BENCHMARKS,
   ...SYNC_BENCHMARKS,
+  ...CORES_BENCHMARKS,
   ...SNAPSHOT_BENCHMARKS,
   ...OVERHEAD_BENCHMARKS,
   ...REJOIN_BENCHMARKS,

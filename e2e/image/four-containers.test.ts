@@ -5,6 +5,7 @@ import { randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { deflateSync, inflateSync } from "node:zlib";
 import { writeDevnet } from "@timecoin/node/devnet/devnet-files";
 import { devnetPaths } from "@timecoin/node/devnet/devnet-plan";
 import { type NodeStatus, NodeStatusSchema } from "@timecoin/node/status";
@@ -16,9 +17,11 @@ import {
   Wait,
 } from "testcontainers";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { SignatureQueue } from "../../node/src/adapters/verify-threads/signature-queue.ts";
+import { walletOf } from "../../node/test/ledger-fixtures.ts";
 import { ensureImageBuilder } from "../tools/cluster/cluster.ts";
 import { docker } from "../tools/cluster/docker.ts";
-import { nodeImage } from "../tools/network/product-images.ts";
+import { fromRoot, nodeImage } from "../tools/network/product-images.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 const PORTS = { p2p: 24100, rpc: 24101, ops: 24103 };
@@ -154,6 +157,41 @@ describe("the node's image", () => {
     await waitForHeight(1, before + 5);
     await engine(["start"], 2);
     await waitUntilSigning(2, before + 5);
+  });
+
+  it("has a thread that verifies signatures", async () => {
+    const { key } = walletOf(0);
+    const message = randomBytes(80);
+    const signed = { message, publicKey: key.publicKey, signature: key.sign(message) };
+    const queue = new SignatureQueue();
+    queue.add([signed]);
+    // The queue travels into the container, and back when the state of its first slot is "valid".
+    const program = `
+      const bytes = zlib.inflateSync(Buffer.from(process.argv[1], "base64"));
+      const workerData = new SharedArrayBuffer(bytes.length);
+      bytes.copy(Buffer.from(workerData));
+      new worker_threads.Worker("/app/dist/verify-thread.js", { workerData, execArgv: [] }).unref();
+      const timer = setInterval(() => {
+        if (Atomics.load(new Int32Array(workerData), 0) !== 3) return;
+        clearInterval(timer);
+        console.log(zlib.deflateSync(Buffer.from(workerData)).toString("base64"));
+      }, 10);`;
+    const sent = deflateSync(Buffer.from(queue.memory)).toString("base64");
+    const run = ["run", "--rm", "--read-only", "--entrypoint", "node", image];
+    const { stdout } = await docker([...run, "-e", program, sent], { timeoutMs: WAIT_MS });
+    inflateSync(Buffer.from(stdout, "base64")).copy(Buffer.from(queue.memory));
+    expect(queue.isProved(signed)).toBe(true);
+  });
+
+  it("counts no core as free that the CPU limit of its container forbids", async () => {
+    const source = readFileSync(
+      fromRoot("node/src/adapters/verify-threads/spare-cores.ts"),
+      "utf8",
+    );
+    const program = `${source}; console.log(coresNow().allowed)`;
+    const run = ["run", "--rm", "--cpus", "1", "--entrypoint", "node", image];
+    const args = [...run, "--input-type=module-typescript", "-e", program];
+    expect((await docker(args, { timeoutMs: WAIT_MS })).stdout.trim()).toBe("1");
   });
 
   it("names its version and commit, its user, and no shell in its entry point", async () => {

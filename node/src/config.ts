@@ -278,6 +278,14 @@ const RawNodeConfigSchema = z.strictObject({
   sync: Sync.prefault({}),
   store: StoreSettings.prefault({}),
   log: LogSettings.prefault({}),
+  verifyThreads: z
+    .int()
+    .min(0)
+    .max(8)
+    .optional()
+    .describe(
+      "Threads that verify the signatures of payments while many come; 0: none. If absent: up to 2, where the CPU limit and the load of the machine leave cores free",
+    ),
   shutdownTimeoutMs: durationMs(60_000, 8000, "Time to drain and flush before the process ends"),
 });
 

@@ -4,7 +4,14 @@
 // Reads are synchronous; what must reach the disk reports back through `done`. So the driver has no
 // await in it: it drains one input queue, and a run is a pure function of its inputs (docs/adr/0005).
 
-import type { CertifiedBlock, Height, OutPoint, Satoshi, UnixMs } from "./types/chain.ts";
+import type {
+  CertifiedBlock,
+  Height,
+  OutPoint,
+  Satoshi,
+  Transaction,
+  UnixMs,
+} from "./types/chain.ts";
 import type { Result } from "./types/errors.ts";
 import type { BlockCommit, ChainHead, StoredBlock, TxLocation, Utxo } from "./types/ledger.ts";
 import type { CounterName, GaugeName, HistogramName, LabelsOf } from "./types/metrics.ts";
@@ -24,6 +31,16 @@ export interface Clock {
 
 export interface Random {
   bytes(sizeBytes: number): Uint8Array;
+}
+
+/** Verifies the signatures of transactions, on other cores where it can (docs/adr/0063). */
+export interface Verifier {
+  /** The signatures of these transactions will be asked for soon. It returns at once, and changes no verdict. */
+  readonly verifyAhead: (
+    transactions: readonly { readonly tx: Transaction; readonly txid: Uint8Array }[],
+  ) => void;
+  /** The verdict of the one verify rule, whatever was announced. It never waits for another thread. */
+  readonly verify: (signature: Uint8Array, message: Uint8Array, publicKey: Uint8Array) => boolean;
 }
 
 /** Is told every unspent output of a state, in order; ledger/snapshot.ts makes a manifest of them. */

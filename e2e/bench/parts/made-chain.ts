@@ -122,8 +122,19 @@ function spread([coin]: readonly Utxo[], view: Pick<Store, "utxo">, height: numb
 /** The largest coin in as many as there are payments in a block. */
 function split([coin]: readonly Utxo[], view: Pick<Store, "utxo">) {
   invariant(coin !== undefined, "the payer has a coin");
-  const value = (coin.value - feeOf(coin.value)) / BigInt(payments);
-  const outputs = Array.from({ length: payments }, () => ({ value, address }));
+  if (payments <= OUTPUTS_A_BLOCK) return divide(coin, payments, view);
+  const first = divide(coin, Math.ceil(payments / OUTPUTS_A_BLOCK), view);
+  const parts = first.coins.map((part) => divide(part, OUTPUTS_A_BLOCK, { utxo: () => part }));
+  return {
+    transactions: [first, ...parts].flatMap(({ transactions }) => transactions),
+    coins: parts.flatMap(({ coins }) => coins).slice(0, payments),
+  };
+}
+
+/** One payment that makes so many equal coins. */
+function divide(coin: Utxo, count: number, view: Pick<Store, "utxo">) {
+  const value = (coin.value - feeOf(coin.value)) / BigInt(count);
+  const outputs = Array.from({ length: count }, () => ({ value, address }));
   const transaction = pay(coin, outputs, view);
   const coins = outputs.map((_, index) => outputAt(transaction, index, 1));
   return { transactions: [transaction], coins };

@@ -69,7 +69,16 @@ export class DaemonProcess {
 
   /** CPU time of the running process so far, all threads; 0 where there is none, or no /proc. */
   cpuMs(): number {
-    const stat = this.#told("stat");
+    return this.#cpuMsIn("stat");
+  }
+
+  /** The same of its main thread alone. */
+  mainCpuMs(): number {
+    return this.#cpuMsIn(`task/${this.#child?.pid}/stat`);
+  }
+
+  #cpuMsIn(file: string): number {
+    const stat = this.#told(file);
     // After the name in brackets: state is field 3, utime and stime are 14 and 15.
     const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
     return MS_PER_TICK * (Number(fields[11] ?? 0) + Number(fields[12] ?? 0));

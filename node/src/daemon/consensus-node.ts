@@ -14,7 +14,7 @@ import { ledgerParamsOf } from "../genesis/ledger-start.ts";
 import { type Genesis, genesisHashOf } from "../genesis.ts";
 import { EvidencePool } from "../mempool/evidence-pool.ts";
 import { DEFAULT_MEMPOOL_LIMITS, Mempool } from "../mempool/mempool.ts";
-import type { LastingSigner } from "../ports.ts";
+import type { LastingSigner, Verifier } from "../ports.ts";
 import type { Height } from "../types/chain.ts";
 import { TwoKeys } from "./two-keys.ts";
 
@@ -34,6 +34,8 @@ export interface NodePorts extends Pick<DriverOptions, DriverPorts | "decode" | 
   readonly nextSigner?: LastingSigner | undefined;
   /** Decides every signature that arrives; by default libsodium behind a cache (crypto/verify/verify.ts). */
   readonly verify?: VerifyFunction;
+  /** Stands behind that cache, for transactions; without it this thread verifies them all. */
+  readonly verifier?: Verifier;
   /** When the key may sign; by default driver/watches/sign-hold.ts with what signer and store remember. */
   readonly hold?: SignHold;
 }
@@ -63,13 +65,14 @@ const SYNC_GRACE_MS = 300;
 export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode {
   const { genesis, config } = options;
   const genesisHash = genesisHashOf(genesis);
-  const cache = ports.verify === undefined ? createVerifiedCache(verifySignature) : undefined;
   const plain = ports.verify ?? verifySignature;
+  const { verify = plain, verifyAhead } = ports.verifier ?? {};
+  const cache = ports.verify === undefined ? createVerifiedCache(verify) : undefined;
   const params = ledgerParamsOf(genesis, genesisHash);
-  const rules = { params, verify: cache?.verify ?? plain };
-  const rulesOnce = { params, verify: plain };
+  const rules = { params, verify: cache?.verify ?? verify, verifyAhead };
+  const rulesOnce = { params, verify, verifyAhead };
   // Blocks ask the mempool what it has checked, so it adds nothing to the memory of signatures.
-  const poolRules = { params, verify: cache?.verifyOnce ?? plain };
+  const poolRules = { params, verify: cache?.verifyOnce ?? verify };
   const mempool = new Mempool(poolRules, { ...DEFAULT_MEMPOOL_LIMITS, ...config.mempool });
   const { store, signer: first, nextSigner: next, log } = ports;
   const chain = new ChainState(store, {
@@ -77,7 +80,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     rules: { ...rules, checked: (tx, witnessId) => mempool.checked(tx, witnessId) },
     rulesOnce,
     // Votes have a memory of their own (driver/chain/verified-votes.ts).
-    verify: rulesOnce.verify,
+    verify: plain,
     self: first?.publicKey,
     nextSelf: next?.publicKey,
     clock: ports.clock,
@@ -94,7 +97,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     ...ports,
     signer,
     chain,
-    pool: waitingTransactions({ ...ports, mempool, params }),
+    pool: waitingTransactions({ ...ports, mempool, params, verifyAhead }),
     evidence: new EvidencePool(rules),
     hold,
     consensus: { ...config.consensus, precisionMs, messageDelayMs },

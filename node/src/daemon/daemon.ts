@@ -20,6 +20,8 @@ import { createMetrics, type PromMetrics } from "../adapters/metrics.ts";
 import { readSeedFile } from "../adapters/signer/seed-file.ts";
 import { systemClock } from "../adapters/system-clock.ts";
 import { systemRandom } from "../adapters/system-random.ts";
+import { coresNow, spareCores } from "../adapters/verify-threads/spare-cores.ts";
+import { VerifyThreads } from "../adapters/verify-threads/verify-threads.ts";
 import {
   type NodeIdentity,
   openNodeIdentity,
@@ -32,7 +34,7 @@ import type { TrustedBlock } from "../driver/state-sync/trusted-links.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { Reloaded } from "../ops/admin-facts.ts";
 import type { NodeStatus } from "../ops/status-schema.ts";
-import type { Transport } from "../ports.ts";
+import type { Transport, Verifier } from "../ports.ts";
 import type { Result } from "../types/errors.ts";
 import { buildVersion } from "./build-version.ts";
 import { ChainUpkeep } from "./chain-upkeep.ts";
@@ -109,6 +111,7 @@ interface Opened extends OpenChain, Tools, Signers {
   /** The same as the node uses it: with faults between, where an experiment may ask for them. */
   readonly links: Transport;
   readonly faults: Faults | undefined;
+  readonly verifier: Verifier;
   /** The store that is closed at the end: joining by snapshot puts another in its place. */
   readonly held: { store: LevelStore };
   readonly trust: TrustedBlock | undefined;
@@ -227,7 +230,21 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   const links = faults?.transport(transport) ?? transport;
   steps.add("peers", () => finished((done) => links.stop(() => done())));
   steps.add("faults", () => faults?.close());
-  return { ...chain, ...tools, ...signers, identity, transport, links, faults, held, trust };
+  const threads = (): number => config.verifyThreads ?? spareCores(coresNow());
+  const verifier = new VerifyThreads({ ...chain, ...tools, threads, clock: systemClock });
+  steps.add("verify threads", () => verifier.stop());
+  return {
+    ...chain,
+    ...tools,
+    ...signers,
+    identity,
+    transport,
+    links,
+    faults,
+    verifier,
+    held,
+    trust,
+  };
 }
 
 /** The node over what was opened, and what RPC and operations show of it. */

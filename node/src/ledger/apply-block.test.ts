@@ -20,6 +20,7 @@ import { applyBlock } from "./apply-block.ts";
 import { type BlockDraft, buildBlock } from "./build-block.ts";
 import { maxBlockBytesOf } from "./params.ts";
 import { outPointKey, type UtxoView } from "./utxo-view.ts";
+import type { TxRules } from "./validate-transaction.ts";
 
 /** The unspent outputs of a world, as blocks change them. */
 class Coins implements UtxoView {
@@ -104,6 +105,20 @@ describe("applyBlock on what buildBlock made", () => {
       ok: true,
     });
     expect(verified).toBe(3);
+  });
+
+  it("announces the transactions whose signatures it will verify, and no others", () => {
+    const [known, fresh] = [payAll([coin(0)], 1), payAll([coin(2)], 4)];
+    const draft = draftOf([known, fresh]);
+    const { block } = buildBlock(draft, world.rules);
+    const announced: Transaction[] = [];
+    const rules: TxRules = {
+      ...world.rules,
+      verifyAhead: (all) => announced.push(...all.map(({ tx }) => tx)),
+      checked: (tx) => (tx === known ? draft.candidates[0] : undefined),
+    };
+    expect(applyBlock({ view, head: world.head, block }, rules).ok).toBe(true);
+    expect(announced).toEqual([fresh]);
   });
 
   it("accepts an empty block, which leaves all coins as they are", () => {

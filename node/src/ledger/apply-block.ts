@@ -132,14 +132,15 @@ function nameAll(transactions: readonly Transaction[], rules: TxRules): BlockTra
 }
 
 /**
- * All spends before the first signature: a block that is invalid in any cheap way costs no curve. What the mempool
- * has checked is not checked again.
+ * All spends before the first signature: a block that is invalid in any cheap way costs this thread no curve. Other
+ * threads may verify meanwhile. What the mempool has checked is not checked again.
  */
 function applyTransactions(
   { identified, checked }: BlockTransactions,
   { state, members }: { readonly state: BlockState; readonly members: BlockMembers },
   rules: TxRules,
 ): Result<undefined, BlockErrorCode> {
+  rules.verifyAhead?.(identified.filter((_, i) => checked[i] === undefined));
   const unverified = new Map<number, PricedTx>();
   for (const [i, tx] of identified.entries()) {
     const before = checked[i];

@@ -73,6 +73,8 @@ export interface CheckedTransaction extends Omit<PricedTx, "spent"> {
 export interface TxRules {
   readonly params: LedgerParams;
   readonly verify: VerifyFunction;
+  /** Is told whose signatures `verify` will be asked for soon. It changes no verdict. */
+  readonly verifyAhead?: ((transactions: readonly IdentifiedTx[]) => void) | undefined;
   /**
    * What the same rules found when they checked it before; undefined: they did not, or that is forgotten. Asked for
    * the very object first, then by its witness id.

@@ -72,6 +72,8 @@ export const METRICS = {
   block_txs: histogram("Transactions of a block.", COUNTS),
   block_bytes: histogram("Size of a block, encoded.", BYTES),
   block_apply_seconds: histogram("Time to check and apply a block.", WORK),
+  verify_threads: gauge("Threads that verify signatures beside the main thread."),
+  verified_ahead_total: counter("Signatures that were verified already when they were needed."),
   txs_total: counter("Transactions committed."),
   finality_seconds: histogram("From a transaction's arrival here to its commit.", ROUND_TRIP),
   // validators

@@ -93,13 +93,15 @@ function world(peerCount = 2, options: WorldOptions = {}) {
   };
   const punished: string[] = [];
   const vain: { peer: string; holdMs: number; points: number }[] = [];
+  const ahead: Transaction[] = [];
+  const verifyAhead = (all: readonly IdentifiedTx[]) => void ahead.push(...all.map(({ tx }) => tx));
   const relay = new TxRelay({
     core: { proposeMs: options.proposeMs ?? 300 },
     clock,
     transport: { queuedBytes: () => 0 },
     outbound,
     peers,
-    pool: { ...pool, passedOver },
+    pool: { ...pool, passedOver, verifyAhead },
     metrics,
     punish: ({ id }) => punished.push(id),
     inVain: ({ id }, holdMs, points) => vain.push({ peer: id, holdMs, points }),
@@ -127,6 +129,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
     receive,
     punished,
     vain,
+    ahead,
     idsSent,
     admitted: () => admitted,
   };
@@ -140,6 +143,18 @@ describe("TxRelay", () => {
     const { relay } = world();
     expect(relay.submit(txOf(0))).toEqual({ ok: true, value: txidOf(txOf(0).body) });
     expect(relay.submit(txOf(0))).toMatchObject({ code: "TX_KNOWN" });
+  });
+
+  it("has a validator's new transactions verified ahead, one answer's worth, and no stranger's", () => {
+    const txs = Array.from({ length: 300 }, (_, i) => txOf(i));
+    const [validators, strangers] = [world(1, { areValidators: true }), world(1)];
+    for (const { relay, receive, all } of [validators, strangers]) {
+      relay.submit(txOf(0));
+      receive(first(all), txs);
+    }
+    expect(validators.ahead).toEqual(txs.slice(1, 250));
+    expect([...validators.held.keys()]).toEqual(txs.map(idOf));
+    expect(strangers.ahead).toEqual([]);
   });
 
   it("announces what comes to a quiet node at once, then what came within a tenth of a second", () => {

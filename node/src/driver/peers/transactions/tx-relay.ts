@@ -13,6 +13,7 @@ import {
   type CheckedTransaction,
   type IdentifiedTx,
   identify,
+  type TxRules,
 } from "../../../ledger/validate-transaction.ts";
 import { EarlyTransactions } from "../../../mempool/early-transactions.ts";
 import type { Clock, Metrics, Peer, Transport } from "../../../ports.ts";
@@ -69,6 +70,8 @@ export interface TxPool {
   get(witnessId: HashHex): CheckedTransaction | undefined;
   /** Validates against the committed state and keeps the transaction, or says why not. */
   admit(tx: IdentifiedTx): Result<CheckedTransaction>;
+  /** Is told what will be offered to `admit` soon. */
+  readonly verifyAhead?: TxRules["verifyAhead"];
   /** Witness ids of those that the last block could have taken and did not, the oldest first. */
   passedOver(limit: number): readonly HashHex[];
 }
@@ -175,12 +178,17 @@ export class TxRelay {
 
   /** Takes bodies, one a piece; of a stranger only those that were asked for count. What a piece costs at least, in ms. */
   received(peer: Peer, transactions: readonly Transaction[]): () => number | undefined {
+    // Not for strangers: the work of other threads is in nobody's budget.
+    const most = this.#isValidator(peer.id) ? VALIDATOR_WANTS.perQuestion : 0;
+    const named = transactions.slice(0, most).map(identify);
+    const isNew = ({ witnessId }: IdentifiedTx): boolean => !this.#isHere(toHex(witnessId));
+    this.#options.pool.verifyAhead?.(named.filter(isNew));
     let next = 0;
     return () => {
       const tx = transactions[next++];
       if (tx !== undefined) {
         // Its link is closed: the rest of what it sent is of no interest.
-        if (!this.#body(peer, tx)) next = transactions.length + 1;
+        if (!this.#body(peer, named[next - 1] ?? identify(tx))) next = transactions.length + 1;
         return transactionCostMs(transactionSizeBytes(tx));
       }
       if (next > transactions.length + 1) return undefined;
@@ -273,9 +281,8 @@ export class TxRelay {
   }
 
   /** False where it proves that its sender does not check what it passes on. */
-  #body(peer: Peer, tx: Transaction): boolean {
+  #body(peer: Peer, identified: IdentifiedTx): boolean {
     const nowMs = this.#options.clock.monotonicMs();
-    const identified = identify(tx);
     const witnessId = toHex(identified.witnessId);
     const isAsked =
       this.#wants.delivered(peer.id, witnessId) || this.#late.delivered(peer.id, witnessId, nowMs);

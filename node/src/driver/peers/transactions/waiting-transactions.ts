@@ -19,6 +19,7 @@ export interface WaitingTransactionsOptions {
   readonly params: LedgerParams;
   readonly clock: Clock;
   readonly metrics: Metrics;
+  readonly verifyAhead?: DriverPool["verifyAhead"];
 }
 
 /** Of those that the block of `height` could have taken, the oldest. */
@@ -55,6 +56,7 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
     },
     has: (witnessId: HashHex) => mempool.has(witnessId),
     get: (witnessId: HashHex) => mempool.get(witnessId),
+    verifyAhead: options.verifyAhead,
     admit(identified: IdentifiedTx) {
       const refusal = requests.refuse(identified);
       if (refusal !== undefined) return fail("TX_MEMBERSHIP", refusal);

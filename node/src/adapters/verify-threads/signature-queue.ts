@@ -1,0 +1,131 @@
+// A ring of signatures in memory that threads share. The main thread adds to it, and any thread verifies from it.
+// What always holds:
+// - A slot says "valid" only after verifySignature said so of exactly the bytes that are in it.
+// - The thread that has taken a slot owns it until it has written its verdict. Nobody writes to it meanwhile.
+// - The main thread never waits. A thread that stops for ever keeps one slot, and nothing else.
+// Used by verify-threads.ts and verify-thread.ts.
+
+import { equalBytes } from "../../codec/bytes.ts";
+import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from "../../crypto/verify/ed25519-encoding.ts";
+import { type VerifyFunction, verifySignature } from "../../crypto/verify/verify.ts";
+
+/** More than the signatures of a full block. When the ring is full, the oldest are overwritten. */
+export const SLOTS = 8_192;
+
+/** A slot holds the signature, the key, one byte with the length of the message, and the message. */
+const KEY_AT = SIGNATURE_BYTES;
+const LENGTH_AT = KEY_AT + PUBLIC_KEY_BYTES;
+const MESSAGE_AT = LENGTH_AT + 1;
+const SLOT_BYTES = 192;
+
+/** The states of a slot. UNKNOWN: it is empty, or its signature is false. */
+const [UNKNOWN, WAITING, TAKEN, VALID] = [0, 1, 2, 3];
+/** Behind the states of all slots stands the number of the slot that is filled next. */
+const END = SLOTS;
+const STATES_BYTES = (SLOTS + 1) * Int32Array.BYTES_PER_ELEMENT;
+
+/** Where another thread is busy with a signature, the main thread looks at so many slots for other work. */
+const LOOK_AHEAD = 16;
+
+export interface Signed {
+  readonly signature: Uint8Array;
+  readonly message: Uint8Array;
+  readonly publicKey: Uint8Array;
+}
+
+/** 30 bits of a signature. Two signatures with the same tag cost time, and never change a verdict. */
+const tagOf = (bytes: Uint8Array): number =>
+  ((bytes[0] ?? 0) << 22) ^ ((bytes[1] ?? 0) << 16) ^ ((bytes[2] ?? 0) << 8) ^ (bytes[3] ?? 0);
+
+const partsOf = (bytes: Uint8Array): Signed => ({
+  signature: bytes.subarray(0, KEY_AT),
+  publicKey: bytes.subarray(KEY_AT, LENGTH_AT),
+  message: bytes.subarray(MESSAGE_AT, MESSAGE_AT + (bytes[LENGTH_AT] ?? 0)),
+});
+
+export class SignatureQueue {
+  /** What another thread needs to open the same queue. */
+  readonly memory: SharedArrayBuffer;
+  readonly #states: Int32Array;
+  readonly #verify: VerifyFunction;
+  /** Only the main thread uses it. At most one entry for each slot. */
+  readonly #slotOfTag = new Map<number, number>();
+  #end = 0;
+
+  constructor(
+    memory = new SharedArrayBuffer(STATES_BYTES + SLOTS * SLOT_BYTES),
+    verify: VerifyFunction = verifySignature,
+  ) {
+    this.memory = memory;
+    this.#states = new Int32Array(memory, 0, SLOTS + 1);
+    this.#verify = verify;
+  }
+
+  /** Main thread: adds signatures, and wakes the other threads. What does not fit into a slot is left out. */
+  add(all: readonly Signed[]): void {
+    for (const signed of all) this.#add(signed);
+    Atomics.store(this.#states, END, this.#end);
+    Atomics.notify(this.#states, END);
+  }
+
+  /**
+   * Main thread: true where exactly this signature was verified and is valid. False says nothing: the caller must
+   * verify it. A signature that nobody has begun with is left to the caller.
+   */
+  isProved({ signature, message, publicKey }: Signed): boolean {
+    const slot = this.#slotOfTag.get(tagOf(signature));
+    if (slot === undefined) return false;
+    const held = partsOf(this.#bytesOf(slot));
+    if (!equalBytes(held.signature, signature) || !equalBytes(held.publicKey, publicKey))
+      return false;
+    if (!equalBytes(held.message, message)) return false;
+    // To wait would make the node depend on that thread. One other signature takes as long, and is not lost work.
+    if (Atomics.compareExchange(this.#states, slot, WAITING, UNKNOWN) === TAKEN) {
+      for (let step = 1; step <= LOOK_AHEAD; step++) if (this.#work((slot + step) % SLOTS)) break;
+    }
+    return Atomics.load(this.#states, slot) === VALID;
+  }
+
+  /** Other threads: verifies what waits from `slot` on. Gives the slot to go on from. */
+  workFrom(slot: number): number {
+    let at = slot;
+    for (; at !== Atomics.load(this.#states, END); at = (at + 1) % SLOTS) this.#work(at);
+    return at;
+  }
+
+  /** Other threads: sleeps until `slot` is filled. */
+  waitFor(slot: number): void {
+    Atomics.wait(this.#states, END, slot);
+  }
+
+  #add({ signature, message, publicKey }: Signed): void {
+    if (signature.length !== SIGNATURE_BYTES || publicKey.length !== PUBLIC_KEY_BYTES) return;
+    if (MESSAGE_AT + message.length > SLOT_BYTES) return;
+    const slot = this.#end;
+    this.#end = (slot + 1) % SLOTS;
+    if (Atomics.compareExchange(this.#states, slot, WAITING, UNKNOWN) === TAKEN) return;
+    const bytes = this.#bytesOf(slot);
+    const oldTag = tagOf(bytes);
+    if (this.#slotOfTag.get(oldTag) === slot) this.#slotOfTag.delete(oldTag);
+    bytes.set(signature);
+    bytes.set(publicKey, KEY_AT);
+    bytes[LENGTH_AT] = message.length;
+    bytes.set(message, MESSAGE_AT);
+    Atomics.store(this.#states, slot, WAITING);
+    this.#slotOfTag.set(tagOf(signature), slot);
+  }
+
+  /** Verifies the signature of a slot. False where none waits there. */
+  #work(slot: number): boolean {
+    if (Atomics.compareExchange(this.#states, slot, WAITING, TAKEN) !== WAITING) return false;
+    // A copy: libsodium does not read shared memory.
+    const { signature, message, publicKey } = partsOf(Buffer.from(this.#bytesOf(slot)));
+    const isValid = this.#verify(signature, message, publicKey);
+    Atomics.store(this.#states, slot, isValid ? VALID : UNKNOWN);
+    return true;
+  }
+
+  #bytesOf(slot: number): Uint8Array {
+    return new Uint8Array(this.memory, STATES_BYTES + slot * SLOT_BYTES, SLOT_BYTES);
+  }
+}

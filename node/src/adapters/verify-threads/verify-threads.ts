@@ -1,0 +1,129 @@
+// The Verifier port on worker threads (docs/adr/0063). The threads verify the signatures of payments that the node
+// will check soon. The main thread takes only a "valid" from them, and verifies everything else itself. So a thread
+// that is slow, hangs or dies changes no verdict and delays nothing.
+//
+// The threads start when many signatures come, and end when few do. Made by the daemon.
+
+import { extname, join } from "node:path";
+import { Worker } from "node:worker_threads";
+import { txSignBytes } from "../../codec/sign-bytes.ts";
+import { verifySignature } from "../../crypto/verify/verify.ts";
+import type { Clock, Log, Metrics, Timer, Verifier } from "../../ports.ts";
+import { reasonOf } from "../../types/errors.ts";
+import { SignatureQueue } from "./signature-queue.ts";
+
+/** So many signatures take a tenth of a second. Threads start when they come within START_MS. */
+export const MANY_SIGNATURES = 2_000;
+export const START_MS = 1_000;
+/** Threads end when fewer come within this time. After a failure none starts for as long. */
+export const IDLE_MS = 30_000;
+/** Beside this file, in the sources as in the build. */
+const PROGRAM = join(import.meta.dirname, `verify-thread${extname(import.meta.filename)}`);
+
+export interface VerifyThreadsOptions {
+  readonly genesisHash: Uint8Array;
+  /** How many threads may start now. */
+  readonly threads: () => number;
+  readonly clock: Clock;
+  readonly metrics: Metrics;
+  readonly log: Log;
+  /** The file that each thread runs; tests give one that fails. */
+  readonly program?: string;
+}
+
+export class VerifyThreads implements Verifier {
+  readonly #options: VerifyThreadsOptions;
+  /** Undefined while no thread runs. */
+  #queue: SignatureQueue | undefined;
+  #workers: Worker[] = [];
+  #timer: Timer | undefined;
+  /** Signatures that were announced since #sinceMs. */
+  #count = 0;
+  #sinceMs = -Infinity;
+  #failedAtMs = -Infinity;
+
+  constructor(options: VerifyThreadsOptions) {
+    this.#options = options;
+  }
+
+  readonly verifyAhead: Verifier["verifyAhead"] = (transactions) => {
+    const { clock, genesisHash } = this.#options;
+    const nowMs = clock.monotonicMs();
+    if (this.#queue === undefined && nowMs - this.#sinceMs > START_MS) this.#countAnew();
+    for (const { tx } of transactions) this.#count += tx.witnesses.length;
+    if (this.#queue === undefined && this.#count >= MANY_SIGNATURES) this.#start();
+    this.#queue?.add(
+      transactions.flatMap(({ tx, txid }) => {
+        const message = txSignBytes(genesisHash, txid);
+        return tx.witnesses.map(({ signature, publicKey }) => ({ signature, message, publicKey }));
+      }),
+    );
+  };
+
+  readonly verify: Verifier["verify"] = (signature, message, publicKey) => {
+    if (this.#queue?.isProved({ signature, message, publicKey }) !== true)
+      return verifySignature(signature, message, publicKey);
+    this.#options.metrics.count("verified_ahead_total");
+    return true;
+  };
+
+  /** Ends the threads. They start again when they are needed. */
+  stop(): void {
+    this.#timer?.cancel();
+    for (const worker of this.#workers) void worker.terminate();
+    this.#workers = [];
+    this.#queue = undefined;
+    this.#options.metrics.gauge("verify_threads", 0);
+  }
+
+  #countAnew(): void {
+    this.#count = 0;
+    this.#sinceMs = this.#options.clock.monotonicMs();
+  }
+
+  #start(): void {
+    const { clock, metrics, program = PROGRAM } = this.#options;
+    this.#countAnew();
+    const threads = clock.monotonicMs() - this.#failedAtMs < IDLE_MS ? 0 : this.#options.threads();
+    if (threads === 0) return;
+    const queue = new SignatureQueue();
+    this.#queue = queue;
+    metrics.gauge("verify_threads", threads);
+    this.#endWhenIdle();
+    const failed = (cause: unknown): void => {
+      if (this.#queue === queue) this.#failed(cause);
+    };
+    try {
+      while (this.#workers.length < threads) {
+        // With streams of its own a thread leaves those of the process alone.
+        const worker = new Worker(program, {
+          workerData: queue.memory,
+          stdout: true,
+          stderr: true,
+        });
+        worker.on("error", failed).on("exit", (code) => failed(`it ended with code ${code}`));
+        worker.unref();
+        this.#workers.push(worker);
+      }
+    } catch (cause) {
+      failed(cause);
+    }
+  }
+
+  #endWhenIdle(): void {
+    this.#timer = this.#options.clock.startTimer(IDLE_MS, () => {
+      if (this.#count < MANY_SIGNATURES) this.stop();
+      else this.#endWhenIdle();
+      this.#countAnew();
+    });
+  }
+
+  #failed(cause: unknown): void {
+    this.stop();
+    this.#failedAtMs = this.#options.clock.monotonicMs();
+    this.#options.log.warn(
+      { reason: reasonOf(cause) },
+      "a thread that verifies signatures failed; the node verifies them itself, and tries a thread again later",
+    );
+  }
+}
