@@ -1,4 +1,4 @@
-# The TimeCoin operator, one bundled file. Build with the repository root as context.
+# The TimeCoin operator, bundled. Build with the repository root as context.
 # Runs as uid 1000 on a read-only root file system; needs no shell and writes nothing.
 FROM node:24-trixie-slim AS build
 # The system's certificate store decides whom npm trusts, as everywhere else on the machine.
@@ -31,8 +31,9 @@ LABEL org.opencontainers.image.title="timecoin-operator" \
       org.opencontainers.image.revision="${REVISION}"
 ENV NODE_ENV=production
 WORKDIR /app
-COPY --from=build /src/operator/dist/operator.mjs ./
+COPY --from=build /src/operator/dist/ ./
 USER 1000:1000
 EXPOSE 8080
 STOPSIGNAL SIGTERM
-ENTRYPOINT ["node", "/app/operator.mjs"]
+# A small heap and no optimizing compilers: less memory for a little more CPU (docs/adr/0060).
+ENTRYPOINT ["node", "--optimize-for-size", "--max-opt=1", "/app/operator.mjs"]

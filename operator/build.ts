@@ -1,20 +1,51 @@
 /**
- * Bundles the operator into one file for its image: one third of the memory of unbundled client-node,
- * and no node_modules at run time. Called by `npm run build` and by the Dockerfile.
+ * Bundles the operator for its image, so that it needs no node_modules at run time. What only a kubeconfig needs is a
+ * file of its own, which a pod never loads (docs/adr/0060). Called by `npm run build` and by the Dockerfile.
  */
-import { build } from "esbuild";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { build, type Plugin } from "esbuild";
 
-await build({
-  entryPoints: [new URL("src/main.ts", import.meta.url).pathname],
-  outfile: new URL("dist/operator.mjs", import.meta.url).pathname,
+const outdir = join(import.meta.dirname, "dist");
+
+/** Leaves out what an import brings along and nobody uses. */
+const lean: Plugin = {
+  name: "lean",
+  setup(bundler) {
+    bundler.onLoad({ filter: /zod\/v4\/locales\/index\.js$/ }, ({ path }) => ({
+      contents: `export { default as en } from ${JSON.stringify(join(dirname(path), "en.js"))};`,
+      resolveDir: dirname(path),
+    }));
+    // An import statement makes all exports of node:http, among them a WebSocket client.
+    bundler.onResolve({ filter: /^node:http$/ }, ({ path }) => ({ path, namespace: "builtin" }));
+    bundler.onLoad({ filter: /./, namespace: "builtin" }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule("${path}");`,
+    }));
+  },
+};
+
+const { outputFiles } = await build({
+  entryPoints: { operator: join(import.meta.dirname, "src/main.ts") },
+  outdir,
+  outExtension: { ".js": ".mjs" },
+  write: false,
   bundle: true,
+  splitting: true,
   platform: "node",
   target: "node24",
   format: "esm",
   legalComments: "inline",
   logLevel: "warning",
+  plugins: [lean],
   // CommonJS parts of the bundle ask for `require`, which ES modules lack.
   banner: {
     js: 'import { createRequire as createBundleRequire } from "node:module"; const require = createBundleRequire(import.meta.url);',
   },
 });
+rmSync(outdir, { recursive: true, force: true });
+mkdirSync(outdir);
+for (const { path, text } of outputFiles) {
+  // With one character beyond ASCII, V8 keeps the whole file with two bytes for each.
+  const escaped = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  writeFileSync(path, text.replace(/[\u0080-\uffff]/g, escaped));
+}

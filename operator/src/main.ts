@@ -6,8 +6,7 @@ import { logFormat } from "@timecoin/node/log-format";
 import { pino } from "pino";
 import { parseConfig } from "./config.ts";
 import { startHttpServer } from "./http-server.ts";
-import { kubeEndpoint } from "./kube/connection/endpoint.ts";
-import { loadKubeConfig } from "./kube/connection/kubeconfig.ts";
+import { type Endpoint, kubeEndpoint, podEndpoint } from "./kube/connection/endpoint.ts";
 import { buildOperator } from "./operator.ts";
 import { ownIdentity, startAnew } from "./start-anew.ts";
 
@@ -21,14 +20,17 @@ function onLost(): void {
   startAnew();
 }
 
-async function main(): Promise<void> {
+/** client-node is loaded only outside of a pod, or where the flags ask for a kubeconfig. */
+async function findEndpoint(): Promise<Endpoint> {
   const { kubeconfig: path, context } = config;
-  const kubeConfig = loadKubeConfig({
-    ...(path === undefined ? {} : { path }),
-    ...(context === undefined ? {} : { context }),
-    inCluster: path === undefined && process.env["KUBERNETES_SERVICE_HOST"] !== undefined,
-  });
-  const endpoint = kubeEndpoint(kubeConfig);
+  const ofPod = (path ?? context) === undefined ? podEndpoint(process.env) : undefined;
+  if (ofPod !== undefined) return ofPod;
+  const { loadKubeConfig } = await import("./kube/connection/kubeconfig.ts");
+  return kubeEndpoint(loadKubeConfig({ path, context }));
+}
+
+async function main(): Promise<void> {
+  const endpoint = await findEndpoint();
   const identity = ownIdentity(config.instance);
   const operator = buildOperator({ config, endpoint, logger, onLost, identity });
   const { metrics } = operator;

@@ -142,6 +142,7 @@ const networkController = (reconcileOptions: ReconcileOptions, shared: Shared): 
   new Controller({
     ...shared,
     name: "network",
+    maxRestMs: 250,
     sources: sourcesOf(reconcileOptions.reflectors),
     reconcile: networkReconcile(reconcileOptions),
   });

@@ -126,7 +126,7 @@ function healthyMember(network: TimeCoinNetwork, member: Member, index: number):
       firstHeight: 0,
     },
     safety: { ageMs: 100, safe: true, reason: "" },
-    node: { generation: 1, status: { claimUID: `${member.name}-claim` } },
+    node: { generation: 1, status: {} },
   };
 }
 

@@ -64,24 +64,31 @@ const DELETE_EVERY_MS = 5_000;
 
 async function runningPods(kube: KubeAccess): Promise<readonly string[]> {
   const running = ["-l", "timecoin.dev/member", "--field-selector=status.phase=Running"];
-  const { stdout } = await kube.run(["get", "pods", ...running, "-o", "name"], {
+  // A table: whole pods would take the CPU that the cluster needs.
+  const { stdout } = await kube.run(["get", "pods", ...running, "--no-headers"], {
     timeoutMs: 120_000,
   });
-  return stdout.split("\n").filter((name) => name !== "");
+  return stdout.match(/^\S+/gm) ?? [];
 }
 
 /** Waits until so many pods run, and then deletes one after the other. The metrics before and after the deletions. */
-async function watchPods(kube: KubeAccess, count: number, watchedMs: number) {
+async function watchPods(
+  kube: KubeAccess,
+  count: number,
+  { watchedMs, say }: { readonly watchedMs: number; readonly say: Say },
+) {
+  const startedMs = performance.now();
   const allRun = async () => {
     const running = await runningPods(kube);
+    say(`${running.length} of ${count} pods run after ${seconds(performance.now() - startedMs)}`);
     return running.length === count ? { done: running } : { waiting: `${running.length} run` };
   };
   const pods = await waitFor(`${count} pods run`, STARTED_MS, allRun, DELETE_EVERY_MS);
   const made = await operatorMetrics(kube);
   const deletions = Math.ceil(watchedMs / DELETE_EVERY_MS);
   for (let i = 0; i < deletions; i++) {
-    await kube.run(["delete", pods[Math.floor((i * count) / deletions)] ?? "", "--wait=false"]);
-    await delay(DELETE_EVERY_MS);
+    const pod = pods[Math.floor((i * count) / deletions)] ?? "";
+    await Promise.all([kube.run(["delete", "pod", pod, "--wait=false"]), delay(DELETE_EVERY_MS)]);
   }
   return { made, watched: await operatorMetrics(kube) };
 }
@@ -96,7 +103,8 @@ async function measureThousand(say: Say, scale: number): Promise<Measurement> {
       const before = await operatorMetrics(kube);
       const spec = { validators: { replicas }, template: KWOK_TEMPLATE };
       for (let i = 0; i < networks; i++) await kube.apply(smallNetwork(`many-${i}`, product, spec));
-      const { made, watched } = await watchPods(kube, pods, WATCHED_MS * scale);
+      const { made, watched } = await watchPods(kube, pods, { watchedMs: WATCHED_MS * scale, say });
+      sentBetween(before, made, say);
       sentBetween(made, watched, say);
       const { passes, p99Ms } = passesBetween(made, watched);
       return {

@@ -9,10 +9,12 @@ import { cachedFolder, logPath } from "../../tools/cluster/cache.ts";
 import { runGo } from "../../tools/cluster/packages/go-toolchain.ts";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import type { Progress } from "../../tools/progress.ts";
+import { waitFor } from "../../tools/wait-for.ts";
 
 const KWOK_VERSION = "0.7.0";
 const BUILD_MS = 3_600_000;
-const REMOVE_MS = 1_800_000;
+const REMOVE_MS = 600_000;
+const REQUEST_MS = 120_000;
 const MARK = "timecoin.dev/kwok";
 const SELECTOR = `${MARK}=true`;
 const labels = { [MARK]: "true" };
@@ -100,19 +102,48 @@ export async function withKwokNodes<T>(
   }
 }
 
-/** In this order: a claim stays while its network or its pod does, and only kwok ends such a pod. */
+/**
+ * In this order: a claim stays while its network or its pod does. Each kind goes in one request, because kubectl and the
+ * garbage collector would delete thousands of objects one by one.
+ */
 async function removeAll(kube: KubeAccess): Promise<void> {
-  const remove = (...what: readonly string[]) =>
-    kube.run(["delete", ...what], { timeoutMs: REMOVE_MS });
-  for (const kind of ["timecoinnetworks", "persistentvolumeclaims"]) await remove(kind, "--all");
+  const own = (group: string, kind: string) => `/${group}/namespaces/${kube.namespace}/${kind}?`;
+  const marked = (group: string, kind: string) =>
+    `/${group}/${kind}?labelSelector=${encodeURIComponent(SELECTOR)}&`;
   const nodes = await kube.list("nodes", SELECTOR);
-  await remove("persistentvolumes,storageclasses,nodes", "-l", SELECTOR);
-  // Those of the cluster's DaemonSets.
-  for (const { metadata } of nodes)
-    await remove(
-      "pods",
-      "--namespace=kube-system",
-      "--force",
-      `--field-selector=spec.nodeName=${metadata.name}`,
-    );
+  const claims = own("api/v1", "persistentvolumeclaims");
+  const volumes = marked("api/v1", "persistentvolumes");
+  const collections = [
+    own("apis/timecoin.dev/v1alpha1", "timecoinnetworks"),
+    own("apis/apps/v1", "statefulsets"),
+    own("api/v1", "pods"),
+    claims,
+    volumes,
+    own("apis/apps/v1", "controllerrevisions"),
+    own("apis/timecoin.dev/v1alpha1", "timecoinnodes"),
+    marked("apis/storage.k8s.io/v1", "storageclasses"),
+    marked("api/v1", "nodes"),
+    // Those of the cluster's DaemonSets.
+    ...nodes.map(
+      ({ metadata }) =>
+        `/api/v1/namespaces/kube-system/pods?fieldSelector=spec.nodeName%3D${metadata.name}&`,
+    ),
+  ];
+  const remove = (collection: string) =>
+    kube.run(["delete", "--raw", `${collection}gracePeriodSeconds=0`], { timeoutMs: REQUEST_MS });
+  const isEmpty = async (collection: string) => {
+    const { stdout } = await kube.run(["get", "--raw", `${collection}limit=1`]);
+    return (JSON.parse(stdout) as { readonly items: readonly unknown[] }).items.length === 0;
+  };
+  for (const collection of collections) {
+    await waitFor(`${collection} is deleted`, REMOVE_MS, async () => {
+      await remove(collection);
+      // Kubernetes takes the finalizers of these away while the rest is deleted.
+      const isDone = collection === claims || collection === volumes || (await isEmpty(collection));
+      return isDone ? { done: undefined } : { waiting: "some are left" };
+    });
+  }
+  const areGone = async () =>
+    (await isEmpty(volumes)) ? { done: undefined } : { waiting: "some are left" };
+  await waitFor("the volumes are gone", REMOVE_MS, areGone, 2_000);
 }

@@ -6,7 +6,10 @@ const requests = (verb: string, resource: string, code: number, count: number): 
 
 const passes = (...counts: readonly number[]): string =>
   ["0.25", "0.5", "+Inf"]
-    .map((le, i) => `reconcile_duration_seconds_bucket{le="${le}",controller="a"} ${counts[i]}\n`)
+    .map(
+      (le, i) =>
+        `reconcile_duration_seconds_bucket{le="${le}",controller="network"} ${counts[i]}\n`,
+    )
     .join("");
 
 it("counts new requests with any answer, and none for the Lease", () => {

@@ -7,7 +7,7 @@ import type { Say } from "../benchmark.ts";
 
 const FETCH = `fetch("http://127.0.0.1:8080/metrics").then((r) => r.text()).then((t) => console.log(t))`;
 const REQUESTS = /api_request_duration_seconds_count{verb="(\w+)",resource="([\w/]+)",.*} (\d+)/g;
-const PASSES = /reconcile_duration_seconds_bucket{le="([^"]+)".*} (\d+)/g;
+const PASSES = /reconcile_duration_seconds_bucket{le="([^"]+)",controller="network"} (\d+)/g;
 
 export const operatorOf = ({ cluster }: KubeAccess) => new KubeAccess(cluster, OPERATOR_NAMESPACE);
 
@@ -49,7 +49,7 @@ export function sentBetween(before: string, after: string, say: Say): Sent {
   return { reads, writes: sum(sent) - reads };
 }
 
-/** The passes, and the lowest bound of the histogram that 99 % of them keep; Infinity where none does. */
+/** The passes over networks, and the lowest bound of the histogram that 99 % of them keep; Infinity where none does. */
 export function passesBetween(
   before: string,
   after: string,

@@ -72,8 +72,23 @@ function readAnswer(text: string, url: string): unknown {
   throw new RemoteError(code, error.message, action);
 }
 
+interface Fetched {
+  readonly body: AsyncIterable<Uint8Array> | null;
+}
+
+/** What a client needs of the global `fetch`. */
+export type Fetch = (
+  url: string,
+  request: {
+    readonly method: string;
+    readonly headers: Record<string, string>;
+    readonly body: string;
+    readonly signal: AbortSignal;
+  },
+) => Promise<Fetched>;
+
 export interface RpcClientOptions {
-  readonly fetch: typeof fetch;
+  readonly fetch: Fetch;
   /** Longest wait for one answer, above what the call itself asks the node to wait. */
   readonly timeoutMs: number;
 }
@@ -83,7 +98,7 @@ const waitOf = ({ timeoutMs }: Readonly<Record<string, unknown>>): number =>
   typeof timeoutMs === "number" ? timeoutMs : 0;
 
 /** The body, read no further than the limit. */
-async function textOf(response: Response, url: string): Promise<string> {
+async function textOf(response: Fetched, url: string): Promise<string> {
   const chunks: Uint8Array[] = [];
   let sizeBytes = 0;
   for await (const chunk of response.body ?? []) {

@@ -37,9 +37,15 @@ export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInpu
         (isDeciding && isIdle(facts, health, each)),
     )
     .map(nameOf);
+  // While members start, each counts before it is ready. Else the budget would be written twice for each of them.
+  const isStarting = facts.network.status.conditions?.some(
+    ({ type, reason }) => type === "Progressing" && reason === "Creating",
+  );
   const readyNotSigning = others.filter(
     (each) =>
-      each.pod?.ready === true && !signing.has(nameOf(each)) && !idle.includes(nameOf(each)),
+      (isStarting === true || each.pod?.ready === true) &&
+      !signing.has(nameOf(each)) &&
+      !idle.includes(nameOf(each)),
   ).length;
   const keptSigning = kept.filter((name) => signing.has(name)).length;
   return {

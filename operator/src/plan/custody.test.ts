@@ -52,11 +52,12 @@ describe("a new network", () => {
     expect(both.genesis.kind).toBe("Create");
   });
 
-  it("starts a member only on the claim that its TimeCoinNode records", () => {
+  it("starts a member once its TimeCoinNode is there, without a status", () => {
     const ready = without(healthyFacts(), "val-1", { workload: undefined, pod: undefined });
     expect(plan(ready).applyWorkloads).toEqual(["val-1"]);
-    const unbound = without(ready, "val-1", { node: { generation: 1, status: {} } });
-    expect(plan(unbound).applyWorkloads).toEqual([]);
+    const withNode = (node: MemberFacts["node"]) =>
+      plan(without(ready, "val-1", { node })).applyWorkloads;
+    expect([withNode({ generation: 1, status: {} }), withNode(undefined)]).toEqual([["val-1"], []]);
   });
 
   it("refuses what no genesis can be made of", () => {

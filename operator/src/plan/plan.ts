@@ -73,6 +73,8 @@ export interface Decision {
 /** At rest the status is looked at so often; a change of any object comes at once anyway. */
 const REST_MS = 10_000;
 const BUSY_MS = 1_000;
+/** A pass costs time for each member. So a large network that is busy is looked at less often. */
+const BUSY_MS_PER_MEMBER = 50;
 /** Nothing is made for a spec that is refused. A corrected one comes at once, and a mended quota is seen by then. */
 const HELD_MS = 30_000;
 
@@ -106,7 +108,7 @@ function planRunning(all: Facts): Decision {
   // No watch tells of a new Secret, and each look costs a request for every key that is missing.
   const awaitsKeys = accepted.reason === "KeyMissing" && isUnbegun(facts);
   const isBusy = !awaitsKeys && (progressing.status === "True" || quorate.status !== "True");
-  const restMs = isBusy ? BUSY_MS : REST_MS;
+  const restMs = isBusy ? Math.max(BUSY_MS, BUSY_MS_PER_MEMBER * all.members.length) : REST_MS;
   const missing = fault === undefined ? namesOf(facts.members.filter(mayStart)) : [];
   const isHeld = fault !== undefined && isUnbegun(facts);
   const isAtRest = progressing.reason === "Complete" && judged.quorate.status === "True";
@@ -202,14 +204,13 @@ const withheld = ({ network }: Facts, { reason, message }: Verdict): RolloutDeci
 const namesOf = (members: readonly MemberFacts[]) => members.map(({ member }) => member.name);
 
 /**
- * A workload is created once its claim is there and bound to the member in its TimeCoinNode, so that
- * the first pod starts on the claim that was recorded. A workload that somebody deleted under its pod is made
- * again and takes the pod back.
+ * A workload is created once its claim and its TimeCoinNode are there. A workload that somebody deleted under its pod
+ * is made again and takes the pod back.
  */
 function mayStart({ workload, wanted, claim, node }: MemberFacts): boolean {
   if (workload !== undefined || wanted === undefined) return false;
   if (claim === undefined || claim.deleting) return false;
-  return node?.status.claimUID === claim.uid;
+  return node !== undefined;
 }
 
 function progressingVerdict(

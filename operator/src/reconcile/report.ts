@@ -13,7 +13,12 @@ import { KINDS } from "../kube/kinds.ts";
 import type { Decision } from "../plan/plan.ts";
 import { networkStatus, unjudgedStatus } from "../status/network-status.ts";
 import { HALTED, nodeStatus } from "../status/node-status.ts";
-import { networkStatusIsDue, nodeStatusIsDue, sameJson } from "../status/worth-writing.ts";
+import {
+  firstStatusWaits,
+  networkStatusIsDue,
+  nodeStatusIsDue,
+  sameJson,
+} from "../status/worth-writing.ts";
 import { applyStatus } from "./apply-status.ts";
 import { eachLimited } from "./each-limited.ts";
 import type { Gathered } from "./gather/gather.ts";
@@ -108,14 +113,15 @@ function logPermits(
 export async function writeNodeStatuses(
   { http, events, attempts }: ReconcileOptions,
   { facts, live }: Gathered,
-  { health }: Decision,
+  decision: Decision,
 ): Promise<void> {
   const { namespace, name: network } = facts.network;
   await eachLimited(facts.members, PARALLEL_WRITES, async (subject) => {
     const name = workloadName(network, subject.member.name);
     const node = live.nodes.get(name);
     if (node === undefined) return; // its status follows once it exists
-    const status = nodeStatus(facts, subject, health);
+    if (firstStatusWaits(facts, subject, decision)) return;
+    const status = nodeStatus(facts, subject, decision.health);
     if (!nodeStatusIsDue(subject.node?.status ?? {}, status)) return;
     const what = `write the status of TimeCoinNode ${namespace}/${name}`;
     try {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { healthyFacts, NOW_MS, withMembers, withStatus } from "../../test/facts-fixture.ts";
-import type { Facts } from "../plan/facts.ts";
+import type { Facts, MemberFacts, PodFacts } from "../plan/facts.ts";
 import { plan } from "../plan/plan.ts";
 import { networkStatus } from "./network-status.ts";
 import { nodeStatus } from "./node-status.ts";
-import { networkStatusIsDue, nodeStatusIsDue } from "./worth-writing.ts";
+import { firstStatusWaits, networkStatusIsDue, nodeStatusIsDue } from "./worth-writing.ts";
 
 const statusOf = (facts: Facts) => networkStatus(facts, plan(facts));
 
@@ -136,5 +136,44 @@ describe("a node's status", () => {
     const next = nodeStatus(nextFacts, stopping, health);
     expect(nodeStatusIsDue(written, next)).toBe(true);
     expect(next.conditions?.[0]).toMatchObject({ status: "False", reason: "Stopping" });
+  });
+});
+
+describe("the first status of a member that starts", () => {
+  const healthy = healthyFacts();
+  const [first] = healthy.members;
+  if (first?.pod === undefined) throw new Error("no pod");
+  const pod = { ...first.pod, ready: false, running: false, waiting: "ContainerCreating" };
+  const starting = { ...first, pod, answer: undefined };
+  const withPod = (fields: Partial<PodFacts>) => ({ pod: { ...pod, ...fields } });
+  const creating = withMembers(healthy, (each) => ({ ...each, pod }));
+
+  function waits(fields: Partial<MemberFacts>, laterMs = 0, others = creating): boolean {
+    const subject = { ...starting, ...fields };
+    const members = [subject, ...others.members.slice(1)];
+    const facts = withStatus({ ...others, members, nowMs: NOW_MS + laterMs }, statusOf(others));
+    return firstStatusWaits(facts, subject, plan(facts));
+  }
+
+  it("waits for a while, and only until the network is Ready", () => {
+    expect([waits({}, 15_000), waits({}, 16_000), waits({}, 0, healthy)]).toEqual([
+      true,
+      false,
+      false,
+    ]);
+  });
+
+  const status = nodeStatus(healthy, first, plan(healthy).health);
+  it.each<[string, Partial<MemberFacts>]>([
+    ["works", first],
+    ["has a status already", { node: { generation: 1, status } }],
+    ["gets no pod", { pod: undefined }],
+    ["gets no image", withPod({ waiting: "ImagePullBackOff" })],
+    ["has crashed", withPod({ running: true, waiting: "", restarts: 1 })],
+    ["is being stopped", withPod({ deleting: true })],
+    ["has lost its key", { identity: { state: "Missing" } }],
+    ["has lost its sign state", { answer: first.answer && { ...first.answer, isStateLost: true } }],
+  ])("does not wait where the member %s", (_, fields) => {
+    expect(waits(fields)).toBe(false);
   });
 });

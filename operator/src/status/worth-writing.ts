@@ -1,14 +1,23 @@
 /**
  * When a status is worth a write. What programs wait for is, at once: a condition that turns, a permit, the
  * generation that was seen, the number of validators. Other counts, messages and the height move all the time; they are written once a
- * minute at rest, and every five seconds while something is in progress and people watch. The write once a
+ * minute at rest, and every five seconds while something is in progress and people watch, or less often while a large
+ * network starts. The write once a
  * minute is also the heartbeat: `observedAt` tells a status that nobody keeps from one that does not change.
  */
 import type { NetworkStatus } from "../api/network-status.ts";
 import type { NodeStatus } from "../api/node.ts";
+import type { Facts, MemberFacts } from "../plan/facts.ts";
+import { isStuck, takesPart } from "../plan/failing.ts";
+import type { Decision } from "../plan/plan.ts";
 
 const REST_MS = 60_000;
 const PROGRESS_MS = 5_000;
+/** Fifty validators that start are counted every 20 s. */
+const COUNT_MS_PER_VALIDATOR = 400;
+/** How long the start of a network may take before each member says what it waits for: 16 s for 4 members, 200 s for 50. */
+const START_MS_PER_MEMBER = 4_000;
+const LONGEST_START_MS = 200_000;
 
 /** Whether `next` should replace `previous` at `nowMs` (epoch). */
 export function networkStatusIsDue(
@@ -18,13 +27,37 @@ export function networkStatusIsDue(
 ): boolean {
   if (previous.observedAt === undefined || !sameJson(urgent(previous), urgent(next))) return true;
   const progressing = next.conditions?.find(({ type }) => type === "Progressing");
-  const pauseMs = progressing?.status === "True" ? PROGRESS_MS : REST_MS;
+  const starting = progressing?.reason === "Creating" ? (next.quorum?.total ?? 0) : 0;
+  const busyMs = Math.min(REST_MS, Math.max(PROGRESS_MS, COUNT_MS_PER_VALIDATOR * starting));
+  const pauseMs = progressing?.status === "True" ? busyMs : REST_MS;
   return nowMs - Date.parse(previous.observedAt) >= pauseMs;
 }
 
 /** Nodes are written on transitions only. */
 export const nodeStatusIsDue = (previous: NodeStatus, next: NodeStatus): boolean =>
   !sameJson(previous, next);
+
+/**
+ * Whether the first status of a member that starts can wait. It is written once the member works or fails, once the
+ * network is Ready or refused, or once its start has lasted. No status says nothing, so it hides no failure.
+ */
+export function firstStatusWaits(facts: Facts, subject: MemberFacts, decision: Decision): boolean {
+  const { Accepted, Ready } = decision.verdicts;
+  if (subject.node?.status.conditions !== undefined) return false;
+  if (Accepted.status !== "True" || facts.network.spec.suspend) return false;
+  if (Ready.status === "True" || Ready.reason === "MemberFailing") return false;
+  const told = facts.network.status.conditions?.find(({ type }) => type === "Accepted");
+  const lastedMs = told?.status === "True" ? facts.nowMs - Date.parse(told.lastTransitionTime) : 0;
+  if (lastedMs >= Math.min(LONGEST_START_MS, START_MS_PER_MEMBER * facts.members.length))
+    return false;
+  return !takesPart(decision.health, subject) && !failsToStart(subject);
+}
+
+function failsToStart(subject: MemberFacts): boolean {
+  const { pod, workload, answer } = subject;
+  if (pod === undefined) return workload?.observed === true;
+  return pod.deleting || pod.restarts > 0 || isStuck(subject) || answer?.isStateLost === true;
+}
 
 const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   observedGeneration: rest.observedGeneration,

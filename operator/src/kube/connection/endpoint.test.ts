@@ -1,7 +1,10 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { Agent } from "node:https";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { KubeConfig } from "@kubernetes/client-node";
-import { describe, expect, it } from "vitest";
-import { kubeEndpoint } from "./endpoint.ts";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { kubeEndpoint, podEndpoint } from "./endpoint.ts";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
@@ -60,5 +63,27 @@ describe("kubeEndpoint", () => {
 
   it("refuses a kubeconfig without a cluster", () => {
     expect(() => kubeEndpoint(new KubeConfig())).toThrow("no current cluster");
+  });
+});
+
+describe("podEndpoint", () => {
+  it("is there only in a pod, also with an IPv6 address", () => {
+    const inPod = { KUBERNETES_SERVICE_HOST: "fd00::1", KUBERNETES_SERVICE_PORT: "6443" };
+    expect(podEndpoint({})).toBeUndefined();
+    expect(podEndpoint(inPod)?.server.href).toBe("https://[fd00::1]:6443/");
+  });
+
+  it("follows a rotation of the token and of the authority", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "account-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const endpoint = podEndpoint({ KUBERNETES_SERVICE_HOST: "10.0.0.1" }, folder);
+    for (const text of ["first", "second"]) {
+      writeFileSync(join(folder, "token"), `${text}\n`);
+      writeFileSync(join(folder, "ca.crt"), text);
+      expect(await endpoint?.requestOptions()).toMatchObject({
+        headers: { Authorization: `Bearer ${text}` },
+        agent: { options: { ca: text } },
+      });
+    }
   });
 });

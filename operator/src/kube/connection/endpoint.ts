@@ -2,8 +2,9 @@
  * Where the API server is and how to speak to it: a base URL and, before each call, the TLS and
  * authentication options of that moment. client-node knows kubeconfigs, exec plugins, OIDC and rotated
  * token files; only that is taken from it. Its agent has no keep-alive, so an own one replaces it,
- * except behind a proxy. Used by Transport; tests give a plain-HTTP endpoint.
+ * except behind a proxy. A pod needs none of it. Used by Transport; tests give a plain-HTTP endpoint.
  */
+import { readFileSync } from "node:fs";
 import type { OutgoingHttpHeaders } from "node:http";
 import { Agent, type RequestOptions } from "node:https";
 import type { KubeConfig } from "@kubernetes/client-node";
@@ -44,6 +45,27 @@ export function kubeEndpoint(config: KubeConfig): Endpoint {
       const authorization = headers["Authorization"];
       if (typeof authorization === "string") headers["Authorization"] = authorization.trim();
       return direct ? { ...options, agent: agents.agentFor(options) } : options;
+    },
+  };
+}
+
+const ACCOUNT_FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount";
+
+/** The endpoint of the pod's service account; undefined outside of a pod. The kubelet rotates its files, so each call reads them. */
+export function podEndpoint(
+  environment: Readonly<Record<string, string | undefined>>,
+  folder = ACCOUNT_FOLDER,
+): Endpoint | undefined {
+  const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = "443" } = environment;
+  if (host === undefined) return undefined;
+  const agents = new RotatingAgent();
+  const read = (file: string) => readFileSync(`${folder}/${file}`, "utf8");
+  return {
+    server: new URL(`https://${host.includes(":") ? `[${host}]` : host}:${port}`),
+    async requestOptions() {
+      const headers = { Authorization: `Bearer ${read("token").trim()}` };
+      const options = { headers, ca: read("ca.crt") };
+      return { ...options, agent: agents.agentFor(options) };
     },
   };
 }

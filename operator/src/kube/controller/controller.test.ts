@@ -93,6 +93,24 @@ describe("Controller", () => {
     await stop();
   });
 
+  it("lets a key rest after a long reconcile, and takes the changes meanwhile as one", async () => {
+    const beganMs: number[] = [];
+    const slow: Reconcile = async () => {
+      beganMs.push(clock.monotonicMs());
+      await sleep(clock, 1_000);
+      return {};
+    };
+    const { clock, source, stop } = bench(slow, { maxRestMs: 250 });
+    source.sync().put(object("a"));
+    for (const version of ["2", "3"]) {
+      await clock.advance(550);
+      source.put(object("a", version));
+    }
+    await clock.advance(10_000);
+    expect(beganMs.map((ms) => ms - (beganMs[0] ?? 0))).toEqual([0, 1_250]);
+    await stop();
+  });
+
   it("asks both sides of an update", async () => {
     const keys: string[] = [];
     const clock = new VirtualClock();

@@ -65,6 +65,11 @@ export interface ControllerOptions {
   /** After a stop, how long running reconciles may go on before their signal aborts. */
   readonly drainMs?: number;
   readonly maxKeys?: number;
+  /**
+   * After a reconcile its key rests for as long as that took, and at most so long. Meanwhile the stores learn what it
+   * has written, and many changes become one reconcile.
+   */
+  readonly maxRestMs?: number;
 }
 
 export class Controller {
@@ -147,7 +152,9 @@ export class Controller {
       const durationMs = this.#options.clock.monotonicMs() - startedMs;
       const sample = { controller: this.#options.name, result, durationMs };
       this.#measure(() => this.#options.metrics?.reconciled(sample));
-      this.#queue.done(key);
+      const restMs = Math.min(durationMs, this.#options.maxRestMs ?? 0);
+      if (restMs > 0) this.#options.clock.after(restMs, () => this.#queue.done(key));
+      else this.#queue.done(key);
     }
   }
 

@@ -60,6 +60,19 @@ describe("NodeCollector", () => {
     expect(collector.answerOf("n", "val-49", "uid-49")?.status).toEqual(ANSWER);
   });
 
+  it("asks a network while the members of another one hang", async () => {
+    const hanging = Promise.withResolvers<undefined>();
+    let asked = 0;
+    const { collector } = bench({ status: async () => (++asked <= 32 ? hanging.promise : ANSWER) });
+    collector.track("silent", targets(32));
+    collector.track("n", targets(4));
+    const silent = collector.askRound("silent");
+    await collector.askRound("n");
+    expect(collector.answerOf("n", "val-3", "uid-3")?.status).toEqual(ANSWER);
+    hanging.resolve(undefined);
+    await silent;
+  });
+
   it("keeps the chain's height at the first answer of a pod that is behind", async () => {
     const heights = [50, 50, 9_999, 7];
     const { collector } = bench({

@@ -1,5 +1,5 @@
 /**
- * Asks the nodes of all networks how they are, in the background and at most 32 at a time, so that
+ * Asks the nodes of all networks how they are, in the background and at most 32 of each at a time, so that
  * no worker ever waits for fifty nodes. Answers carry the time at which the question was sent, and one
  * stays until the same pod gives another: the plan judges by age. Relaxed networks are asked every five
  * seconds and have long to answer, attentive ones every second, and for the arbiter whether a stop would
@@ -14,6 +14,7 @@ import {
   askFinality,
   askSafeToStop,
   askStatus,
+  leanFetch,
   type NodeAnswer,
   type ProbeTarget,
   type SafetyAnswer,
@@ -114,7 +115,7 @@ export function httpProbe(): NodeProbe {
     finality: (target, budgetMs) => askFinality(target, { agent, budgetMs }),
     rpc: ({ address, rpcPort }) => {
       const host = address.includes(":") ? `[${address}]` : address;
-      return createRpcClient(`http://${host}:${rpcPort}/`, { fetch, timeoutMs: RPC_MS });
+      return createRpcClient(`http://${host}:${rpcPort}/`, { fetch: leanFetch, timeoutMs: RPC_MS });
     },
   };
 }
@@ -122,8 +123,6 @@ export function httpProbe(): NodeProbe {
 export class NodeCollector {
   readonly #options: CollectorOptions;
   readonly #networks = new Map<string, Tracked>();
-  /** Over all networks together. */
-  readonly #limited = pLimit(CONCURRENCY);
 
   constructor(options: CollectorOptions) {
     this.#options = options;
@@ -231,9 +230,11 @@ export class NodeCollector {
     tracked.asking = true;
     tracked.askedAtMs = this.#options.clock.monotonicMs();
     const { attention, witness, targets, answers } = tracked;
+    // For each network: the silent members of one must not keep those of another from being asked.
+    const limited = pLimit(CONCURRENCY);
     const first = await Promise.all(
       targets.map(async (target) => {
-        const answer = await this.#limited(() => this.#ask(target, attention, witness));
+        const answer = await limited(() => this.#ask(target, attention, witness));
         return keep(answers, target.member, answer);
       }),
     );

@@ -8,7 +8,7 @@ import type { TimeCoinNetwork } from "../../api/network.ts";
 import { parseNode } from "../../api/node.ts";
 import { isHeldByTask } from "../../api/task/task-permit.ts";
 import type { BuildContext, OperatorSettings } from "../../desired/context.ts";
-import { type Workload, withoutPod, workloadOf } from "../../desired/desired.ts";
+import { type Workload, withoutPod } from "../../desired/desired.ts";
 import { intentOf } from "../../desired/intent-hash.ts";
 import { CONFIG_ANNOTATION } from "../../desired/labels.ts";
 import {
@@ -48,6 +48,7 @@ import type { CollectorTarget, NodeCollector } from "./collector.ts";
 import { foundRoster, membersNow } from "./found-members.ts";
 import type { GenesisReader } from "./genesis-reader.ts";
 import { withKeptFences } from "./kept-fences.ts";
+import { workloadBuilder } from "./kept-workloads.ts";
 import { maxKeyAgeMs } from "./key-age.ts";
 import {
   checkFactsOf,
@@ -112,7 +113,7 @@ export async function gather(
   const identities =
     from === "Stores"
       ? new Map<string, IdentityFacts>()
-      : await identitiesOf(options, network, members);
+      : await identitiesOf(options, network, { members, pods: live.pods });
   const leftovers = leftoversOf(options.reflectors, network);
   const key = `${network.namespace}/${network.name}`;
   const runs = {
@@ -190,13 +191,15 @@ function leftoversOf(reflectors: Reflectors, network: TimeCoinNetwork): readonly
 }
 
 async function identitiesOf(
-  { custody }: GatherOptions,
+  { custody, clock }: GatherOptions,
   network: TimeCoinNetwork,
-  members: readonly Member[],
+  { members, pods }: { readonly members: readonly Member[]; readonly pods: Children },
 ): Promise<ReadonlyMap<string, IdentityFacts>> {
   const identities = new Map<string, IdentityFacts>();
-  const maxAgeMs = maxKeyAgeMs(network, members.length);
-  await eachLimited(members, PARALLEL_READS, async (member) => {
+  await eachLimited([...members.entries()], PARALLEL_READS, async ([place, member]) => {
+    const pod = pods.get(podName(network.name, member.name));
+    const subject = { network, members: members.length, place, pod: pod && podFactsOf(pod) };
+    const maxAgeMs = maxKeyAgeMs({ ...subject, nowMs: clock.epochMs() });
     identities.set(member.name, await custody.identityOf(network, member, maxAgeMs));
   });
   return identities;
@@ -232,6 +235,7 @@ function wantedWorkloads(
   const workloads = new Map<string, Workload>();
   if (input.genesis.state !== "Present") return workloads;
   const { genesis } = input.genesis;
+  const build = workloadBuilder(context, genesis);
   for (const member of input.members) {
     const known = input.identities.get(member.name);
     if (known?.state !== "Present") continue;
@@ -245,8 +249,7 @@ function wantedWorkloads(
       workloadName(context.network.name, member.name),
     );
     const restarts = restartsOf(statefulSet);
-    const workload = { member, identity, genesis, isFirstStart, trust, restarts };
-    workloads.set(member.name, workloadOf(context, workload));
+    workloads.set(member.name, build({ member, identity, isFirstStart, trust, restarts }));
   }
   return workloads;
 }

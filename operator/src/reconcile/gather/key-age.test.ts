@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import { networkOf } from "../../../test/facts-fixture.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
-import { maxKeyAgeMs } from "./key-age.ts";
+import type { TaskPermit } from "../../api/task/task-permit.ts";
+import { type KeyAgeContext, maxKeyAgeMs } from "./key-age.ts";
 
 const TIME = "2026-01-01T00:00:00Z";
 
@@ -21,24 +22,46 @@ const permit = {
   since: TIME,
   deadline: TIME,
 } as const;
+const task = { name: "a", uid: "1" } as TaskPermit;
 const experiment = { name: "a", uid: "1", deadline: TIME, members: [], down: [] };
 
-it("reads the keys of a large network less often, while it starts or rests", () => {
-  expect([4, 8, 20, 50, 200].map((members) => maxKeyAgeMs(calm, members))).toEqual([
-    5_000, 5_000, 12_000, 30_000, 30_000,
-  ]);
-  expect(maxKeyAgeMs(doing("Creating"), 50)).toBe(30_000);
+const RUNNING = { running: true, createdAtMs: 0 };
+/** The turn of the first of 50 keys was 399 s ago. */
+const LATE = { network: calm, members: 50, place: 0, pod: RUNNING, nowMs: 4_399_000 };
+
+it("reads each key of a large network once a round, one after the other", () => {
+  const readAtMs = Array.from({ length: 50 }, () => LATE.nowMs);
+  const read: number[][] = [];
+  for (let nowMs = LATE.nowMs + 8_000; read.length < 100; nowMs += 8_000) {
+    const isDue = (place: number) =>
+      nowMs - (readAtMs[place] ?? 0) >= maxKeyAgeMs({ ...LATE, place, nowMs });
+    const due = [...readAtMs.keys()].filter(isDue);
+    for (const place of due) readAtMs[place] = nowMs;
+    read.push(due);
+  }
+  expect(read).toEqual(read.map((_, turn) => [turn % 50]));
+});
+
+it.each<[string, Partial<KeyAgeContext>, number]>([
+  ["waits for its turn while its network starts", { network: doing("Creating") }, 399_000],
+  ["is young in a small network", { members: 8 }, 5_000],
+  ["is read within ten minutes in any network", { members: 200, nowMs: 5_999_000 }, 599_000],
+  ["is read soon where its pod does not run", { pod: { ...RUNNING, running: false } }, 30_000],
+  ["is read after its pod was made", { pod: { ...RUNNING, createdAtMs: 4_390_000 } }, 9_000],
+])("a key %s", (_, change, ageMs) => {
+  expect(maxKeyAgeMs({ ...LATE, ...change })).toBe(ageMs);
 });
 
 it.each<[string, TimeCoinNetwork]>([
   ["its spec is new", { ...calm, generation: calm.generation + 1 }],
   ["a permit is open", { ...calm, status: { ...calm.status, disruptions: [permit] } }],
   ["an experiment runs", { ...calm, status: { ...calm.status, experiment } }],
+  ["a task runs", { ...calm, status: { ...calm.status, task } }],
   ["it rolls out", doing("RollingOut")],
   ["it scales", doing("Scaling")],
   ["it is suspended", { ...calm, spec: { ...calm.spec, suspend: true } }],
   ["it may expire", { ...calm, spec: { ...calm.spec, ttl: "1h" } }],
   ["it has no status", { ...calm, status: {} }],
 ])("reads them every five seconds where %s", (_, network) => {
-  expect(maxKeyAgeMs(network, 50)).toBe(5_000);
+  expect(maxKeyAgeMs({ ...LATE, network })).toBe(5_000);
 });

@@ -1,27 +1,48 @@
 /**
- * How old the operator's knowledge of a key Secret may be. Secrets are read one by one, so fifty members would cost
- * ten requests a second. A large network is read less often while the operator stops none of its members. Pure.
+ * How old the operator's knowledge of a key Secret may be. It may not watch Secrets, so each look is a request. The keys
+ * of a large network are read in turn while the operator stops none of its members (docs/adr/0060). Pure.
  */
 
 import type { TimeCoinNetwork } from "../../api/network.ts";
+import type { PodFacts } from "../../plan/facts.ts";
 
 export const YOUNG_KEY_MS = 5_000;
-const MS_PER_MEMBER = 600;
-const OLDEST_MS = 30_000;
+/** Up to so many members, all keys are kept young. */
+const SMALL_NETWORK = 8;
+/** From the turn of one key to that of the next. */
+const TURN_MS = 8_000;
+const LONGEST_ROUND_MS = 600_000;
+/** Of a pod that does not run. A lost key may be the cause. */
+const WAITING_POD_MS = 30_000;
 
-/** Example: 5 s for up to 8 members, 30 s for 50, and 5 s for all as soon as a member may be stopped. */
-export function maxKeyAgeMs(network: TimeCoinNetwork, members: number): number {
-  if (!stopsNobody(network)) return YOUNG_KEY_MS;
-  return Math.min(OLDEST_MS, Math.max(YOUNG_KEY_MS, MS_PER_MEMBER * members));
+export interface KeyAgeContext {
+  readonly network: TimeCoinNetwork;
+  readonly members: number;
+  /** The member's place among them, from 0. */
+  readonly place: number;
+  readonly pod: Pick<PodFacts, "running" | "createdAtMs"> | undefined;
+  /** Epoch. */
+  readonly nowMs: number;
 }
 
-/** A stop follows a new spec, a permit, an experiment, a suspension, a step of scaling or an expiry. */
+/** Example: of 50 members at rest each key is read once in 400 s. All are read every 5 s once a member may be stopped. */
+export function maxKeyAgeMs({ network, members, place, pod, nowMs }: KeyAgeContext): number {
+  if (members <= SMALL_NETWORK || !stopsNobody(network)) return YOUNG_KEY_MS;
+  const roundMs = Math.min(LONGEST_ROUND_MS, TURN_MS * members);
+  const sinceTurnMs = (nowMs - (roundMs * place) / members) % roundMs;
+  // A new pod has taken what the Secret holds now.
+  const sincePodMs = Math.max(YOUNG_KEY_MS, nowMs - (pod?.createdAtMs || 0));
+  return Math.min(sinceTurnMs, sincePodMs, pod?.running === false ? WAITING_POD_MS : roundMs);
+}
+
+/** A stop follows a new spec, a permit, an experiment, a task, a suspension, a step of scaling or an expiry. */
 function stopsNobody({ generation, spec, status }: TimeCoinNetwork): boolean {
   const doing = status.conditions?.find(({ type }) => type === "Progressing")?.reason;
   return (
     status.observedGeneration === generation &&
     (status.disruptions ?? []).length === 0 &&
     status.experiment === undefined &&
+    status.task === undefined &&
     (doing === "Creating" || doing === "Complete") &&
     !spec.suspend &&
     spec.ttl === undefined

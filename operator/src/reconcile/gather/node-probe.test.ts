@@ -1,7 +1,14 @@
 import { Agent, createServer, type RequestListener, type Server } from "node:http";
+import { createRpcClient } from "@timecoin/node/rpc-client";
 import { type NodeStatus, NodeStatusSchema } from "@timecoin/node/status";
 import { afterEach, describe, expect, it } from "vitest";
-import { askFinality, askSafeToStop, askStatus, type ProbeTarget } from "./node-probe.ts";
+import {
+  askFinality,
+  askSafeToStop,
+  askStatus,
+  leanFetch,
+  type ProbeTarget,
+} from "./node-probe.ts";
 
 const agent = new Agent();
 const options = { agent, budgetMs: 300 };
@@ -120,4 +127,19 @@ it.each([
 ])("reads finality with the sum %s from /metrics", async (sum, counters) => {
   const text = `timecoin_finality_seconds_sum ${sum}\ntimecoin_finality_seconds_count 12\n`;
   expect(await askFinality(await answering(200, text), options)).toEqual(counters);
+});
+
+describe("JSON-RPC over leanFetch", () => {
+  const call = ({ address, port }: ProbeTarget, timeoutMs: number) =>
+    createRpcClient(`http://${address}:${port}/`, { fetch: leanFetch, timeoutMs }).call("ping", {});
+
+  it("gives the result", async () => {
+    const target = await answering(200, { jsonrpc: "2.0", id: 1, result: 7 });
+    expect(await call(target, 60_000)).toBe(7);
+  });
+
+  it("gives up on an answer that never ends", async () => {
+    const target = await serve((_, response) => response.write("{"));
+    await expect(call(target, 300)).rejects.toMatchObject({ code: "RPC_UNREACHABLE" });
+  });
 });

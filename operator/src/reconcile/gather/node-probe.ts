@@ -4,6 +4,7 @@
  * not an error. Reads leniently, because nodes may be older or newer than the operator.
  */
 import { type Agent, request } from "node:http";
+import type { Fetch } from "@timecoin/node/rpc-client";
 import { z } from "zod";
 import { type FinalityFacts } from "../../plan/facts.ts";
 
@@ -126,6 +127,14 @@ export const metricIn = (text: string, name: string): number =>
   Number(new RegExp(`^${name}(?:\\{.*\\})? (\\S+)`, "m").exec(text)?.[1] ?? 0);
 
 const FinalitySchema = z.object({ transactions: z.int().min(0), waitedMs: z.int().min(0) });
+
+/** For JSON-RPC. The global `fetch` would load a second HTTP client. Each call has a connection of its own. */
+export const leanFetch: Fetch = (url, { body, ...options }) =>
+  new Promise((resolve, reject) => {
+    const call = request(url, { ...options, agent: false }, (answer) => resolve({ body: answer }));
+    call.on("error", reject);
+    call.end(body);
+  });
 
 function parseJson(text: string): unknown {
   try {

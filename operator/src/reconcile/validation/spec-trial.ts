@@ -171,14 +171,16 @@ function manifestsToTry(
   if (facts.network.spec.suspend) return [];
   const workloadOf = (subject: MemberFacts | undefined) =>
     workloads.get(subject?.member.name ?? "");
-  const next = workloadOf(
-    facts.members.find(
-      ({ wanted, workload }) => wanted !== undefined && wanted.intent !== workload?.intent,
-    ),
-  );
+  const next = workloadOf(facts.members.find(needsTrial));
   if (next !== undefined) return [next.statefulSet, podOf(next.statefulSet)];
   const podless = workloadOf(facts.members.find((each) => isPodless(facts, each)));
   return podless === undefined ? [] : [podOf(podless.statefulSet)];
+}
+
+/** Not where the member's pod was made from this template: only a flag of its first start is taken away then. */
+function needsTrial({ wanted, workload, pod }: MemberFacts): boolean {
+  if (wanted === undefined || wanted.intent === workload?.intent) return false;
+  return (workload?.intent ?? "") === "" || pod?.templateHash !== wanted.templateHash;
 }
 
 /** A StatefulSet has its next pod within a second or two. */
