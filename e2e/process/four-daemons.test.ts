@@ -3,9 +3,12 @@
 import { spawnSync } from "node:child_process";
 import { closeSync, openSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { toHex } from "@timecoin/node/codec/hex";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { txidOf } from "../../node/src/crypto/ids.ts";
 import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
+import { SpreadCoins } from "../tools/processes/spread-coins.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 60_000;
@@ -51,6 +54,18 @@ describe("four daemons", () => {
       );
       expect(new Set(hashes).size).toBe(1);
     }
+  });
+
+  it("lose no payment that a node took just before it was told to stop", async () => {
+    const coins = new SpreadCoins(network);
+    const payments = (await coins.split(coins.coin(0), 10)).map((coin) => coins.spread(coin, 1));
+    for (const { tx } of payments) await coins.send(tx);
+    await network.node(0).end("SIGTERM");
+    for (const { tx } of payments) {
+      await network.node(1).rpc("waitfortransaction", [toHex(txidOf(tx.body)), 10_000]);
+    }
+    network.node(0).start();
+    await waitUntilSigning(0, await topHeight());
   });
 
   it("say that a payment was made where its txid cannot be shown, and never that it failed", () => {

@@ -4,8 +4,8 @@
 //
 // Start: verify rule -> lock -> chain -> keys -> peer port -> operations -> a snapshot, where the node joins by one
 // -> driver -> RPC.
-// Stop: RPC (no new work) -> driver (a block being written is finished) -> peers -> operations -> log,
-// store, keys -> lock.
+// Stop: RPC (no new work) -> waiting transactions -> driver (a block being written is finished) -> peers
+// -> operations -> log, store, keys -> lock.
 
 import { lockDataDir } from "../adapters/data-dir-lock.ts";
 import {
@@ -40,6 +40,7 @@ import { buildVersion } from "./build-version.ts";
 import { ChainUpkeep } from "./chain-upkeep.ts";
 import { buildNode, type ConsensusNode, type NodeOptions } from "./consensus-node.ts";
 import { openControl } from "./control.ts";
+import { HAND_OVER_MS, handOver } from "./hand-over.ts";
 import { openOps, openRpc } from "./listeners.ts";
 import { harmDiskAsOrdered, loadFaults } from "./load-faults.ts";
 import { finished, type OpenChain, openChain, sayWhatIsDamaged } from "./open-chain.ts";
@@ -153,6 +154,10 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   steps.add("consensus", () => finished((done) => node.driver.stop(done)));
   if (opened.trust !== undefined)
     steps.add("wait for blocks", waitForBlocks(opened.held.store, systemClock, options.onNoBlocks));
+  const timeoutMs = Math.min(HAND_OVER_MS, config.shutdownTimeoutMs / 2);
+  steps.add("waiting transactions", () =>
+    handOver({ ...node, onCommit: facts.onCommit, clock: systemClock, log, timeoutMs }),
+  );
   const rpc = config.rpc.enabled
     ? await openRpc({ ...opened, facts, crash: options.onFatal })
     : undefined;
