@@ -14,6 +14,7 @@ import { SIM_BENCHMARKS } from "./consensus/sim-benchmarks.ts";
 import { SIM_COVER_BENCHMARKS } from "./consensus/sim-cover-benchmarks.ts";
 import { DEVNET_BENCHMARKS } from "./devnet-benchmarks.ts";
 import { HOUSE_BENCHMARKS } from "./house-benchmarks.ts";
+import { DAEMON_BENCHMARKS } from "./daemon-benchmarks.ts";
 import { MEMORY_BENCHMARKS } from "./memory-benchmarks.ts";
 import { CONVERGENCE_BENCHMARKS } from "./network/convergence-benchmarks.ts";
 import { CORES_BENCHMARKS } from "./network/cores-benchmarks.ts";
@@ -72,6 +73,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...PARTITION_BENCHMARKS,
   ...DOUBLE_SPEND_BENCHMARKS,
   ...MEMORY_BENCHMARKS,
+  ...DAEMON_BENCHMARKS,
   ...SYNC_BENCHMARKS,
   ...CORES_BENCHMARKS,
   ...SNAPSHOT_BENCHMARKS,

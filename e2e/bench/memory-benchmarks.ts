@@ -1,5 +1,5 @@
 // net.memory: how large four real daemons become: after 1,000 blocks, and while 40,000 payments that were
-// signed before are sent to them as fast as they take them.
+// signed before are sent to them as fast as they take them. net.backlog: the same payments while the chain stands.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
@@ -85,6 +85,38 @@ async function underPayments(payments: number, say: Say): Promise<number> {
   });
 }
 
+/** Two validators are away while the payments come, so all wait that the pool has room for. Then the chain goes on. */
+async function measureBacklog(say: Say, scale: number): Promise<Measurement> {
+  return await withNetwork(INTERVAL_MS, async (network) => {
+    const coins = new SpreadCoins(network);
+    const parts = await coins.many(Math.round(PAYMENTS * scale));
+    // Anew, so that the peak is not that of making the coins.
+    await Promise.all(network.nodes.map((node) => node.end("SIGTERM")));
+    const [present, away] = [network.nodes.slice(0, 2), network.nodes.slice(2)];
+    for (const node of present) node.start();
+    await Promise.all(present.map((node) => node.waitForHeight(1, START_MS)));
+    const signed = parts.map((part) => coins.spread(part, 1).tx);
+    const client = async (): Promise<void> => {
+      for (let tx = signed.pop(); tx !== undefined; tx = signed.pop()) {
+        await coins.send(tx).catch(() => undefined);
+      }
+    };
+    await Promise.all(Array.from({ length: CLIENTS }, client));
+    const { size } = await network.node(0).rpc<{ size: number }>("getmempoolinfo");
+    const peakMiB = (): number =>
+      Math.round(Math.max(...network.nodes.map((node) => node.peakResidentMiB())));
+    const waitingMiB = peakMiB();
+    say(`${size} wait: ${waitingMiB} MiB`);
+    for (const node of away) node.start();
+    await coins.poolsEmpty();
+    return {
+      figure: `peak ${waitingMiB} MiB while they wait, ${peakMiB()} MiB until they are final`,
+      pass: scale === 1 && peakMiB() < PEAK_MIB,
+      detail: `of ${parts.length} payments the pool took ${size}; the largest daemon, resident`,
+    };
+  });
+}
+
 async function measureMemory(say: Say, scale: number): Promise<Measurement> {
   const blocks = Math.max(10, Math.round(BLOCKS * scale));
   const quiet = await afterBlocks(blocks);
@@ -104,5 +136,11 @@ export const MEMORY_BENCHMARKS: readonly Benchmark[] = [
     bar: `< ${QUIET_MIB} MiB after 1,000 blocks, peak < ${PEAK_MIB} MiB with 40,000 payments`,
     what: "resident memory of four daemons",
     measure: measureMemory,
+  },
+  {
+    name: "net.backlog",
+    bar: `peak < ${PEAK_MIB} MiB`,
+    what: "resident memory of four daemons that get 40,000 payments while their chain stands",
+    measure: measureBacklog,
   },
 ];

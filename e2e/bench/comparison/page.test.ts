@@ -44,6 +44,7 @@ describe("the page", () => {
     const page = pageOf([failed, { ...failed, figure: "sent" }], FIGURES, new Map());
     expect(page).toContain("kvstore verifies no signature");
     expect(page).toContain("2026-01-01, commit abc, Node v24, CometBFT 0.38; 2 cores");
+    expect(pageOf([result({})], FIGURES, new Map())).toContain("Runs of each: 3.");
     expect(page.split("- 4 validators, ours: no leader was missing")).toHaveLength(2);
   });
 });
