@@ -141,6 +141,10 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/src/faults",
     "node/src/ops",
     "node/src/rpc",
+    // its wallet pays as time-cli does
+    "node/src/cli/rpc-client.ts",
+    "node/src/cli/send-transfer.ts",
+    "node/src/cli/validator-requests.ts",
   ],
   "node/src/cli": [
     ...INNER,

@@ -1,13 +1,15 @@
 // A running node that its operator changes: through the admin API with the real time-cli, and by SIGHUP.
 
 import { execFile } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { dirname, join } from "node:path";
+import { promisify } from "node:util";
 import { opsUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
+import { callAdmin } from "../../node/src/cli/admin-client.ts";
+import { LocalNetwork, LocalNode, TIMED } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 60_000;
@@ -110,5 +112,105 @@ describe("a node and its operator", () => {
     expect(await asked("log-level")).toEqual({ level: "warn" });
     const { status, stderr } = await cli("reload", ...admin);
     expect([status, stderr.includes("CONFIG_INVALID")]).toEqual([5, true]);
+  });
+});
+
+describe("a node with a wallet", () => {
+  let network: LocalNetwork;
+  let joiner: LocalNode;
+  let url = "";
+  const TOKEN = "w".repeat(40);
+  const inDirectory = (file: string) => join(network.directory, file);
+
+  interface Answer {
+    readonly result?: { readonly status: string; readonly txid?: string };
+    readonly error?: { readonly data: { readonly code: string } };
+  }
+  const call = async (method: string, params = {}, token = TOKEN) =>
+    (await callAdmin(
+      { url, nodeId: undefined, token },
+      { method: "POST", path: "/rpc", body: { jsonrpc: "2.0", id: 1, method, params } },
+    )) as Answer;
+  const untilDone = (method: string) =>
+    waitFor(`${method} is done`, WAIT_MS, async () => {
+      const answer = await call(method);
+      expect(answer.result?.status).toMatch(/pending|done/);
+      return answer.result?.status === "done" ? { done: undefined } : { waiting: "pending" };
+    });
+  const states = async () =>
+    (await joiner.rpc<{ members: readonly { state: string }[] }>("getvalidators")).members
+      .map(({ state }) => state)
+      .toSorted();
+
+  beforeAll(async () => {
+    network = await LocalNetwork.create(1, { emptyBlockIntervalMs: 300, setChangesPerEpoch: 4, minValidators: 1 });
+    const [rpcPort, opsPort, port] = [await freePort(), await freePort(), await freePort()];
+    const founder = network.node(0).plan;
+    network.startAll();
+    await network.node(0).waitForHeight(1, WAIT_MS);
+    const { nodeId } = await network.node(0).rpc<{ nodeId: string }>("getnetworkinfo");
+    for (const file of ["vote.json", "node.json"])
+      await promisify(execFile)(process.execPath, [TIME_CLI, "keys", "generate", inDirectory(file)]);
+    writeFileSync(inDirectory("token"), TOKEN);
+    const plan = { ...founder, name: "joiner", host: "127.0.0.1", rpcPort, opsPort };
+    mkdirSync(network.paths.nodeDirectory("joiner"), { recursive: true });
+    const config = {
+      profile: "Devnet",
+      dataDir: "data",
+      genesisFile: network.paths.genesis,
+      keys: { validatorKeyFile: inDirectory("vote.json"), nodeKeyFile: inDirectory("node.json") },
+      p2p: { port: 0, peers: [`${nodeId}@${founder.host}:${founder.p2pPort}`] },
+      rpc: { port: rpcPort },
+      ops: { port: opsPort },
+      admin: { port, tokenFile: inDirectory("token"), walletKeyFile: inDirectory("payer.json") },
+    };
+    writeFileSync(network.paths.config("joiner"), stringify(config));
+    joiner = new LocalNode(plan, network.directory);
+    joiner.start();
+    url = `https://127.0.0.1:${port}`;
+    await waitFor("the joiner has caught up", WAIT_MS, async () =>
+      (await joiner.status())?.sync.state === "caughtUp" && joiner.log().includes("node started")
+        ? { done: undefined }
+        : { waiting: joiner.log().slice(-500) },
+    );
+  });
+  afterAll(async () => {
+    await joiner.end("SIGKILL");
+    await network.remove();
+  });
+
+  it("spends nothing without the token, also on loopback, and says what it lacks", async () => {
+    expect((await call("registervalidator")).error?.data.code).toBe("WALLET_UNUSABLE");
+    writeFileSync(inDirectory("payer.json"), network.payerKeyText, { mode: 0o600 });
+    for (const method of ["registervalidator", "readyvalidator", "exitvalidator"]) {
+      await expect(joiner.rpc(method)).rejects.toMatchObject({ code: "WALLET_NEEDS_TOKEN" });
+      await expect(call(method, {}, "x".repeat(40))).rejects.toMatchObject({
+        code: "ADMIN_UNAUTHORIZED",
+      });
+    }
+    const cheap = await call("registervalidator", { maxFee: "0.00000001" });
+    expect(cheap.error?.data.code).toBe("FEE_TOO_HIGH");
+  });
+
+  it("locks one bond, however often it is asked", async () => {
+    // No block comes meanwhile, so the first request still waits.
+    network.node(0).signal("SIGSTOP");
+    const answers = await Promise.all([1, 2, 3].map(() => call("registervalidator", { maxFee: "9" })));
+    network.node(0).signal("SIGCONT");
+    const statuses = answers.map(({ result, error }) => result?.status ?? JSON.stringify(error));
+    expect(statuses.toSorted()).toEqual(["pending", "pending", "sent"]);
+    expect(new Set(answers.map(({ result }) => result?.txid)).size).toBe(1);
+    await untilDone("registervalidator");
+    const owner = network.plan.accounts[0]?.address;
+    expect(await joiner.rpc("getbonds", [owner])).toMatchObject({ bonds: [{ amount: "1000" }] });
+  });
+
+  it("lets its validator vote, and leave", async () => {
+    for (const method of ["readyvalidator", "exitvalidator"]) {
+      expect(await call(method)).toMatchObject({ result: { status: "sent" } });
+      await untilDone(method);
+    }
+    expect((await states()).join()).toMatch(/leaving|left/);
+    expect((await call("registervalidator", { maxFee: "9" })).error?.data.code).toBe("TX_MEMBERSHIP");
   });
 });

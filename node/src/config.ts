@@ -159,6 +159,9 @@ const Admin = z.strictObject({
   tokenFile: filePath(
     "File with the secret that admin requests must show; absent: no admin API",
   ).optional(),
+  walletKeyFile: filePath(
+    "Key file that pays for registervalidator, readyvalidator and exitvalidator; whoever has the token can spend its coins. Absent: the node pays for nothing",
+  ).optional(),
   host: host("Address to listen on for the admin API").default("127.0.0.1"),
   port: port("Port of the admin API, https"),
 });

@@ -15,8 +15,8 @@ const SECOND_MS = 1000;
 const MIB = 1024 * 1024;
 
 const INTRO = `JSON-RPC 2.0 by HTTP POST to \`/\` on the RPC port (24001, testnets 24101), single
-requests and batches, parameters by position or by name. There is no authentication and no privileged
-method; the node holds no wallet. Hashes are 64 lowercase hex digits. Amounts are text: \`amount\` in
+requests and batches, parameters by position or by name. There is no authentication on this port. Methods that
+spend coins answer only at \`/rpc\` of the admin API, with its token. Hashes are 64 lowercase hex digits. Amounts are text: \`amount\` in
 TIME, \`satoshi\` in 10^-8 TIME. Every committed block is final. Changes of a running node are made by the
 [admin API](admin.md).
 

@@ -152,6 +152,7 @@ export class LocalNetwork {
       emptyBlockIntervalMs?: number;
       minBlockMs?: number;
       setChangesPerEpoch?: number;
+      minValidators?: number;
       faultInjection?: boolean;
       rewardSlotMs?: number;
     } = {},

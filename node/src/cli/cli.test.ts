@@ -18,6 +18,7 @@ import { isProved, requestIn } from "../ledger/member-proofs.ts";
 import { ANSWER_LIMITS, AnswerRoom } from "../rpc/answer-room.ts";
 import { dispatch } from "../rpc/dispatch.ts";
 import { methodNamed, RPC_METHODS } from "../rpc/method-table.ts";
+import { REQUEST_METHODS } from "../rpc/methods/request-methods.ts";
 import { Turns } from "../rpc/turns.ts";
 import { PRECOMMIT, type Transaction } from "../types/chain.ts";
 import { fail } from "../types/errors.ts";
@@ -537,7 +538,8 @@ describe("queries", () => {
 
   it("exist for every RPC method, with arguments it takes", () => {
     expect(QUERIES.map(({ method }) => method).toSorted()).toEqual(
-      RPC_METHODS.map(({ name }) => name).toSorted(),
+      // `time-cli validator` does what the others do.
+      RPC_METHODS.filter((method) => !REQUEST_METHODS.includes(method)).map(({ name }) => name).toSorted(),
     );
     for (const { method, args } of QUERIES) {
       const names = Object.keys(methodNamed(method)?.params.shape ?? {});

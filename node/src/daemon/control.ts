@@ -12,7 +12,7 @@ import type { Driver } from "../driver/driver.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { AdminFacts, Reloaded } from "../ops/admin-facts.ts";
 import { ok, type Result } from "../types/errors.ts";
-import { openAdmin } from "./listeners.ts";
+import { openAdmin, type RpcOptions } from "./listeners.ts";
 import { ConfigReload } from "./reload.ts";
 
 export interface ControlOptions {
@@ -22,6 +22,7 @@ export interface ControlOptions {
   readonly identity: NodeIdentity;
   readonly transport: WsTransport;
   readonly driver: Driver;
+  readonly rpc: RpcOptions;
   readonly faults: Faults | undefined;
   readonly lifecycle: { draining: boolean; readonly stopping: AbortController };
 }
@@ -34,7 +35,7 @@ export interface Control {
 
 /** @throws CodedError ADMIN_TOKEN_FILE, and what opening a listener throws. */
 export async function openControl(options: ControlOptions): Promise<Control> {
-  const { config, log, identity, faults } = options;
+  const { config, log, identity, faults, rpc } = options;
   const configuration = new ConfigReload(options);
   const reload = (): Result<Reloaded> => configuration.reload();
   const { token } = configuration;
@@ -42,7 +43,7 @@ export async function openControl(options: ControlOptions): Promise<Control> {
   const facts = adminFacts(options, reload);
   // A reload may bring another token, never none.
   const current = () => configuration.token ?? token;
-  const admin = await openAdmin({ config, log, identity, facts, faults, token: current });
+  const admin = await openAdmin({ config, log, identity, facts, faults, rpc, token: current });
   return { admin, reload };
 }
 

@@ -138,10 +138,12 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   const joined = await join(opened, lifecycle, options);
   if (joined !== undefined) assembled = assemble(joined, lifecycle, options);
   const { node, status, facts } = assembled;
+  const rpcOptions = { ...opened, facts, crash: options.onFatal };
   const { admin, reload } = await openControl({
     ...options,
     ...opened,
     driver: node.driver,
+    rpc: rpcOptions,
     lifecycle,
   });
   if (admin !== undefined) steps.add("admin listener", () => admin.close(500));
@@ -159,7 +161,7 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
     handOver({ ...node, onCommit: facts.onCommit, clock: systemClock, log, timeoutMs }),
   );
   const rpc = config.rpc.enabled
-    ? await openRpc({ ...opened, facts, crash: options.onFatal })
+    ? await openRpc(rpcOptions)
     : undefined;
   if (rpc !== undefined) steps.add("RPC listener", () => rpc.close(1_000));
   lifecycle.started = true;

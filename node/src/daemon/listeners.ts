@@ -46,20 +46,22 @@ export async function openOps(
   return await listenHttp(app, { what: "operations", ...config.ops });
 }
 
-interface RpcOptions extends Tools {
+export interface RpcOptions extends Tools {
   readonly facts: NodeFacts;
   readonly crash: (error: InvariantError) => void;
 }
 
-export async function openRpc({ config, log, ...options }: RpcOptions): Promise<HttpListener> {
-  const app = createRpcApp({
+const rpcAppOf = ({ config, log, ...options }: RpcOptions) =>
+  createRpcApp({
     ...options,
     ...config.rpc,
     log: log.child({ part: "rpc" }),
     monotonicMs: () => systemClock.monotonicMs(),
     cpuMs: threadCpuMs,
   });
-  return await listenHttp(app, { what: "RPC", ...config.rpc });
+
+export async function openRpc(options: RpcOptions): Promise<HttpListener> {
+  return await listenHttp(rpcAppOf(options), { what: "RPC", ...options.config.rpc });
 }
 
 interface AdminListenerOptions {
@@ -69,14 +71,17 @@ interface AdminListenerOptions {
   readonly facts: AdminFacts;
   readonly token: () => BearerToken;
   readonly faults: Faults | undefined;
+  readonly rpc: RpcOptions;
 }
 
 /** Its certificate is the one of the peer links: a client that knows the node id knows whom it talks to. */
 export async function openAdmin(options: AdminListenerOptions): Promise<HttpListener> {
-  const { config, log, identity, facts, token, faults } = options;
+  const { config, log, identity, facts, token, faults, rpc } = options;
   // It brings express, 1.2 MB of code that a node without an admin token does not need.
   const { createAdminApp } = await import("../ops/admin-app.ts");
+  const { nodeWallet } = await import("./node-wallet.ts");
   const app = createAdminApp({
+    rpc: rpcAppOf({ ...rpc, facts: { ...rpc.facts, wallet: nodeWallet(rpc) } }),
     facts,
     token,
     log: log.child({ part: "admin" }),

@@ -2,6 +2,7 @@
 // answered without it, not even which paths there are. What is changed is logged, with no secret in it.
 // The daemon serves it over TLS, on a listener of its own.
 
+import type { RequestListener } from "node:http";
 import express, { type Express, type Response } from "express";
 import * as z from "zod";
 import type { Log } from "../ports.ts";
@@ -16,6 +17,8 @@ export interface AdminAppOptions {
   /** Asked for each request: a reload may have changed it. */
   readonly token: () => BearerToken;
   readonly log: Log;
+  /** Answers at /rpc. It reads the body itself. */
+  readonly rpc?: RequestListener;
   /** Adds routes that only some nodes have. */
   readonly addMore?: ((app: Express) => void) | undefined;
 }
@@ -162,6 +165,7 @@ export function createAdminApp(options: AdminAppOptions): Express {
     response.set("www-authenticate", "Bearer");
     return refuse(response, "ADMIN_UNAUTHORIZED", "the request shows no valid admin token");
   });
+  if (options.rpc !== undefined) app.use("/rpc", options.rpc);
   app.use(express.json({ limit: MAX_BODY, type: () => true }));
   addReads(app, options);
   addChanges(app, options);

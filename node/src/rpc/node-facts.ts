@@ -15,6 +15,7 @@ import type {
 } from "../types/chain.ts";
 import type { Result } from "../types/errors.ts";
 import type { ChainHead } from "../types/ledger.ts";
+import type { Tier } from "../types/tiers.ts";
 import type { Ejected } from "../types/validator-state.ts";
 
 /** Transactions that wait for a block: the mempool, as far as the RPC reads it. */
@@ -51,7 +52,31 @@ interface PeerFacts {
   readonly rttMs: number | undefined;
 }
 
+/** What the node is to ask the chain for, for its own validator. request-methods.ts describes the fields. */
+export type WalletRequest = { readonly maxFee?: string | undefined } & (
+  | { readonly kind: "ready" | "exit" }
+  | {
+      readonly kind: "register";
+      readonly tier: Tier;
+      readonly owner?: string | undefined;
+      readonly admission?: string | undefined;
+    }
+);
+
+export interface WalletAnswer {
+  readonly publicKey: string;
+  readonly status: "sent" | "pending" | "done";
+  readonly txid?: string;
+}
+
+export interface NodeWallet {
+  /** @throws CodedError WALLET_UNUSABLE, NODE_BEHIND, FUNDS_*, FEE_TOO_HIGH, TX_*. */
+  request(wish: WalletRequest): Promise<WalletAnswer>;
+}
+
 export interface NodeFacts {
+  /** Only for calls that have shown the admin token. */
+  readonly wallet?: NodeWallet;
   readonly genesis: Genesis;
   readonly genesisHash: Uint8Array;
   readonly version: string;

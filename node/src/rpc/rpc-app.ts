@@ -1,7 +1,7 @@
-// JSON-RPC over HTTP POST at /. It has no authentication and no privileged method, so it listens on
+// JSON-RPC over HTTP POST at /. It has no authentication of its own, so it listens on
 // loopback unless told otherwise, takes any content type, and sends no CORS header: a web page may not
 // read its answers. Bodies, batches, answers and waiting calls are bounded; calls take turns with the rest
-// of the node. The daemon mounts it.
+// of the node. The daemon mounts it on the RPC port, and with a wallet behind the admin token.
 
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { type ErrorCode, InvariantError } from "../types/errors.ts";

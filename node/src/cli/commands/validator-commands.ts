@@ -8,22 +8,16 @@ import { readKeyFile } from "../../adapters/local-files.ts";
 import { equalBytes } from "../../codec/bytes.ts";
 import { fromHex, toHex } from "../../codec/hex.ts";
 import { addressOf, decodeAddress } from "../../crypto/address.ts";
-import {
-  admissionOf,
-  exitPayload,
-  readyPayload,
-  registerPayload,
-  rotatePayload,
-} from "../../crypto/member-request.ts";
-import { type KeyPair, signWithSeed } from "../../crypto/pure-keys.ts";
+import { admissionOf, rotatePayload } from "../../crypto/member-request.ts";
 import { addressNetworkOf, genesisHashOf } from "../../genesis.ts";
 import { CodedError, orThrow } from "../../types/errors.ts";
-import { bondOfTier, TIERS, type Tier } from "../../types/tiers.ts";
+import { TIERS, type Tier } from "../../types/tiers.ts";
 import type { CliIo } from "../cli-io.ts";
 import { readGenesisFile } from "../genesis-source.ts";
 import { printable } from "../print.ts";
 import { ask, type RpcClient } from "../rpc-client.ts";
 import { type Asking, backOf } from "../send-transfer.ts";
+import { askToExit, askToRegister, askToVote, isKeyOf, signerOf } from "../validator-requests.ts";
 import { clientOf, show } from "./command-tools.ts";
 import { addPayOptions, pay, type SendOptions } from "./send-command.ts";
 
@@ -86,11 +80,7 @@ function admissionIn({ admission }: RegisterOptions, admissionKey: string | unde
   );
 }
 
-/** A key of a file, as far as requests need it. */
-function signerIn(file: string) {
-  const { seed, publicKey }: KeyPair = readKeyFile(file);
-  return { publicKey, sign: (message: Uint8Array) => signWithSeed(seed, message) };
-}
+const signerIn = (file: string) => signerOf(readKeyFile(file));
 
 const networkOf = async (client: RpcClient) =>
   addressNetworkOf((await ask(client, "getblockchaininfo", {}, Chain)).profile);
@@ -117,17 +107,13 @@ async function register(io: CliIo, options: RegisterOptions, command: Command): 
   const ownerText = options.owner ?? addressOf(payer.publicKey, network);
   const owner = orThrow(decodeAddress(ownerText, network), `address ${ownerText} `);
   const [validator, node] = [signerIn(options.validatorKey), signerIn(options.nodeKey)];
-  if ([validator, node].some(({ publicKey }) => equalBytes(publicKey, payer.publicKey)))
+  if (isKeyOf(payer.publicKey, validator, node))
     throw new CodedError(
       "CLI_USAGE",
       `${options.key} pays, so it must be neither --validator-key nor --node-key: whoever breaks into the node would have its coins. Make another key with time-cli keys generate`,
     );
-  const { tier } = options;
-  const asking: Asking = {
-    locked: bondOfTier(tier, BigInt(validatorBond.satoshi)),
-    payloadFor: (place) => registerPayload(validator, node, { ...place, owner, tier, admission }),
-  };
-  await request(io, asking, options, command);
+  const terms = { owner, admission, tier: options.tier, validatorBond: BigInt(validatorBond.satoshi) };
+  await request(io, askToRegister(validator, node, terms), options, command);
 }
 
 /** Needs no node: the holder's machine may be offline. */
@@ -179,16 +165,11 @@ async function requireItsNode(client: RpcClient, publicKey: string): Promise<voi
 async function ready(io: CliIo, options: RequestOptions, command: Command): Promise<void> {
   const validator = signerIn(options.validatorKey);
   await requireItsNode(clientOf(io, command), toHex(validator.publicKey));
-  const payloadFor: Asking["payloadFor"] = ({ headHash, ...place }) =>
-    readyPayload(validator, { ...place, blockHash: headHash });
-  await request(io, { locked: 0n, payloadFor }, options, command);
+  await request(io, askToVote(validator), options, command);
 }
 
 async function exit(io: CliIo, options: RequestOptions, command: Command): Promise<void> {
-  const validator = signerIn(options.validatorKey);
-  const payloadFor: Asking["payloadFor"] = ({ genesisHash, firstInput }) =>
-    exitPayload(validator, genesisHash, firstInput);
-  await request(io, { locked: 0n, payloadFor }, options, command);
+  await request(io, askToExit(signerIn(options.validatorKey)), options, command);
 }
 
 const OwnKeys = z.object({ self: z.string().optional(), nextKey: z.string().optional() });

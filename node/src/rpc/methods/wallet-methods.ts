@@ -1,4 +1,4 @@
-// RPC methods about addresses and their coins. The node holds no wallet: keys stay with the client.
+// RPC methods about addresses and their coins. They need no key.
 
 import * as z from "zod";
 import { toHex } from "../../codec/hex.ts";

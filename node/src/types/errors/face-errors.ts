@@ -133,6 +133,14 @@ export const FACE_ERRORS = {
     "What answers at the RPC address is not a TimeCoin node, or one of another version.",
     "Check the URL, and that client and node have the same version.",
   ),
+  WALLET_NEEDS_TOKEN: entry(
+    "The method spends coins, so it needs the admin token, also on loopback.",
+    "Send the call to /rpc of the admin API, with the token. Or use `time-cli validator`.",
+  ),
+  WALLET_UNUSABLE: entry(
+    "The node lacks a key that the request needs.",
+    "Name a funded key of its own in admin.walletKeyFile, and the validator's key in keys.validatorKeyFile. Start the node again after a change of these settings.",
+  ),
   FUNDS_INSUFFICIENT: entry(
     "The address does not hold the amount and the fee.",
     "Check get-balance and wait for pending transactions to become final.",

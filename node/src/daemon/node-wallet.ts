@@ -1,0 +1,153 @@
+// The wallet behind the RPC methods registervalidator, readyvalidator and exitvalidator (docs/adr/0062). It pays for
+// requests of this node's own validator, as `time-cli validator` does. It makes one request at a time, and none that
+// the chain or the mempool has already. Key files are read for each request. Loaded by listeners.ts.
+
+import { readSeedFile } from "../adapters/signer/seed-file.ts";
+import type { RpcClient } from "../cli/rpc-client.ts";
+import { type Asking, backOf, prepareTransfer } from "../cli/send-transfer.ts";
+import {
+  askToExit,
+  askToRegister,
+  askToVote,
+  isKeyOf,
+  signerOf,
+} from "../cli/validator-requests.ts";
+import { parseTime } from "../codec/amount.ts";
+import { equalBytes } from "../codec/bytes.ts";
+import { fromHex, toHex } from "../codec/hex.ts";
+import type { NodeConfig } from "../config.ts";
+import { addressOf, decodeAddress } from "../crypto/address.ts";
+import type { KeyPair } from "../crypto/pure-keys.ts";
+import { addressNetworkOf } from "../genesis.ts";
+import { requestIn } from "../ledger/member-proofs.ts";
+import type { Log } from "../ports.ts";
+import { methodNamed } from "../rpc/method-table.ts";
+import type { NodeFacts, NodeWallet, WalletAnswer, WalletRequest } from "../rpc/node-facts.ts";
+import { CodedError, invariant, orThrow, reasonOf } from "../types/errors.ts";
+import { keysOf } from "../types/member-sets.ts";
+import { NEVER } from "../types/validator-state.ts";
+
+export interface NodeWalletOptions {
+  readonly config: Pick<NodeConfig, "admin" | "keys">;
+  readonly facts: NodeFacts;
+  readonly log: Pick<Log, "info">;
+}
+
+type Keys = Readonly<Record<"payer" | "validator" | "node", KeyPair>>;
+
+export function nodeWallet(options: NodeWalletOptions): NodeWallet {
+  let last: Promise<unknown> = Promise.resolve();
+  return {
+    request(wish) {
+      const answer = last.then(() => requestOnce(wish, options));
+      // The caller gets the error. The next request only waits for the end.
+      last = answer.catch(() => undefined);
+      return answer;
+    },
+  };
+}
+
+async function requestOnce(
+  wish: WalletRequest,
+  { config, facts, log }: NodeWalletOptions,
+): Promise<WalletAnswer> {
+  const keys: Keys = {
+    payer: keyIn(config.admin.walletKeyFile, "admin.walletKeyFile"),
+    validator: keyIn(config.keys.validatorKeyFile, "keys.validatorKeyFile"),
+    node: keyIn(config.keys.nodeKeyFile, "keys.nodeKeyFile"),
+  };
+  try {
+    const publicKey = toHex(keys.validator.publicKey);
+    const before = madeBefore(wish.kind, keys.validator.publicKey, facts);
+    if (before !== undefined) return { publicKey, ...before };
+    const txid = await send(wish, keys, facts);
+    log.info({ kind: wish.kind, txid }, "admin: request of the validator sent");
+    return { publicKey, status: "sent", txid };
+  } finally {
+    for (const { seed } of Object.values(keys)) seed.fill(0);
+  }
+}
+
+function keyIn(file: string | undefined, setting: string): KeyPair {
+  if (file === undefined) throw new CodedError("WALLET_UNUSABLE", `${setting} is not set`);
+  try {
+    return readSeedFile(file);
+  } catch (cause) {
+    throw new CodedError("WALLET_UNUSABLE", `${setting}: ${reasonOf(cause)}`, { cause });
+  }
+}
+
+/** Undefined where neither the chain nor the mempool has such a request of this key. */
+function madeBefore(
+  kind: WalletRequest["kind"],
+  publicKey: Uint8Array,
+  facts: NodeFacts,
+): Omit<WalletAnswer, "publicKey"> | undefined {
+  const isOwn = (key: Uint8Array): boolean => equalBytes(key, publicKey);
+  const member = facts.head().validatorState.members.find((one) => keysOf(one).some(isOwn));
+  const { from = NEVER, until = NEVER } = member ?? {};
+  // A validator that has left is not registered again, and gets no vote. The chain says so in its own words.
+  const stays = member !== undefined && until === NEVER;
+  const isDone = { register: stays, ready: stays && from !== NEVER, exit: until !== NEVER };
+  if (isDone[kind]) return { status: "done" };
+  for (const { txidHex } of facts.mempool.entries()) {
+    const payload = facts.mempool.getByTxid(txidHex)?.tx.body.payload;
+    if (payload === undefined || payload.length === 0) continue;
+    const request = orThrow(requestIn(payload));
+    if (request.kind === kind && isOwn(request.publicKey))
+      return { status: "pending", txid: txidHex };
+  }
+  return undefined;
+}
+
+/** The id of the transaction. */
+async function send(wish: WalletRequest, keys: Keys, facts: NodeFacts): Promise<string> {
+  const client = ownClient(facts);
+  const asking = askingFor(wish, keys, facts);
+  const { hex, txid } = await prepareTransfer({
+    client,
+    key: keys.payer,
+    to: addressOf(keys.payer.publicKey, addressNetworkOf(facts.genesis.profile)),
+    amount: backOf(asking),
+    asking,
+    leastFee: 0n,
+    maxFee: wish.maxFee === undefined ? undefined : orThrow(parseTime(wish.maxFee), "maxFee: "),
+    salt: 0n,
+    genesis: facts.genesis,
+    isNodeTrusted: true,
+  });
+  await client.call("sendrawtransaction", { hex });
+  return txid;
+}
+
+function askingFor(wish: WalletRequest, keys: Keys, { genesis }: NodeFacts): Asking {
+  const [validator, node] = [signerOf(keys.validator), signerOf(keys.node)];
+  if (wish.kind !== "register") return (wish.kind === "ready" ? askToVote : askToExit)(validator);
+  if (isKeyOf(keys.payer.publicKey, validator, node))
+    throw new CodedError("WALLET_UNUSABLE", "admin.walletKeyFile is the validator key or node key");
+  const { validatorBond, admissionKey } = genesis.parameters;
+  if (admissionKey !== undefined && wish.admission === undefined)
+    throw new CodedError(
+      "RPC_INVALID_PARAMS",
+      `this network admits its validators: admission is missing. The holder of the key ${toHex(admissionKey)} makes it with time-cli validator admit`,
+    );
+  const network = addressNetworkOf(genesis.profile);
+  const owner = wish.owner ?? addressOf(keys.payer.publicKey, network);
+  return askToRegister(validator, node, {
+    validatorBond,
+    tier: wish.tier,
+    owner: orThrow(decodeAddress(owner, network), "owner "),
+    admission: wish.admission === undefined ? undefined : fromHex(wish.admission, 64),
+  });
+}
+
+/** Asks this very node, without a link. Its errors are CodedErrors. */
+const ownClient = (facts: NodeFacts): RpcClient => ({
+  url: "this node",
+  async call(name, params) {
+    const method = methodNamed(name);
+    invariant(method !== undefined, `the node has the method ${name}`);
+    const context = { signal: facts.stopping, takeWaitingPlace: () => undefined };
+    return await method.call(facts, params, context);
+  },
+});

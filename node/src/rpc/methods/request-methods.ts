@@ -1,0 +1,67 @@
+// RPC methods by which a node asks the chain to let its own validator join or leave (docs/adr/0062). They spend coins.
+// Only the admin listener has a wallet in its facts, so on the RPC port they can do nothing.
+
+import * as z from "zod";
+import { CodedError } from "../../types/errors.ts";
+import { TIERS } from "../../types/tiers.ts";
+import { defineMethod, hash } from "../method.ts";
+import type { NodeFacts, NodeWallet } from "../node-facts.ts";
+
+function walletOf({ wallet }: NodeFacts): NodeWallet {
+  if (wallet !== undefined) return wallet;
+  throw new CodedError("WALLET_NEEDS_TOKEN", "this port serves no method that spends coins");
+}
+
+const maxFee = z
+  .string()
+  .max(32)
+  .optional()
+  .describe("Highest fee in TIME, as --max-fee of time-cli. Without it: 0.1");
+
+const result = z.strictObject({
+  publicKey: hash("The validator key of this node"),
+  status: z
+    .enum(["sent", "pending", "done"])
+    .describe(
+      "sent: by this call. pending: an earlier request waits for a block. done: the chain has it. Only sent has paid",
+    ),
+  txid: hash("For waitfortransaction").optional().describe("Of a request that is sent or pending"),
+});
+
+const registerValidator = defineMethod({
+  name: "registervalidator",
+  summary: "Locks the bond for this node's validator key. Needs the admin token.",
+  params: z.strictObject({
+    tier: z.enum(TIERS).default("Bronze").describe("It locks 1, 10 or 100 bonds"),
+    owner: z
+      .string()
+      .max(64)
+      .optional()
+      .describe("Address that gets the bond back, and the rewards. Without it: the wallet's"),
+    admission: z
+      .string()
+      .regex(/^[0-9a-f]{128}$/, "expected 128 lowercase hex digits")
+      .optional()
+      .describe("What `time-cli validator admit` printed, where the network asks for it"),
+    maxFee,
+  }),
+  result,
+  waits: true,
+  handle: (facts, params) => walletOf(facts).request({ kind: "register", ...params }),
+});
+
+const requestMethod = (kind: "ready" | "exit", summary: string) =>
+  defineMethod({
+    name: `${kind}validator`,
+    summary: `${summary} Needs the admin token.`,
+    params: z.strictObject({ maxFee }),
+    result,
+    waits: true,
+    handle: (facts, params) => walletOf(facts).request({ kind, ...params }),
+  });
+
+export const REQUEST_METHODS = [
+  registerValidator,
+  requestMethod("ready", "Lets this node's registered validator vote."),
+  requestMethod("exit", "Lets this node's validator leave."),
+];
