@@ -1,4 +1,4 @@
-// Groups on a real cluster: their rules and regions, a validator that is replaced, full nodes that are scaled, and an
+// Groups on a real cluster: their rules and regions, a validator that is replaced, full nodes that are scaled or start from a snapshot, and an
 // upgrade at a height. The commands are those of the guides.
 
 import { beforeAll, describe, expect, it } from "vitest";
@@ -41,7 +41,7 @@ describe("a network with groups", () => {
     const validators = { replicas: 4, groups, members };
     const fullNodes = [{ name: "rpc", replicas: 1 }];
     await kube.apply(smallNetwork("demo", product, { validators, fullNodes }));
-    tag = await loadVariant(kube.cluster, "next");
+    tag = await loadVariant(kube.cluster, "snapshots");
     await network().waitForCondition("Ready", "True", WAIT_MS);
   });
 
@@ -77,6 +77,28 @@ describe("a network with groups", () => {
       const log = await kubectl("logs", metadata.name);
       expect(log).toMatch(new RegExp(`"height":${height},.*node starting`));
     }
+  });
+
+  it("starts a new full node from a snapshot of the new image, in one pod", async () => {
+    await waitFor("a snapshot below the trusted block", WAIT_MS, async () => {
+      const made = /"height":(\d+),.*snapshot for joining/.exec(await kubectl("logs", "demo-val-0-0"));
+      const trusted = await kubectl("get", "tcn/demo", "-o=jsonpath={.status.chain.trustedBlock}");
+      return Number.parseInt(trusted, 10) > Number(made?.[1])
+        ? { done: undefined }
+        : { waiting: `snapshot ${made?.[1]}, trusted ${trusted}` };
+    });
+    const others = await network().lives();
+    const fast = { name: "fast", replicas: 1, startFrom: "Snapshot" };
+    await kubectl(...patch({ fullNodes: [{ name: "rpc", replicas: 1 }, fast] }));
+    await network().waitForRest(WAIT_MS);
+    const ready = ["wait", "pod/demo-fast-0-0", "--for=condition=Ready", "--timeout=60s"];
+    await fixture().kube.run(ready, { timeoutMs: WAIT_MS });
+    const lives = await network().lives();
+    expect(lives).toEqual({ ...others, "demo-fast-0-0": expect.stringMatching(/\/0$/) });
+    expect(await kubectl("logs", "demo-fast-0-0")).toMatch(/"base":\d\d+,.*joined by snapshot/);
+    expect(await kubectl("get", "statefulset/demo-fast-0", "-o=json")).not.toContain("--trust");
+    await network().waitForCondition("Ready", "True", WAIT_MS);
+    expect(await network().lives()).toEqual(lives);
   });
 
   it("scales its full nodes by kubectl and by an autoscaler, once the spec has no number", async () => {

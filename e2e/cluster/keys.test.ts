@@ -5,7 +5,9 @@ import { createHash } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { readSeedFile } from "../../node/src/adapters/signer/seed-file.ts";
+import { genesisValidatorOf } from "../../node/src/genesis/possession.ts";
 import { followGuide } from "../tools/network/guides.ts";
 import { KubeAccess } from "../tools/network/kube-access.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
@@ -196,6 +198,35 @@ describe("keys and chains from elsewhere", () => {
     await kube.run(["delete", "tcn", "demo"]);
     await until("the copy has its workload", hasWorkload);
     expect(await kube.find("pod", "demo-val-0-0")).toBeUndefined();
+  });
+
+  it("starts members again that refuse an old genesis, and vouches for them", async () => {
+    const kube = new KubeAccess(fixture().kube.cluster, "keys-old");
+    await kube.ensureNamespace();
+    onTestFinished(async () => {
+      await kube.run(["delete", "namespace", "keys-old", "--wait=false"]);
+    });
+    const seedIn = (file: string) => readSeedFile(join(atHand, file)).seed;
+    const seeds = { validatorSeed: seedIn("validator-key.json"), nodeSeed: seedIn("node-key.json") };
+    const validators = [genesisValidatorOf("old", "val-0", seeds)];
+    const chain = { chainId: "old", profile: "Testnet", nonce: "ab".repeat(32), timeMs: 1 };
+    const genesis = JSON.stringify({ ...chain, validators, allocations: [] });
+    writeFileSync(join(atHand, "genesis.json"), genesis);
+    const SHA256 = createHash("sha256").update(genesis).digest("hex");
+    const PEER = `${"ab".repeat(20)}@127.0.0.1:1`;
+    Object.assign(variables, { CHAIN: "old", PROFILE: "Testnet", SHA256, PEER });
+    await follow("joining-a-network", JOIN, kube);
+    await follow("keys", "Import a key", kube);
+    await until("both members run", async () => (await demo(kube).nodeStatuses()).size === 2);
+    const lives = await demo(kube).lives();
+    expect(await kube.run(["logs", "demo-rpc-0-0"])).toMatchObject({
+      stdout: expect.stringContaining("unprotected against long-range forks, and goes on"),
+    });
+    await until(
+      "the flags are gone from the StatefulSets",
+      async () => !JSON.stringify(await kube.list("statefulsets")).includes("--old-trust"),
+    );
+    expect(await demo(kube).lives()).toEqual(lives);
   });
 
   it("leaves no reservation of a deleted namespace", async () => {

@@ -231,6 +231,17 @@ const Sync = z.strictObject({
       "HEIGHT:HASH of a recent block that you trust. A node without blocks then joins by a snapshot from below it; and no node follows a chain that has another block there",
     )
     .meta({ flag: "--trust" }),
+  startFrom: z
+    .enum(["Snapshot", "Genesis"])
+    .optional()
+    .describe("Genesis: a node without blocks takes every block, also with sync.trust. Absent: Snapshot"),
+  oldTrust: z
+    .boolean()
+    .optional()
+    .describe(
+      "Go on unprotected against long-range forks, where the genesis or sync.trust is too old to be trusted. Absent: false",
+    )
+    .meta({ flag: "--old-trust" }),
 });
 
 const StoreSettings = z.strictObject({

@@ -48,6 +48,7 @@ export const TEST_CONFIG: NodeOptions["config"] = {
 };
 
 export interface DriverNetworkOptions {
+  readonly profile?: Genesis["profile"];
   readonly validators?: number;
   readonly fullNodes?: number;
   readonly parameters?: Partial<Genesis["parameters"]>;
@@ -101,7 +102,7 @@ export class DriverNetwork {
   #looseCount = 0;
 
   constructor(options: DriverNetworkOptions = {}) {
-    const { validators = 4, fullNodes = 0, parameters } = options;
+    const { validators = 4, fullNodes = 0, profile = "Devnet", parameters } = options;
     this.#options = options;
     this.#keys = Array.from({ length: validators }, (_, i) =>
       openSigningKey(new Uint8Array(32).fill(i + 1).fill(9, 16)),
@@ -109,6 +110,7 @@ export class DriverNetwork {
     const none = new Uint8Array(64);
     this.genesis = {
       ...sampleGenesis(options.coins ?? 8, { ...PARAMETERS, ...parameters }),
+      profile,
       validators: this.#keys.map(({ publicKey }, i) => ({
         name: `v${i}`,
         publicKey,
@@ -154,8 +156,7 @@ export class DriverNetwork {
     return this.set.findIndex(({ publicKey }) => toHex(publicKey) === key);
   }
 
-  addFullNode(): TestNode {
-    const i = this.nodes.length;
+  addFullNode(i = this.nodes.length): TestNode {
     return this.#add(`f${i}`, i, undefined);
   }
 
@@ -341,8 +342,7 @@ export class DriverNetwork {
 
   #note(by: string, { height, round, step, signBytes }: SignRequest): void {
     const place = `${by}/${height}/${round}/${step}`;
-    const bytes = toHex(signBytes);
-    const before = this.#signBytes.get(place);
+    const [bytes, before] = [toHex(signBytes), this.#signBytes.get(place)];
     if (before === undefined) this.signed.push(place);
     else if (before !== bytes) this.doubleSigned.push(place);
     this.#signBytes.set(place, bytes);

@@ -9,6 +9,8 @@ import { nodeImage } from "./product-images.ts";
 /** What runs before the daemon. */
 const VARIANTS = {
   next: "",
+  // No test waits for block 1,000.
+  snapshots: 'process.env.TIMECOIN_STORE_SNAPSHOT_EVERY_BLOCKS = "5";',
   crashing: "process.exit(1);",
   // Each block that it leads takes 200 ms to build: too little for the others to pass it over.
   slow: `process.getBuiltinModule("module").registerHooks({ load(url, context, next) {

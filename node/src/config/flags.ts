@@ -8,7 +8,10 @@ import { CONFIG_LEAVES, type ConfigLeaf } from "./leaves.ts";
 export function addConfigFlags(command: Command): Command {
   for (const leaf of CONFIG_LEAVES) {
     const placeholder = leaf.kind === "list" ? "<items,...>" : `<${leaf.kind}>`;
-    const option = new Option(`${leaf.flag} ${placeholder}`, leaf.description);
+    const option =
+      leaf.kind === "boolean"
+        ? new Option(`${leaf.flag} [boolean]`, leaf.description).preset("true")
+        : new Option(`${leaf.flag} ${placeholder}`, leaf.description);
     command.addOption(option.hideHelp(!leaf.inHelp));
   }
   return command;

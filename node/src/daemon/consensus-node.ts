@@ -16,6 +16,7 @@ import { EvidencePool } from "../mempool/evidence-pool.ts";
 import { DEFAULT_MEMPOOL_LIMITS, Mempool } from "../mempool/mempool.ts";
 import type { LastingSigner, Verifier } from "../ports.ts";
 import type { Height } from "../types/chain.ts";
+import { guardTrust } from "./trust-guard.ts";
 import { TwoKeys } from "./two-keys.ts";
 
 type DriverPorts =
@@ -61,7 +62,10 @@ export interface ConsensusNode {
 /** How long a voter gives its own consensus before it asks for the block in progress. */
 const SYNC_GRACE_MS = 300;
 
-/** The store must hold the genesis (Store.initialise). Nothing runs until driver.start(). */
+/**
+ * The store must hold the genesis (Store.initialise). Nothing runs until driver.start().
+ * @throws CodedError TRUST_OLD.
+ */
 export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode {
   const { genesis, config } = options;
   const genesisHash = genesisHashOf(genesis);
@@ -107,6 +111,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     pacing: { minBlockMs, emptyBlockIntervalMs },
     sync: { ...config.sync, graceMs: SYNC_GRACE_MS },
     onFatal: options.onFatal,
+    beforeCommit: guardTrust({ ...ports, genesis, sync: config.sync, chain, nowMs: ports.clock.nowMs() }),
     onCommit: options.onCommit,
     onFork: options.onFork ?? (() => undefined),
     onDivergence: options.onDivergence ?? (() => undefined),

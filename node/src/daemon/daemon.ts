@@ -154,7 +154,7 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   );
   node.driver.start();
   steps.add("consensus", () => finished((done) => node.driver.stop(done)));
-  if (opened.trust !== undefined)
+  if (joinsBySnapshot(opened))
     steps.add("wait for blocks", waitForBlocks(opened.held.store, systemClock, options.onNoBlocks));
   const timeoutMs = Math.min(HAND_OVER_MS, config.shutdownTimeoutMs / 2);
   steps.add("waiting transactions", () =>
@@ -175,6 +175,9 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   return { nodeId: identity.nodeId, opsUrl: ops.url, rpcUrl: rpc?.url, reload, stop };
 }
 
+const joinsBySnapshot = ({ trust, config }: Opened): boolean =>
+  trust !== undefined && config.sync.startFrom !== "Genesis";
+
 /** With the store of a snapshot, where this node joined by one. */
 async function join(
   opened: Opened,
@@ -182,7 +185,7 @@ async function join(
   { stopAsked }: DaemonOptions,
 ): Promise<(Opened & Pick<NodeOptions, "signedElsewhere">) | undefined> {
   const { config, held, trust, signer, nextSigner, wal } = opened;
-  if (trust === undefined) return undefined;
+  if (trust === undefined || !joinsBySnapshot(opened)) return undefined;
   const store = await joinBySnapshot({
     ...opened,
     transport: opened.links,
@@ -279,7 +282,6 @@ function assemble(
     signedElsewhere: opened.signedElsewhere,
     onCommit: (certified) => {
       const { height } = certified.block.header;
-      if (opened.trust?.height === height) checkTrust(store, opened.trust);
       lifecycle.lastCommitAtMs = Date.now();
       upkeep.committed(height);
       signers.add(certified);
@@ -292,7 +294,7 @@ function assemble(
   const { chain } = node;
   protectValidators(transport, chain);
   const signers = new RecentSigners(chain, store);
-  const sync = syncStateOf(node, 2 * genesis.parameters.emptyBlockIntervalMs);
+  const sync = syncStateOf(node, opened);
   const version = buildVersion(env);
   metrics.gauge("build_info", 1, { version, chain_id: genesis.chainId });
   const about = { version, nodeId: identity.nodeId, genesis, genesisHash };
@@ -333,7 +335,8 @@ interface Tools {
   readonly metrics: PromMetrics;
 }
 
-function syncStateOf({ chain, driver }: ConsensusNode, newForMs: number): SyncState {
+function syncStateOf({ chain, driver }: ConsensusNode, { genesis, trust }: Opened): SyncState {
+  const newForMs = 2 * genesis.parameters.emptyBlockIntervalMs;
   const isHeadNew = () => Date.now() - chain.head.timestampMs < newForMs;
-  return new SyncState(chain, isHeadNew, () => driver.signing.refusal === undefined);
+  return new SyncState(chain, isHeadNew, () => driver.signing.refusal === undefined, trust?.height);
 }

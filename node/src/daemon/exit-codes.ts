@@ -1,5 +1,5 @@
 // The exit codes of `timed`, documented in docs/reference/cli.md. A supervisor may restart on 1 and 70;
-// on 2 and 71 a restart changes nothing until an operator has acted.
+// on 2, 71 and 72 a restart changes nothing until an operator has acted.
 
 import type { ErrorCode } from "../types/errors.ts";
 
@@ -13,6 +13,10 @@ export const DAEMON_EXITS = {
     meaning:
       "Two certified blocks at one height, or a certified block that its ledger refuses: it halted now, or a halt marker refuses the start (`timed halt show`).",
   },
+  untrusting: {
+    number: 72,
+    meaning: "A new node has no recent block to trust (`TRUST_OLD`): give it --trust or --old-trust.",
+  },
   interrupted: { number: 130, meaning: "Interrupted twice: ended at once." },
 } as const satisfies Record<string, { number: number; meaning: string }>;
 
@@ -25,5 +29,6 @@ const HALTED: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 /** The exit code for an error code, where it has one of its own. */
 export function exitFor(code: ErrorCode, otherwise: number): number {
   if (code === "CLI_USAGE") return DAEMON_EXITS.usage.number;
+  if (code === "TRUST_OLD") return DAEMON_EXITS.untrusting.number;
   return HALTED.has(code) ? DAEMON_EXITS.halted.number : otherwise;
 }

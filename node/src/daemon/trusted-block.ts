@@ -5,6 +5,7 @@ import { fromHex, toHex } from "../codec/hex.ts";
 import { blockHashOf } from "../crypto/ids.ts";
 import type { TrustedBlock } from "../driver/state-sync/trusted-links.ts";
 import type { Store } from "../ports.ts";
+import type { BlockHeader } from "../types/chain.ts";
 import { CodedError } from "../types/errors.ts";
 
 /** `text`: HEIGHT:HASH, as the configuration's schema checks it. */
@@ -18,10 +19,14 @@ export function parseTrust(text: string): TrustedBlock {
  * high, or where the block was dropped.
  * @throws CodedError TRUST_MISMATCH.
  */
-export function checkTrust(store: Pick<Store, "block">, { height, hash }: TrustedBlock): void {
-  const found = store.block(height);
-  if (found === undefined) return;
-  const ours = blockHashOf(found.block.header);
+export function checkTrust(store: Pick<Store, "block">, trust: TrustedBlock): void {
+  const found = store.block(trust.height);
+  if (found !== undefined) requireTrusted(found.block.header, trust);
+}
+
+/** `header`: of the trusted height. @throws CodedError TRUST_MISMATCH. */
+export function requireTrusted(header: BlockHeader, { height, hash }: TrustedBlock): void {
+  const ours = blockHashOf(header);
   if (equalBytes(ours, hash)) return;
   throw new CodedError(
     "TRUST_MISMATCH",

@@ -17,7 +17,7 @@ import type {
   Wal,
 } from "../ports.ts";
 import type { SyncOptions } from "../sync/planner.ts";
-import type { CertifiedBlock } from "../types/chain.ts";
+import type { BlockHeader, CertifiedBlock } from "../types/chain.ts";
 import type { Divergence } from "../types/divergence.ts";
 import type { ForkFound } from "../types/fork.ts";
 import type { ChainState } from "./chain/chain-state.ts";
@@ -61,6 +61,8 @@ export interface DriverOptions {
   readonly onFork: (found: ForkFound) => void;
   /** The ledger here refuses a certified block: makes it durable; onFatal follows with STATE_DIVERGED. */
   readonly onDivergence: (found: Divergence) => void;
+  /** A decided block is about to be written. What this throws ends the node, and nothing is written. */
+  readonly beforeCommit: (header: BlockHeader) => void;
   /** A block is durable. Of several that were written together, each in turn, with what it changed. */
   readonly onCommit: (certified: CertifiedBlock, applied: AppliedBlock) => void;
 }

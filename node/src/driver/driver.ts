@@ -237,6 +237,7 @@ export class Driver {
     this.#intake.compact.clear();
     const isBrought = this.#catchUp.brought(height);
     const blocks = this.#catchUp.withFollowers(chain.decided(certified, toHex(blockHash)));
+    for (const { certified } of blocks) this.#options.beforeCommit(certified.block.header);
     // What this node's key signed is looked for before the blocks are here for good: a start looks no more.
     for (const block of blocks) this.#watches.past.decided(block);
     this.#course.pace.decided(blocks.length > 1);

@@ -23,6 +23,18 @@ export interface LightRules {
   readonly verify: VerifyFunction;
 }
 
+/**
+ * How long a block may be trusted. Validators that left long ago have their bonds back, and lose nothing by signing
+ * another chain. Two thirds of the time for which evidence convicts leave room to punish them.
+ */
+export function trustPeriodOf(parameters: {
+  readonly maxEvidenceAgeBlocks: number;
+  readonly emptyBlockIntervalMs: number;
+}): { readonly blocks: number; readonly ms: number } {
+  const blocks = Math.floor((2 * parameters.maxEvidenceAgeBlocks) / 3);
+  return { blocks, ms: blocks * parameters.emptyBlockIntervalMs };
+}
+
 /** "apart": too few of the trusted validators have signed. A block between the two may join them. */
 export type LightVerdict = "proven" | "apart";
 

@@ -54,7 +54,7 @@ export const NetworkStatusSchema = z.object({
         .max(90)
         .optional()
         .describe(
-          "HEIGHT:HASH of a recent block that more than a third of the validators have. A member that starts from a snapshot trusts it",
+          "HEIGHT:HASH of a recent block that more than a third of the validators have. A member without blocks trusts it",
         ),
     })
     .optional()

@@ -40,6 +40,7 @@ import { CONFIG_FILE, CONFIG_FOLDER, CONFIG_NAME, DATA_FOLDER, NEXT_KEY_PATH } f
 import { portsOf } from "./ports.ts";
 import { type Restarts, restartAnnotations } from "./restarts.ts";
 import { schedulingOf } from "./scheduling.ts";
+import { type Trust, trustFlags } from "./trust-flags.ts";
 
 /** The scheduler gives such a pod no node (docs/adr/0044). */
 export const FENCE_GATE = "timecoin.dev/fenced";
@@ -55,8 +56,8 @@ export interface PodInput {
   readonly genesis: GenesisFacts;
   /** Its key has signed nothing, and its claim is the first: the node begins its sign state. */
   readonly isFirstStart: boolean;
-  /** HEIGHT:HASH of the block that it trusts, where it is to start from a snapshot. */
-  readonly trust?: string | undefined;
+  /** Where it is to start from a snapshot, or has asked what to trust. */
+  readonly trust?: Trust | undefined;
   /** The restarts that the member's StatefulSet asks for already (restarts.ts). */
   readonly restarts: Restarts;
 }
@@ -94,7 +95,7 @@ export function podTemplate(context: BuildContext, input: PodInput): PodTemplate
   };
   const spec = podSpec(context, input, [
     ...(input.isFirstStart ? ["--init"] : []),
-    ...(trust === undefined ? [] : ["--trust", trust]),
+    ...trustFlags(trust),
   ]);
   const later = podSpec(context, input, []);
   const templateHash = intentHash({ labels, annotations, spec: later });

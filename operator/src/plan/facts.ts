@@ -51,7 +51,7 @@ export interface PodFacts {
   readonly deleting: boolean;
   /** The node's container runs. A pod that waits for an image, a claim or its next crash does not. */
   readonly running: boolean;
-  /** "" where it or the template that it was made from was edited, or where it crashes and predates its key or genesis. */
+  /** "" where it or the template that it was made from was edited, or where it crashes and predates its key or genesis, or lacks a block to trust. */
   readonly templateHash: string;
   readonly nodeName: string;
   /** Why it waits, e.g. ImagePullBackOff; "" while it runs. */

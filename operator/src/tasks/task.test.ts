@@ -277,6 +277,16 @@ it("new full nodes start from a snapshot where their group says so", async () =>
   expect(bench.cluster.evicted).toEqual([]);
 });
 
+it("a member that refuses an old genesis gets a pod that trusts a block of the others", async () => {
+  bench.cluster.halt("demo-val-2-0", 72);
+  await tasks.turns(2);
+  await bench.converge();
+  const flags = /"--trust","\d+:[0-9a-f]{64}","--old-trust","--sync-start-from=Genesis"/;
+  expect(JSON.stringify(bench.object("Pod", "demo-val-2-0"))).toMatch(flags);
+  expect(JSON.stringify(bench.object("StatefulSet", "demo-val-2"))).not.toContain("-trust");
+  expect(bench.cluster.evicted).toEqual(["demo-val-2-0"]);
+});
+
 it("a quorum is recovered with the fewest validators, wherever the operator dies", async () => {
   loseStates("val-1", "val-2");
   await tasks.turns(2);
@@ -301,7 +311,7 @@ it("a pod that trusts a block is no stray, also where it is set to stop at a hei
     isFirstStart: false,
     restarts: {},
   };
-  const { template } = podTemplate(context, { ...input, trust: "1:aa" });
+  const { template } = podTemplate(context, { ...input, isFirstStart: true, trust: { block: "1:aa", bySnapshot: false, isVouched: true } });
   const pod = {
     apiVersion: "v1",
     kind: "Pod",

@@ -10,7 +10,7 @@ import { blockHashOf, txidOf, validatorsHashOf, witnessIdOf } from "../../crypto
 import { merkleRoot } from "../../crypto/merkle.ts";
 import { verifyPure } from "../../crypto/pure-keys.ts";
 import { type Genesis, genesisHashOf, validatorSetOf } from "../../genesis.ts";
-import type { TrustedHeader } from "../../ledger/light-client.ts";
+import { type TrustedHeader, trustPeriodOf } from "../../ledger/light-client.ts";
 import type { BlockHeader, Height, UnixMs } from "../../types/chain.ts";
 import { CodedError } from "../../types/errors.ts";
 import type { CliIo } from "../cli-io.ts";
@@ -52,23 +52,16 @@ async function startOf(
   return { header, validators, hash };
 }
 
-/**
- * Validators that left long ago have their bonds back. They lose nothing by signing another chain from there on.
- * Two thirds of the time for which evidence convicts leave room to punish them.
- */
 function refuseOld(
   { header }: TrustedHeader,
   { parameters }: Genesis,
   now: { readonly height: Height; readonly timeMs: UnixMs },
 ): void {
-  const { maxEvidenceAgeBlocks, emptyBlockIntervalMs } = parameters;
-  const mostBlocks = Math.floor((2 * maxEvidenceAgeBlocks) / 3);
-  const blocks = now.height - header.height;
-  if (blocks <= mostBlocks && now.timeMs - header.timestampMs <= mostBlocks * emptyBlockIntervalMs)
-    return;
+  const most = trustPeriodOf(parameters);
+  if (now.height - header.height <= most.blocks && now.timeMs - header.timestampMs <= most.ms) return;
   throw new CodedError(
     "TRUST_OLD",
-    `what is trusted is of height ${header.height} and ${new Date(header.timestampMs).toISOString()}; ${mostBlocks} blocks later it proves nothing against validators that have left since`,
+    `what is trusted is of height ${header.height} and ${new Date(header.timestampMs).toISOString()}; ${most.blocks} blocks later it proves nothing against validators that have left since`,
   );
 }
 

@@ -35,6 +35,11 @@ const targetOf = (linked: readonly PeerState[], self: number | undefined, head: 
   new SyncState({ validators }, () => false).targetHeight(linked, self, head);
 
 describe("SyncState", () => {
+  it("has not caught up below the trusted block, whatever validators claim", () => {
+    const sync = new SyncState({ validators }, () => true, undefined, 20);
+    expect([sync.state(19, 19), sync.state(20, 20)]).toEqual(["catchingUp", "caughtUp"]);
+  });
+
   it("takes the height that f + 1 validators claim as its target", () => {
     expect(targetOf(peers([0, 30], [1, 20], [2, 10]), undefined, 5)).toBe(20);
     expect(targetOf(peers([0, 30], [1, 20], [2, 10]), 3, 25)).toBe(25);

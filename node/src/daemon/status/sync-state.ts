@@ -24,6 +24,7 @@ export class SyncState {
   readonly #chain: { readonly validators: ValidatorSet };
   readonly #isHeadNew: () => boolean;
   readonly #maySign: () => boolean;
+  readonly #trustedHeight: Height;
   #wasCaughtUp = false;
 
   /** `chain.validators`: the set of the height in progress. */
@@ -31,7 +32,9 @@ export class SyncState {
     chain: { readonly validators: ValidatorSet },
     isHeadNew: () => boolean,
     maySign = () => false,
+    trustedHeight: Height = 0,
   ) {
+    this.#trustedHeight = trustedHeight;
     this.#maySign = maySign;
     this.#isHeadNew = isHeadNew;
     this.#chain = chain;
@@ -64,6 +67,8 @@ export class SyncState {
   }
 
   state(target: Height | undefined, head: Height): "starting" | "catchingUp" | "caughtUp" {
+    // Below the trusted block, blocks and validators may be those of a fork that never reaches it.
+    if (head < this.#trustedHeight) return target === undefined ? "starting" : "catchingUp";
     if (target === undefined) return this.#wasCaughtUp ? "caughtUp" : "starting";
     this.#wasCaughtUp = head + SLACK >= target;
     return this.#wasCaughtUp ? "caughtUp" : "catchingUp";

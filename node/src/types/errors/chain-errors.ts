@@ -187,11 +187,11 @@ export const CHAIN_ERRORS = {
   ),
   TRUST_MISMATCH: entry(
     "The chain has another block at the trusted height than sync.trust (--trust) names.",
-    "Compare height and hash with a source that you trust: `time-cli get-block-hash HEIGHT` on a node of your own. Where the hash is right, this node's peers or data are of another chain.",
+    "Compare height and hash with a source that you trust: `time-cli get-block-hash HEIGHT` on a node of your own. Where the hash is right, this node's peers or data are of another chain: give it other peers, and drop its blocks with `timed chain drop`.",
   ),
   TRUST_OLD: entry(
-    "Validators that have left since the trusted block have their bonds back. They lose nothing by signing another chain.",
-    "Trust a newer block: `time-cli trusted-block` at a node of your own. Or add --old-trust where you know that nobody does that.",
+    "The trusted block or the genesis is so old that validators may have left since and have their bonds back. They lose nothing by signing another chain.",
+    "Give a newer block as --trust: `time-cli trusted-block` prints one at a node that you trust. Or add --old-trust to go on unprotected, as you must where the chain has no recent block.",
   ),
   CHAIN_UNPROVEN: entry(
     "The node shows blocks that are not proven by the trusted one.",

@@ -1,11 +1,12 @@
 /**
  * What more than a third of the validators say of the chain, so that one of them is honest. The network's status keeps
- * it: for members that start from a snapshot, and against a recovery that would lose a block (docs/adr/0051).
+ * it: for members without blocks, and against a recovery that would lose a block (docs/adr/0051).
  */
 import type { NetworkStatus } from "../../api/network-status.ts";
 import { isRestoredBySnapshot } from "../../api/task/task-permit.ts";
 import type { BuildContext, GenesisFacts } from "../../desired/context.ts";
 import type { Member } from "../../desired/names.ts";
+import type { Trust } from "../../desired/trust-flags.ts";
 import { type ClaimFacts, type Facts, isVoter, STALE_MS } from "../facts.ts";
 import { healthOf, validAnswer } from "../health.ts";
 import { toleratedFaults } from "../quorum.ts";
@@ -34,15 +35,23 @@ export function provenOf(facts: Facts): Proven {
   };
 }
 
-/** The block that the member's next pod trusts; undefined where it has blocks, or is to take all of them. */
+interface TrustFacts {
+  readonly genesis: GenesisFacts;
+  readonly claim: ClaimFacts | undefined;
+  /** Its node has refused to start, because it has no recent block to trust. */
+  readonly asksForTrust: boolean;
+}
+
+/** What the member's next pod trusts; undefined where it needs nothing but the genesis and its own blocks. */
 export function trustFor(
   network: BuildContext["network"],
   member: Member,
-  { genesis, claim }: { readonly genesis: GenesisFacts; readonly claim: ClaimFacts | undefined },
-): string | undefined {
+  { genesis, claim, asksForTrust }: TrustFacts,
+): Trust | undefined {
   const { genesisHash, trustedBlock } = network.status.chain ?? {};
+  const block = genesisHash === genesis.hash ? trustedBlock : undefined;
   const group = network.spec.fullNodes.find(({ name }) => name === member.group);
   const isNew = group?.startFrom === "Snapshot" && (claim?.signsFor ?? "") === "";
-  const isDue = isNew || isRestoredBySnapshot(network, member.name);
-  return isDue && genesisHash === genesis.hash ? trustedBlock : undefined;
+  const bySnapshot = isNew || isRestoredBySnapshot(network, member.name);
+  return bySnapshot || asksForTrust ? { block, bySnapshot, isVouched: asksForTrust } : undefined;
 }

@@ -7,6 +7,7 @@
  */
 import type { JsonMap, Manifest } from "../../api/manifest.ts";
 import { INTENT_ANNOTATION } from "../../desired/labels.ts";
+import { hasTrust, withoutTrust } from "../../desired/trust-flags.ts";
 import { isJsonObject } from "../../kube/errors.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";
 import { listIn, nodeContainerIn, objectIn, textIn } from "../gather/read.ts";
@@ -232,8 +233,8 @@ function managerOf(path: Path, others: readonly JsonObject[]): string | undefine
 /**
  * Whether the pod was made from another template than its StatefulSet has now: one that somebody changed and
  * the operator put back meanwhile. Its annotations would not show it. The first pod of a validator is made
- * with `--init`, which is taken out of the template while it runs. So is `--trust` of a member that starts from a
- * snapshot.
+ * with `--init`, which is taken out of the template while it runs. So is `--trust` of a member without
+ * blocks.
  */
 export function isStray(pod: KubeObject, statefulSet: KubeObject): boolean {
   const { updateRevision, observedGeneration } = statefulSet.status ?? {};
@@ -260,10 +261,6 @@ function isFirstPodOf(pod: KubeObject, { spec }: KubeObject): boolean {
   const more = hasTrust(actual["args"]) ? [] : ["--init"];
   return programOf(actual) === programOf(wanted, ...more);
 }
-
-const hasTrust = (args: unknown): args is unknown[] =>
-  Array.isArray(args) && args.at(-2) === "--trust";
-const withoutTrust = (args: unknown) => (hasTrust(args) ? args.slice(0, -2) : args);
 
 /**
  * Whether somebody has set the node's image in the pod itself. Whoever made the pod owns the arguments, too. What a

@@ -39,6 +39,7 @@ import type {
 import { trustFor } from "../../plan/tasks/trusted-block.ts";
 import type { KeyCustody } from "../custody/key-custody.ts";
 import { additionsTo, driftOf, hasEditedImage, isStray } from "../drift/drift.ts";
+import { asksForTrust, lacksTrust } from "./asked-trust.ts";
 import { eachLimited } from "../each-limited.ts";
 import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors, tasksOn } from "../stores.ts";
 import { answerFactsOf } from "./answer-facts.ts";
@@ -243,7 +244,8 @@ function wantedWorkloads(
     if (member.role === "Validator" && entry?.publicKey !== known.identity.publicKey) continue;
     const claim = claimOf(context.network, member, input.live);
     const isFirstStart = isFirstClaim(genesis, member, claim);
-    const trust = trustFor(context.network, member, { genesis, claim });
+    const asks = asksForTrust(context.network.name, member.name, input.live);
+    const trust = trustFor(context.network, member, { genesis, claim, asksForTrust: asks });
     const { identity } = known;
     const statefulSet = input.live.statefulSets.get(
       workloadName(context.network.name, member.name),
@@ -336,7 +338,7 @@ function podFacts(
   mountsMadeAt: readonly (string | undefined)[],
 ): PodFacts {
   const facts = podFactsOf(pod);
-  const stray = statefulSet !== undefined && isStray(pod, statefulSet);
+  const stray = lacksTrust(pod) || (statefulSet !== undefined && isStray(pod, statefulSet));
   // An annotation of a pod can be edited, and its next container starts with it.
   const config = pod.metadata.annotations?.[CONFIG_ANNOTATION];
   const edited = facts.templateHash === wanted?.templateHash && config !== wanted.config;

@@ -60,7 +60,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
     nodeName: textIn(pod.spec, "nodeName"),
     waiting: waitingReason([...stuckInitContainers(pod), ...own, ...containers], conditions),
     noNode: schedulerWords(conditions),
-    halted: own.some(isHalted),
+    halted: hasEndedWith(pod, DAEMON_EXITS.halted.number),
     image: textIn(nodeContainerIn(pod.spec), "image"),
     ...stopHeightIn(nodeContainerIn(pod.spec)),
     ...(keyNumber === undefined ? {} : { keyNumber: Number(keyNumber) }),
@@ -141,11 +141,12 @@ function checkFailure(pod: KubeObject, state: JsonObject): string {
   return `${textIn(told, "reason")}${words === "" ? "" : ` (${words})`}`;
 }
 
-function isHalted(container: JsonObject): boolean {
-  if ("running" in objectIn(container, "state")) return false;
+/** Whether the node's container does not run, and has ended with this exit code. */
+export function hasEndedWith(pod: KubeObject, exitCode: number): boolean {
+  const container = nodeContainerOf(pod);
+  if (container === undefined || isRunning(container)) return false;
   return ["state", "lastState"].some(
-    (field) =>
-      objectIn(objectIn(container, field), "terminated")["exitCode"] === DAEMON_EXITS.halted.number,
+    (field) => objectIn(objectIn(container, field), "terminated")["exitCode"] === exitCode,
   );
 }
 

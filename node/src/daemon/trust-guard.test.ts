@@ -1,0 +1,116 @@
+// A long-range fork, on whole nodes in memory. Three of four validators leave, and their time of evidence passes. Then
+// they begin the chain again with their old keys. On that fork nobody has ever left.
+
+import { beforeAll, expect, it } from "vitest";
+import { DriverNetwork } from "../../test/driver-network.ts";
+import type { TestNode } from "../../test/driver-node.ts";
+import { walletOf } from "../../test/ledger-fixtures.ts";
+import { txSignBytes } from "../codec/sign-bytes.ts";
+import { txidOf } from "../crypto/ids.ts";
+import { exitPayload } from "../crypto/member-request.ts";
+import type { Height } from "../types/chain.ts";
+
+/** With a block each 200 ms, a block is trusted for 8 s. */
+const EVIDENCE_AGE = 60;
+const parameters = { maxEvidenceAgeBlocks: EVIDENCE_AGE, minValidators: 1, setChangesPerEpoch: 4 };
+
+const network = new DriverNetwork({ profile: "Testnet", parameters });
+const honest = network.at(3);
+const thieves = network.nodes.slice(0, 3);
+
+function sendExit(index: number): void {
+  const { key, address } = walletOf(index);
+  const { outPoint, value } = network.coinOf(index);
+  const payload = exitPayload(network.keyOf(index), network.genesisHash, outPoint);
+  const outputs = [{ value: value - 20_000n, address }];
+  const body = { version: 1, inputs: [outPoint], outputs, payload };
+  const signature = key.sign(txSignBytes(network.genesisHash, txidOf(body)));
+  const witnesses = [{ publicKey: key.publicKey, signature }];
+  expect(honest.node.driver.submit({ body, witnesses })).toMatchObject({ ok: true });
+}
+
+/** A new full node that reaches only the thieves, or only the honest one. */
+function newNode(side: "fork" | "chain", sync: object = {}): TestNode {
+  const node = network.addFullNode();
+  Object.assign(node.options.config, { sync: { ...node.options.config.sync, ...sync } });
+  network.partition(...(side === "fork" ? [[...thieves, node], [honest]] : [thieves, [honest, node]]));
+  return node;
+}
+
+const trusting = (height: Height) => ({ trust: `${height}:${network.hashAt(honest, height)}` });
+const warnings = ({ log }: TestNode) =>
+  log.filter(({ message }) => message.includes("unprotected against long-range forks"));
+
+beforeAll(() => {
+  network.start();
+  network.untilHeight(2);
+  for (const index of [0, 1, 2]) sendExit(index);
+  network.until("three have left", () => honest.node.chain.validators.length === 1);
+  for (const thief of thieves) thief.crash();
+  network.untilHeight(honest.height + EVIDENCE_AGE + 40, honest);
+  network.partition(thieves, [honest]);
+  for (const thief of thieves) {
+    thief.wipe("new");
+    thief.start();
+  }
+  network.untilHeight(10, ...thieves);
+});
+
+it("is refused by a new node without a trusted block, also at its next start", () => {
+  const node = newNode("fork");
+  for (const _ of [1, 2])
+    expect(() => node.start()).toThrow(expect.objectContaining({ code: "TRUST_OLD" }));
+});
+
+it("deceives a new node that is told to go on unprotected", () => {
+  const node = newNode("fork", { oldTrust: true });
+  node.start();
+  network.untilHeight(10, node);
+  expect(network.hashAt(node, 10)).not.toBe(network.hashAt(honest, 10));
+  expect(node.node.chain.validators).toHaveLength(4);
+  expect(warnings(node)).toHaveLength(1);
+  node.crash();
+});
+
+it("does not keep a new node with a recent block from the true chain", () => {
+  const node = newNode("chain", trusting(honest.height));
+  node.start();
+  network.untilHeight(honest.height + 3, node);
+  expect([node.fatal, warnings(node)]).toEqual([[], []]);
+  node.crash();
+  // With blocks it starts after any time, and says what that means.
+  network.run(9_000);
+  node.start();
+  expect(warnings(node)).toHaveLength(1);
+  node.crash();
+});
+
+it.each([
+  ["TRUST_MISMATCH", "fork"],
+  ["TRUST_OLD", "chain"],
+] as const)("ends with %s before it writes the trusted height", (code, side) => {
+  const node = newNode(side, trusting(8));
+  for (const starts of [1, 2]) {
+    node.start();
+    network.until("it ends", () => node.fatal.length === starts);
+    node.crash();
+  }
+  expect(node.fatal).toMatchObject([{ code }, { code }]);
+  expect(node.height).toBeLessThan(8);
+});
+
+it.each(["lost", "kept"] as const)("is refused by a wiped validator whose sign state is %s", (state) => {
+  const node = network.addTwinOf(3);
+  node.wipe(state);
+  if (state === "kept") node.signer = honest.signer;
+  expect(() => node.start()).toThrow(expect.objectContaining({ code: "TRUST_OLD" }));
+});
+
+it("halts no node that has the true chain", () => {
+  const forked = network.at(0).height;
+  expect(forked).toBeLessThan(honest.height - EVIDENCE_AGE);
+  network.heal();
+  network.until("they are linked", () => honest.node.driver.peers.all().length > 0);
+  network.untilHeight(honest.height + 30, honest);
+  expect([honest.fatal, honest.forks]).toEqual([[], []]);
+});
