@@ -6,8 +6,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { systemDisk } from "../../node/src/adapters/disk.ts";
 import { openDatabase } from "../../node/src/adapters/level-store/reads.ts";
-import { KEYS } from "../../node/src/adapters/level-store/records.ts";
+import { KEYS, seal, unseal } from "../../node/src/adapters/level-store/records.ts";
 import { readSignState, signStatePath } from "../../node/src/adapters/signer/sign-state-file.ts";
+import { decodeCertifiedBlock, encodeCertifiedBlock } from "../../node/src/codec/chain.ts";
 import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
@@ -84,6 +85,22 @@ it("mends no backup that has lost a block, and leaves no copy of it", async () =
   expect([besideChain(data), besideChain(holed)]).toEqual([[], []]);
 });
 
+it("restores no backup with a false signature, or with another last block than is named", async () => {
+  const forged = `${backup}-forged`;
+  cpSync(backup, forged, { recursive: true });
+  const [db, key] = [await openDatabase(join(forged, "chain")), KEYS.block(2)];
+  const { block, certificate } = decodeCertifiedBlock(unseal(key, db.getSync(key) ?? key));
+  const signatures = certificate.signatures.toReversed();
+  const value = seal(key, encodeCertifiedBlock({ block, certificate: { ...certificate, signatures } }));
+  await db.batch([{ type: "put", key, value }], { sync: true });
+  await db.close();
+  const before = readdirSync(join(data, "chain"));
+  for (const command of ["restore", "check"])
+    expect(chain(command, forged)).toContain("error BACKUP_UNPROVEN: block 2: ");
+  expect(chain("restore", backup, "--last-hash", "ab".repeat(32))).toContain("BACKUP_UNPROVEN");
+  expect([readdirSync(join(data, "chain")), besideChain(data)]).toEqual([before, []]);
+});
+
 it("checks a backup, and changes nothing", () => {
   const files = () => [backup, data].map((each) => readdirSync(join(each, "chain")));
   const before = files();
@@ -125,7 +142,8 @@ it("restores into an empty directory, where the validator waits and then signs",
   expect(chain("restore", backup, "--public-key", publicKey)).toContain("restored blocks");
   expect(signState()).toBe(before);
   for (const name of readdirSync(data)) rmSync(join(data, name), { recursive: true });
-  expect(chain("restore", backup, "--public-key", publicKey)).toContain("restored blocks");
+  expect(chain("restore", backup)).toMatch(/^restored blocks .*\nwarning: .* --public-key is missing/);
+  expect(chain("restore", backup, "--public-key", publicKey)).toMatch(/^restored blocks .*\n$/);
   expect(readSignState(signStatePath(data), systemDisk)?.last).toBe("unknown");
   await signsAgain();
   expect((await network.node(0).status())?.validators.ejected).toEqual([]);

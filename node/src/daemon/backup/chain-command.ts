@@ -9,6 +9,7 @@ import {
   dropChain,
   restoreChain,
   saveChain,
+  signStateWarning,
 } from "./chain-copy.ts";
 import { lastAllocations } from "./last-state.ts";
 
@@ -30,20 +31,26 @@ export function addChainCommands(program: Command): void {
         process.stdout.write(text);
         if (options.reportFile !== undefined) writeFileSync(options.reportFile, text);
       });
-  const copies = [
-    add("save", "copy the chain into a backup, and check the copy", saveChain),
-    add("check", "look for damage in a backup, and change nothing", checkBackup),
-  ];
-  const restore = add("restore", "replace the chain by a checked copy of a backup", restoreChain);
+  const save = add("save", "copy the chain into a backup, and look for damage in the copy", saveChain);
+  const check = add("check", "verify a backup against the genesis, and change nothing", checkBackup);
+  const restore = add("restore", "replace the chain by a verified copy of a backup", restoreChain);
+  restore.hook("postAction", () => {
+    process.stderr.write(signStateWarning(restore.opts<ChainCopyOptions>()));
+  });
   const allocations = add(
     "allocations",
     "print who owns what after the last block, for the genesis of a new chain",
     lastAllocations,
   );
-  for (const command of [...copies, restore, allocations])
+  for (const command of [save, check, restore, allocations])
     command.requiredOption("--genesis-file <file>", "the network's genesis.json");
-  for (const command of [...copies, restore])
+  for (const command of [save, check, restore])
     command.requiredOption("--backup <directory>", "the directory of one backup");
+  for (const command of [check, restore])
+    command.option(
+      "--last-hash <hex>",
+      "the hash of the backup's last block, from a source that you trust",
+    );
   restore.option(
     "--public-key <hex>",
     "the validator's public key. Give it where the dataDir has no sign state. The validator then waits before it signs",

@@ -1,6 +1,7 @@
 // Copies of the chain database of a node that is down: into a backup, and back (docs/adr/0051). Only the database is
 // copied. Sign state, log and keys never are, so no restore can bring back an old sign state. A copy takes its
-// place only after all of it was read, by a rename. That finds damage, and checks no signature. Called by chain-command.ts.
+// place only after all of it was read, by a rename. That finds damage. A check and a restore verify the
+// certificates, too. A save does not, because its member is down meanwhile. Called by chain-command.ts.
 
 import {
   closeSync,
@@ -28,9 +29,11 @@ import {
 import { signStatePath, writeSignState } from "../../adapters/signer/sign-state-file.ts";
 import { fromHex, toHex } from "../../codec/hex.ts";
 import { genesisHashOf } from "../../genesis.ts";
+import type { Store } from "../../ports.ts";
 import { CodedError, reasonOf } from "../../types/errors.ts";
 import type { ChainHead } from "../../types/ledger.ts";
 import { chainDirectory, finished, readGenesis } from "../open-chain.ts";
+import { proveChain } from "./prove-chain.ts";
 
 export interface ChainCopyOptions {
   readonly dataDir: string;
@@ -41,7 +44,25 @@ export interface ChainCopyOptions {
   readonly keepOld?: boolean | undefined;
   /** Of the node's validator key, as hex. Only a restore uses it. */
   readonly publicKey?: string | undefined;
+  /** The hash that the backup's last block must have, as hex. A check and a restore use it. */
+  readonly lastHash?: string | undefined;
 }
+
+/** Looks at a chain without damage, and throws where it must not be used. */
+type Judge = (store: Store, head: ChainHead) => void;
+
+const provenBy =
+  ({ genesisFile, lastHash }: ChainCopyOptions): Judge =>
+  (store, head) => {
+    const found = `its last block ${head.height} has the hash ${toHex(head.blockHash)}`;
+    if (lastHash !== undefined && lastHash !== toHex(head.blockHash))
+      throw new CodedError("BACKUP_UNPROVEN", `${found}, not ${lastHash}`);
+    if (proveChain(store, head, readGenesis(genesisFile)) || lastHash !== undefined) return;
+    throw new CodedError(
+      "BACKUP_UNPROVEN",
+      `it has no blocks below ${store.base()}, and too few validators of the genesis have signed the others; ${found}`,
+    );
+  };
 
 /**
  * Makes the backup, and says what it holds. A backup that is there is never replaced. One of the same head counts as made.
@@ -60,19 +81,19 @@ export async function saveChain({
       if (there === (await checked(from, genesisFile))) return `saved ${there}`;
       throw new CodedError("BACKUP_REFUSED", `${backup} holds another backup, with ${there}`);
     }
-    const blocks = await copyChecked(from, restoringName(to), genesisFile);
+    const blocks = await copyChecked(from, restoringName(to), { genesisFile });
     copyDurably(genesisFile, join(backup, "genesis.json"));
     moveTo(restoringName(to), to);
     return `saved ${blocks}`;
   });
 }
 
-/** Puts the backup in the place of the node's chain. The backup is only read. @throws as saveChain. */
+/** Puts the backup in the place of the node's chain. The backup is only read. @throws as saveChain, and BACKUP_UNPROVEN. */
 export async function restoreChain(options: ChainCopyOptions): Promise<string> {
   const from = chainDirectory(options.backup);
   return await replaceChain(options, async (to) => {
     noteLostSignState(options);
-    return `restored ${await copyChecked(from, to, options.genesisFile)}`;
+    return `restored ${await copyChecked(from, to, { ...options, judge: provenBy(options) })}`;
   });
 }
 
@@ -88,6 +109,12 @@ function noteLostSignState({ dataDir, genesisFile, publicKey }: ChainCopyOptions
   writeSignState(path, { ...owner, minHeight: 0, last: "unknown" }, systemDisk);
 }
 
+/** What to tell whoever has restored into a directory that has no sign state; "" where it has one. */
+export const signStateWarning = ({ dataDir }: Pick<ChainCopyOptions, "dataDir">): string =>
+  existsSync(signStatePath(dataDir))
+    ? ""
+    : `warning: ${dataDir} has no sign state, and --public-key is missing. A validator will refuse to start there (SIGN_STATE_MISSING). For a validator, run this command again with --public-key. A full node needs nothing.\n`;
+
 /** Leaves the node without blocks. @throws CodedError DATA_DIR_*, NODE_HALTED, STORE_*. */
 export async function dropChain(options: ChainCopyOptions): Promise<string> {
   return await replaceChain(options, async (to) => {
@@ -96,15 +123,12 @@ export async function dropChain(options: ChainCopyOptions): Promise<string> {
   });
 }
 
-/** Says what a backup holds, and changes neither it nor the node's chain. @throws as saveChain. */
-export async function checkBackup({
-  dataDir,
-  genesisFile,
-  backup,
-}: ChainCopyOptions): Promise<string> {
+/** Says what a backup holds, and changes neither it nor the node's chain. @throws as restoreChain. */
+export async function checkBackup(options: ChainCopyOptions): Promise<string> {
+  const { dataDir, genesisFile, backup } = options;
   return await whileDown(dataDir, async () => {
     const view = restoringName(placeOfChain(dataDir));
-    const blocks = await copyChecked(chainDirectory(backup), view, genesisFile, linkOrCopy);
+    const blocks = await copyChecked(chainDirectory(backup), view, { genesisFile, judge: provenBy(options) }, linkOrCopy);
     removeCopy(view);
     return `checked ${blocks}`;
   });
@@ -164,7 +188,7 @@ function removeCopy(copy: string): void {
 async function copyChecked(
   from: string,
   to: string,
-  genesisFile: string,
+  { genesisFile, judge }: { readonly genesisFile: string; readonly judge?: Judge },
   copy = copyDurably,
 ): Promise<string> {
   try {
@@ -173,7 +197,7 @@ async function copyChecked(
     mkdirSync(to, { recursive: true });
     for (const file of files) copy(join(from, file), join(to, file));
     systemDisk.syncDirectory(to);
-    return await checked(to, genesisFile);
+    return wordsOf(await audited(to, genesisFile, judge));
   } catch (cause) {
     removeCopy(to);
     if (cause instanceof CodedError) throw cause;
@@ -200,7 +224,7 @@ interface Audited {
 }
 
 /** Reads every block and output, and mends nothing. @throws CodedError BACKUP_REFUSED where there is no block, STORE_*. */
-export async function audited(directory: string, genesisFile: string): Promise<Audited> {
+export async function audited(directory: string, genesisFile: string, judge?: Judge): Promise<Audited> {
   const genesisHash = genesisHashOf(readGenesis(genesisFile));
   const store = await openLevelStore({
     directory,
@@ -208,11 +232,15 @@ export async function audited(directory: string, genesisFile: string): Promise<A
     audit: "full",
     refusesDamage: true,
   });
-  const [head, base] = [store.head(), store.base()];
-  await finished((done) => store.close(done));
-  if (head === undefined || head.height === 0)
-    throw new CodedError("BACKUP_REFUSED", `${directory} has no block`);
-  return { head, base };
+  try {
+    const head = store.head();
+    if (head === undefined || head.height === 0)
+      throw new CodedError("BACKUP_REFUSED", `${directory} has no block`);
+    judge?.(store, head);
+    return { head, base: store.base() };
+  } finally {
+    await finished((done) => store.close(done));
+  }
 }
 
 export const wordsOf = ({ head, base }: Audited): string =>

@@ -175,6 +175,10 @@ export const LINK_ERRORS = {
     "The lock folder in the data directory cannot be read.",
     "It holds no data. Make sure that no node uses this data directory, remove its folder `lock`, and start again. Check the disk.",
   ),
+  BACKUP_UNPROVEN: entry(
+    "The signatures of the validators do not prove the backup. The node's chain is kept.",
+    "Use another backup, or restore from peers. Where it only lacks old blocks, compare the hash of its last block with a source that you trust, and give it as --last-hash.",
+  ),
   BACKUP_REFUSED: entry(
     "The chain was not copied or read. A chain or a backup that was there is kept.",
     "The message says why. A directory holds one backup: give each backup its own, with room for the chain.",

@@ -1,0 +1,87 @@
+// Chains of whole nodes in memory, and what somebody may have made of a backup of them.
+
+import { beforeAll, describe, expect, it } from "vitest";
+import { DriverNetwork } from "../../../test/driver-network.ts";
+import { walletOf } from "../../../test/ledger-fixtures.ts";
+import { txSignBytes } from "../../codec/sign-bytes.ts";
+import { txidOf } from "../../crypto/ids.ts";
+import { openSigningKey } from "../../crypto/keys.ts";
+import { rotatePayload } from "../../crypto/member-request.ts";
+import type { CertifiedBlock, Height } from "../../types/chain.ts";
+import type { ChainHead } from "../../types/ledger.ts";
+import { proveChain } from "./prove-chain.ts";
+
+// Its only validator changes its key, so no key of the genesis signs the later blocks.
+const network = new DriverNetwork({ validators: 1, parameters: { maxEvidenceAgeBlocks: 100 } });
+const next = openSigningKey(new Uint8Array(32).fill(80));
+const node = network.at(0);
+let head: ChainHead;
+
+beforeAll(() => {
+  network.start();
+  network.untilHeight(5);
+  const { genesisHash } = network;
+  const { key, address } = walletOf(0);
+  const { outPoint, value } = network.coinOf(0);
+  const payload = rotatePayload(network.keyOf(0), next, { genesisHash, firstInput: outPoint });
+  const outputs = [{ value: value - 20_000n, address }];
+  const body = { version: 1, inputs: [outPoint], outputs, payload };
+  const signature = key.sign(txSignBytes(genesisHash, txidOf(body)));
+  node.node.driver.submit({ body, witnesses: [{ publicKey: key.publicKey, signature }] });
+  network.run(2_000);
+  const copy = node.copyDisks();
+  node.crash();
+  Object.assign(node.options, { key: next });
+  node.wipe("new");
+  node.putDisks({ blocks: copy.blocks });
+  node.start();
+  network.untilHeight(15);
+  head = node.node.chain.head;
+});
+
+type Edit = (certified: CertifiedBlock) => CertifiedBlock;
+
+const backupOf = (base: Height, edited = 0, edit: Edit = (same) => same) => ({
+  base: () => base,
+  block: (height: Height) => {
+    const certified = node.store.block(height);
+    return certified && height === edited ? edit(certified) : certified;
+  },
+});
+
+const unsigned: Edit = ({ block, certificate }) => ({
+  block,
+  certificate: { ...certificate, signatures: [new Uint8Array(64)] },
+});
+const withPayment: Edit = ({ block, certificate }) => ({
+  block: { ...block, transactions: [network.payment(1, 2)] },
+  certificate,
+});
+
+describe.each([
+  ["all blocks", 1],
+  ["dropped blocks", 3],
+])("a backup with %s", (_, base) => {
+  it("is proven over a change of the validators", () => {
+    expect(proveChain(backupOf(base), head, network.genesis)).toBe(true);
+  });
+
+  it.each([
+    ["a false signature", 4, unsigned],
+    ["a false signature in its last block", 15, unsigned],
+    ["a payment that was put in", 12, withPayment],
+  ])("is refused with %s", (_what, height, edit) => {
+    expect(() => proveChain(backupOf(base, height, edit), head, network.genesis)).toThrow(
+      `block ${height}: `,
+    );
+  });
+
+  it("is refused with another state", () => {
+    const richer = { ...head, feePot: head.feePot + 1n };
+    expect(() => proveChain(backupOf(base), richer, network.genesis)).toThrow("the state is not");
+  });
+});
+
+it("proves nothing where the blocks with the change are dropped", () => {
+  expect(proveChain(backupOf(12), head, network.genesis)).toBe(false);
+});

@@ -1,0 +1,106 @@
+// Proves that a stored chain is the one that its validators certified, from the genesis on (docs/adr/0051). No
+// transaction is executed and no output is held in memory: the last header covers the state. Called by chain-copy.ts,
+// after the store's audit has held the outputs against the head.
+
+import { equalBytes } from "../../codec/bytes.ts";
+import { blockHashOf, validatorsHashOf } from "../../crypto/ids.ts";
+import { LtHash } from "../../crypto/lthash.ts";
+import { verifySignature as verify } from "../../crypto/verify/verify.ts";
+import { refuseCommit } from "../../driver/chain/block-run.ts";
+import { bodyMatchesHeader } from "../../driver/chain/verify-message.ts";
+import { genesisState, ledgerParamsOf } from "../../genesis/ledger-start.ts";
+import { type Genesis, genesisHashOf } from "../../genesis.ts";
+import { BlockMembers } from "../../ledger/block-members.ts";
+import { convict } from "../../ledger/evidence.ts";
+import { judgeLightBlock, type TrustedHeader } from "../../ledger/light-client.ts";
+import { requestIn } from "../../ledger/member-proofs.ts";
+import type { LedgerParams } from "../../ledger/params.ts";
+import { rewardsOf } from "../../ledger/rewards.ts";
+import { stateRootOf } from "../../ledger/state-root.ts";
+import { validatorStateAfter, validatorsAt } from "../../ledger/validator-state.ts";
+import type { Store } from "../../ports.ts";
+import type { Block, CertifiedBlock, Height } from "../../types/chain.ts";
+import { CodedError, orThrow } from "../../types/errors.ts";
+import type { ChainHead } from "../../types/ledger.ts";
+
+type Blocks = Pick<Store, "base" | "block">;
+
+const unproven = (height: Height, reason: string): CodedError =>
+  new CodedError("BACKUP_UNPROVEN", `block ${height}: ${reason}`);
+
+/**
+ * False where nothing is wrong, but old blocks are dropped and the validators have changed too much since the genesis.
+ * @throws CodedError BACKUP_UNPROVEN.
+ */
+export function proveChain(store: Blocks, head: ChainHead, genesis: Genesis): boolean {
+  const params = ledgerParamsOf(genesis, genesisHashOf(genesis));
+  const first = genesisState(genesis, params.genesisHash).head;
+  const root = stateRootOf(LtHash.fromBytes(head.utxoAccumulator), head, head.validatorState);
+  const last = store.block(head.height)?.block.header;
+  if (last?.timestampMs !== head.timestampMs || !equalBytes(root, last.stateRoot))
+    throw unproven(head.height, "the state is not the one that it names");
+  if (store.base() > 1) return isProvenBySkipping(linked(store, head), { first, head }, params);
+  let before = first;
+  for (const certified of linked(store, head)) {
+    const { validators } = before.validatorState;
+    const refusal = refuseCommit(certified, { ...params, validators, verify });
+    if (refusal !== undefined) throw unproven(before.height + 1, refusal);
+    before = withValidatorsAfter(before, certified.block, params);
+  }
+  return true;
+}
+
+/** The blocks in order. Each is whole, and is the parent of the next. */
+function* linked(store: Blocks, head: ChainHead): Generator<CertifiedBlock> {
+  let parentHash: Uint8Array | undefined;
+  for (let height = store.base(); height <= head.height; height++) {
+    const certified = store.block(height);
+    if (certified?.block.header.height !== height) throw unproven(height, "it is not there");
+    const { header } = certified.block;
+    if (!bodyMatchesHeader(certified.block)) throw unproven(height, "its body is not its header's");
+    if (parentHash !== undefined && !equalBytes(header.parentHash, parentHash))
+      throw unproven(height, "the block before it is not its parent");
+    parentHash = blockHashOf(header);
+    yield certified;
+  }
+}
+
+/** The head after a certified block. Of its state only the validators are right. */
+function withValidatorsAfter(head: ChainHead, block: Block, params: LedgerParams): ChainHead {
+  const { header, lastCommit } = block;
+  const { height, timestampMs } = header;
+  const state = head.validatorState;
+  const culprits = orThrow(convict(block.evidence, { height, state, rules: { params, verify } }));
+  // Of outputs it asks only whether a key was used before. The validators have judged that.
+  const members = new BlockMembers({ head, view: { utxo: () => undefined }, params, culprits });
+  for (const { body } of block.transactions)
+    if (body.payload.length > 0) orThrow(members.take(orThrow(requestIn(body.payload))));
+  const after = members.after();
+  const { signerCounts } = rewardsOf({ ...header, head, lastCommit }, after.members, params);
+  const change = { height, parentHash: head.blockHash, lastCommitRound: lastCommit?.round };
+  const validatorState = validatorStateAfter(state, { ...after, ...change, signerCounts });
+  return { ...head, height, timestampMs, blockHash: blockHashOf(header), validatorState };
+}
+
+/** As a light client goes from the genesis to the head, over the blocks whose validators the head still knows. */
+function isProvenBySkipping(
+  blocks: Iterable<CertifiedBlock>,
+  { first, head }: Readonly<Record<"first" | "head", ChainHead>>,
+  { genesisHash }: LedgerParams,
+): boolean {
+  const founders = first.validatorState.validators;
+  let trusted: TrustedHeader = {
+    header: { ...first, nextValidatorsHash: validatorsHashOf(founders) },
+    validators: founders,
+  };
+  for (const { block, certificate } of blocks) {
+    const { header } = block;
+    const validators = validatorsAt(head, header.height);
+    if (!equalBytes(header.validatorsHash, validatorsHashOf(validators))) continue;
+    const next = { header, certificate, validators };
+    const verdict = judgeLightBlock(trusted, next, { genesisHash, verify });
+    if (!verdict.ok) throw new CodedError("BACKUP_UNPROVEN", verdict.reason);
+    if (verdict.value === "proven") trusted = next;
+  }
+  return trusted.header.height === head.height;
+}
