@@ -3897,7 +3897,7 @@ spec:
                         never falls
                     trustedBlock:
                       description: HEIGHT:HASH of a recent block that more than a third of the validators have. A member
-                        that starts from a snapshot trusts it
+                        without blocks trusts it
                       type: string
                       maxLength: 90
                 endpoints:

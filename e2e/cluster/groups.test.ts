@@ -81,7 +81,9 @@ describe("a network with groups", () => {
 
   it("starts a new full node from a snapshot of the new image, in one pod", async () => {
     await waitFor("a snapshot below the trusted block", WAIT_MS, async () => {
-      const made = /"height":(\d+),.*snapshot for joining/.exec(await kubectl("logs", "demo-val-0-0"));
+      const made = /"height":(\d+),.*snapshot for joining/.exec(
+        await kubectl("logs", "demo-val-0-0"),
+      );
       const trusted = await kubectl("get", "tcn/demo", "-o=jsonpath={.status.chain.trustedBlock}");
       return Number.parseInt(trusted, 10) > Number(made?.[1])
         ? { done: undefined }

@@ -207,7 +207,10 @@ describe("keys and chains from elsewhere", () => {
       await kube.run(["delete", "namespace", "keys-old", "--wait=false"]);
     });
     const seedIn = (file: string) => readSeedFile(join(atHand, file)).seed;
-    const seeds = { validatorSeed: seedIn("validator-key.json"), nodeSeed: seedIn("node-key.json") };
+    const seeds = {
+      validatorSeed: seedIn("validator-key.json"),
+      nodeSeed: seedIn("node-key.json"),
+    };
     const validators = [genesisValidatorOf("old", "val-0", seeds)];
     const chain = { chainId: "old", profile: "Testnet", nonce: "ab".repeat(32), timeMs: 1 };
     const genesis = JSON.stringify({ ...chain, validators, allocations: [] });

@@ -143,14 +143,23 @@ describe("a node with a wallet", () => {
       .toSorted();
 
   beforeAll(async () => {
-    network = await LocalNetwork.create(1, { emptyBlockIntervalMs: 300, setChangesPerEpoch: 4, minValidators: 1 });
+    network = await LocalNetwork.create(1, {
+      emptyBlockIntervalMs: 300,
+      setChangesPerEpoch: 4,
+      minValidators: 1,
+    });
     const [rpcPort, opsPort, port] = [await freePort(), await freePort(), await freePort()];
     const founder = network.node(0).plan;
     network.startAll();
     await network.node(0).waitForHeight(1, WAIT_MS);
     const { nodeId } = await network.node(0).rpc<{ nodeId: string }>("getnetworkinfo");
     for (const file of ["vote.json", "node.json"])
-      await promisify(execFile)(process.execPath, [TIME_CLI, "keys", "generate", inDirectory(file)]);
+      await promisify(execFile)(process.execPath, [
+        TIME_CLI,
+        "keys",
+        "generate",
+        inDirectory(file),
+      ]);
     writeFileSync(inDirectory("token"), TOKEN);
     const plan = { ...founder, name: "joiner", host: "127.0.0.1", rpcPort, opsPort };
     mkdirSync(network.paths.nodeDirectory("joiner"), { recursive: true });
@@ -195,7 +204,9 @@ describe("a node with a wallet", () => {
   it("locks one bond, however often it is asked", async () => {
     // No block comes meanwhile, so the first request still waits.
     network.node(0).signal("SIGSTOP");
-    const answers = await Promise.all([1, 2, 3].map(() => call("registervalidator", { maxFee: "9" })));
+    const answers = await Promise.all(
+      [1, 2, 3].map(() => call("registervalidator", { maxFee: "9" })),
+    );
     network.node(0).signal("SIGCONT");
     const statuses = answers.map(({ result, error }) => result?.status ?? JSON.stringify(error));
     expect(statuses.toSorted()).toEqual(["pending", "pending", "sent"]);
@@ -211,6 +222,8 @@ describe("a node with a wallet", () => {
       await untilDone(method);
     }
     expect((await states()).join()).toMatch(/leaving|left/);
-    expect((await call("registervalidator", { maxFee: "9" })).error?.data.code).toBe("TX_MEMBERSHIP");
+    expect((await call("registervalidator", { maxFee: "9" })).error?.data.code).toBe(
+      "TX_MEMBERSHIP",
+    );
   });
 });

@@ -91,7 +91,10 @@ it("restores no backup with a false signature, or with another last block than i
   const [db, key] = [await openDatabase(join(forged, "chain")), KEYS.block(2)];
   const { block, certificate } = decodeCertifiedBlock(unseal(key, db.getSync(key) ?? key));
   const signatures = certificate.signatures.toReversed();
-  const value = seal(key, encodeCertifiedBlock({ block, certificate: { ...certificate, signatures } }));
+  const value = seal(
+    key,
+    encodeCertifiedBlock({ block, certificate: { ...certificate, signatures } }),
+  );
   await db.batch([{ type: "put", key, value }], { sync: true });
   await db.close();
   const before = readdirSync(join(data, "chain"));
@@ -142,7 +145,9 @@ it("restores into an empty directory, where the validator waits and then signs",
   expect(chain("restore", backup, "--public-key", publicKey)).toContain("restored blocks");
   expect(signState()).toBe(before);
   for (const name of readdirSync(data)) rmSync(join(data, name), { recursive: true });
-  expect(chain("restore", backup)).toMatch(/^restored blocks .*\nwarning: .* --public-key is missing/);
+  expect(chain("restore", backup)).toMatch(
+    /^restored blocks .*\nwarning: .* --public-key is missing/,
+  );
   expect(chain("restore", backup, "--public-key", publicKey)).toMatch(/^restored blocks .*\n$/);
   expect(readSignState(signStatePath(data), systemDisk)?.last).toBe("unknown");
   await signsAgain();

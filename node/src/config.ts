@@ -234,7 +234,9 @@ const Sync = z.strictObject({
   startFrom: z
     .enum(["Snapshot", "Genesis"])
     .optional()
-    .describe("Genesis: a node without blocks takes every block, also with sync.trust. Absent: Snapshot"),
+    .describe(
+      "Genesis: a node without blocks takes every block, also with sync.trust. Absent: Snapshot",
+    ),
   oldTrust: z
     .boolean()
     .optional()

@@ -539,7 +539,9 @@ describe("queries", () => {
   it("exist for every RPC method, with arguments it takes", () => {
     expect(QUERIES.map(({ method }) => method).toSorted()).toEqual(
       // `time-cli validator` does what the others do.
-      RPC_METHODS.filter((method) => !REQUEST_METHODS.includes(method)).map(({ name }) => name).toSorted(),
+      RPC_METHODS.filter((method) => !REQUEST_METHODS.includes(method))
+        .map(({ name }) => name)
+        .toSorted(),
     );
     for (const { method, args } of QUERIES) {
       const names = Object.keys(methodNamed(method)?.params.shape ?? {});

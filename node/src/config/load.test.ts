@@ -238,6 +238,6 @@ describe("leaves", () => {
       fallback: 8,
     });
     expect(leafAt("sync.trust")).toMatchObject({ flag: "--trust", inHelp: true });
-    expect(CONFIG_LEAVES.filter(({ inHelp }) => inHelp)).toHaveLength(1);
+    expect(CONFIG_LEAVES.filter(({ inHelp }) => inHelp)).toHaveLength(2);
   });
 });

@@ -16,7 +16,7 @@ import { EvidencePool } from "../mempool/evidence-pool.ts";
 import { DEFAULT_MEMPOOL_LIMITS, Mempool } from "../mempool/mempool.ts";
 import type { LastingSigner, Verifier } from "../ports.ts";
 import type { Height } from "../types/chain.ts";
-import { guardTrust } from "./trust-guard.ts";
+import { guardTrust } from "./trust/trust-guard.ts";
 import { TwoKeys } from "./two-keys.ts";
 
 type DriverPorts =
@@ -111,7 +111,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     pacing: { minBlockMs, emptyBlockIntervalMs },
     sync: { ...config.sync, graceMs: SYNC_GRACE_MS },
     onFatal: options.onFatal,
-    beforeCommit: guardTrust({ ...ports, genesis, sync: config.sync, chain, nowMs: ports.clock.nowMs() }),
+    beforeCommit: guardTrust({ ...options, chain, signer, log, nowMs: ports.clock.nowMs() }),
     onCommit: options.onCommit,
     onFork: options.onFork ?? (() => undefined),
     onDivergence: options.onDivergence ?? (() => undefined),

@@ -54,7 +54,7 @@ import { nodeStatus } from "./status/node-status.ts";
 import { RecentSigners } from "./status/recent-signers.ts";
 import { CommitListeners, rpcFacts } from "./status/rpc-facts.ts";
 import { SyncState } from "./status/sync-state.ts";
-import { checkTrust, parseTrust } from "./trusted-block.ts";
+import { checkTrust, parseTrust } from "./trust/trusted-block.ts";
 
 export interface DaemonOptions {
   readonly config: NodeConfig;
@@ -160,9 +160,7 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   steps.add("waiting transactions", () =>
     handOver({ ...node, onCommit: facts.onCommit, clock: systemClock, log, timeoutMs }),
   );
-  const rpc = config.rpc.enabled
-    ? await openRpc(rpcOptions)
-    : undefined;
+  const rpc = config.rpc.enabled ? await openRpc(rpcOptions) : undefined;
   if (rpc !== undefined) steps.add("RPC listener", () => rpc.close(1_000));
   lifecycle.started = true;
   const urls = { ops: ops.url, rpc: rpc?.url, admin: admin?.url };

@@ -15,7 +15,8 @@ export const DAEMON_EXITS = {
   },
   untrusting: {
     number: 72,
-    meaning: "A new node has no recent block to trust (`TRUST_OLD`): give it --trust or --old-trust.",
+    meaning:
+      "A new node has no recent block to trust (`TRUST_OLD`): give it --trust or --old-trust.",
   },
   interrupted: { number: 130, meaning: "Interrupted twice: ended at once." },
 } as const satisfies Record<string, { number: number; meaning: string }>;

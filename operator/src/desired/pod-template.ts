@@ -40,7 +40,6 @@ import { CONFIG_FILE, CONFIG_FOLDER, CONFIG_NAME, DATA_FOLDER, NEXT_KEY_PATH } f
 import { portsOf } from "./ports.ts";
 import { type Restarts, restartAnnotations } from "./restarts.ts";
 import { schedulingOf } from "./scheduling.ts";
-import { type Trust, trustFlags } from "./trust-flags.ts";
 
 /** The scheduler gives such a pod no node (docs/adr/0044). */
 export const FENCE_GATE = "timecoin.dev/fenced";
@@ -49,6 +48,38 @@ const FENCE = { schedulingGates: [{ name: FENCE_GATE }] };
 const USER = 1000;
 const HEAP_SHARE = 0.7;
 const MIB = 1024 * 1024;
+
+/** What the operator tells a node without blocks to trust (docs/adr/0062). */
+export interface Trust {
+  /** HEIGHT:HASH; undefined where the operator knows no block of this chain. */
+  readonly block: string | undefined;
+  readonly bySnapshot: boolean;
+  /** The node has refused its start. Only then is it known to have the flags that follow. */
+  readonly isVouched: boolean;
+}
+
+/** The operator knows no newer block, however old this one is: the chain may have stood still. */
+export const VOUCH_FLAG = "--old-trust";
+
+function trustFlags(trust: Trust | undefined): readonly string[] {
+  if (trust === undefined) return [];
+  const { block, bySnapshot, isVouched } = trust;
+  return [
+    ...(block === undefined ? [] : ["--trust", block]),
+    ...(isVouched ? [VOUCH_FLAG, `--sync-start-from=${bySnapshot ? "Snapshot" : "Genesis"}`] : []),
+  ];
+}
+
+const isTrustFlag = (arg: unknown): boolean => arg === "--trust" || arg === VOUCH_FLAG;
+
+export const hasTrust = (args: unknown): args is unknown[] =>
+  Array.isArray(args) && args.some(isTrustFlag);
+
+/** These flags come last. A first start may have `--init` before them, which goes with them. */
+export const withoutTrust = (args: unknown): unknown =>
+  hasTrust(args)
+    ? args.slice(0, args.findIndex(isTrustFlag)).filter((arg) => arg !== "--init")
+    : args;
 
 export interface PodInput {
   readonly member: Member;

@@ -311,7 +311,11 @@ it("a pod that trusts a block is no stray, also where it is set to stop at a hei
     isFirstStart: false,
     restarts: {},
   };
-  const { template } = podTemplate(context, { ...input, isFirstStart: true, trust: { block: "1:aa", bySnapshot: false, isVouched: true } });
+  const { template } = podTemplate(context, {
+    ...input,
+    isFirstStart: true,
+    trust: { block: "1:aa", bySnapshot: false, isVouched: true },
+  });
   const pod = {
     apiVersion: "v1",
     kind: "Pod",

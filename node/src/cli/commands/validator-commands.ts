@@ -112,7 +112,12 @@ async function register(io: CliIo, options: RegisterOptions, command: Command): 
       "CLI_USAGE",
       `${options.key} pays, so it must be neither --validator-key nor --node-key: whoever breaks into the node would have its coins. Make another key with time-cli keys generate`,
     );
-  const terms = { owner, admission, tier: options.tier, validatorBond: BigInt(validatorBond.satoshi) };
+  const terms = {
+    owner,
+    admission,
+    tier: options.tier,
+    validatorBond: BigInt(validatorBond.satoshi),
+  };
   await request(io, askToRegister(validator, node, terms), options, command);
 }
 

@@ -58,7 +58,8 @@ function refuseOld(
   now: { readonly height: Height; readonly timeMs: UnixMs },
 ): void {
   const most = trustPeriodOf(parameters);
-  if (now.height - header.height <= most.blocks && now.timeMs - header.timestampMs <= most.ms) return;
+  if (now.height - header.height <= most.blocks && now.timeMs - header.timestampMs <= most.ms)
+    return;
   throw new CodedError(
     "TRUST_OLD",
     `what is trusted is of height ${header.height} and ${new Date(header.timestampMs).toISOString()}; ${most.blocks} blocks later it proves nothing against validators that have left since`,

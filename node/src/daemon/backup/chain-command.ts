@@ -31,8 +31,16 @@ export function addChainCommands(program: Command): void {
         process.stdout.write(text);
         if (options.reportFile !== undefined) writeFileSync(options.reportFile, text);
       });
-  const save = add("save", "copy the chain into a backup, and look for damage in the copy", saveChain);
-  const check = add("check", "verify a backup against the genesis, and change nothing", checkBackup);
+  const save = add(
+    "save",
+    "copy the chain into a backup, and look for damage in the copy",
+    saveChain,
+  );
+  const check = add(
+    "check",
+    "verify a backup against the genesis, and change nothing",
+    checkBackup,
+  );
   const restore = add("restore", "replace the chain by a verified copy of a backup", restoreChain);
   restore.hook("postAction", () => {
     process.stderr.write(signStateWarning(restore.opts<ChainCopyOptions>()));

@@ -128,7 +128,12 @@ export async function checkBackup(options: ChainCopyOptions): Promise<string> {
   const { dataDir, genesisFile, backup } = options;
   return await whileDown(dataDir, async () => {
     const view = restoringName(placeOfChain(dataDir));
-    const blocks = await copyChecked(chainDirectory(backup), view, { genesisFile, judge: provenBy(options) }, linkOrCopy);
+    const blocks = await copyChecked(
+      chainDirectory(backup),
+      view,
+      { genesisFile, judge: provenBy(options) },
+      linkOrCopy,
+    );
     removeCopy(view);
     return `checked ${blocks}`;
   });
@@ -224,7 +229,11 @@ interface Audited {
 }
 
 /** Reads every block and output, and mends nothing. @throws CodedError BACKUP_REFUSED where there is no block, STORE_*. */
-export async function audited(directory: string, genesisFile: string, judge?: Judge): Promise<Audited> {
+export async function audited(
+  directory: string,
+  genesisFile: string,
+  judge?: Judge,
+): Promise<Audited> {
   const genesisHash = genesisHashOf(readGenesis(genesisFile));
   const store = await openLevelStore({
     directory,

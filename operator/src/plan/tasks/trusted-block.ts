@@ -6,7 +6,7 @@ import type { NetworkStatus } from "../../api/network-status.ts";
 import { isRestoredBySnapshot } from "../../api/task/task-permit.ts";
 import type { BuildContext, GenesisFacts } from "../../desired/context.ts";
 import type { Member } from "../../desired/names.ts";
-import type { Trust } from "../../desired/trust-flags.ts";
+import type { Trust } from "../../desired/pod-template.ts";
 import { type ClaimFacts, type Facts, isVoter, STALE_MS } from "../facts.ts";
 import { healthOf, validAnswer } from "../health.ts";
 import { toleratedFaults } from "../quorum.ts";

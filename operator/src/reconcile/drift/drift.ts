@@ -7,7 +7,7 @@
  */
 import type { JsonMap, Manifest } from "../../api/manifest.ts";
 import { INTENT_ANNOTATION } from "../../desired/labels.ts";
-import { hasTrust, withoutTrust } from "../../desired/trust-flags.ts";
+import { hasTrust, withoutTrust } from "../../desired/pod-template.ts";
 import { isJsonObject } from "../../kube/errors.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";
 import { listIn, nodeContainerIn, objectIn, textIn } from "../gather/read.ts";

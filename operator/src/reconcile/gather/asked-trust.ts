@@ -4,7 +4,7 @@
  */
 import { DAEMON_EXITS } from "@timecoin/node/exit-codes";
 import { podName, workloadName } from "../../desired/names.ts";
-import { VOUCH_FLAG } from "../../desired/trust-flags.ts";
+import { VOUCH_FLAG } from "../../desired/pod-template.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { hasEndedWith, nodeContainerIn, objectIn } from "./read.ts";
 

@@ -39,10 +39,10 @@ import type {
 import { trustFor } from "../../plan/tasks/trusted-block.ts";
 import type { KeyCustody } from "../custody/key-custody.ts";
 import { additionsTo, driftOf, hasEditedImage, isStray } from "../drift/drift.ts";
-import { asksForTrust, lacksTrust } from "./asked-trust.ts";
 import { eachLimited } from "../each-limited.ts";
 import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors, tasksOn } from "../stores.ts";
 import { answerFactsOf } from "./answer-facts.ts";
+import { asksForTrust, lacksTrust } from "./asked-trust.ts";
 import { claimsOf, genesisObjectOf } from "./by-name.ts";
 import { chainFactsOf, standingsOf } from "./chain-facts.ts";
 import type { CollectorTarget, NodeCollector } from "./collector.ts";

@@ -142,13 +142,11 @@ function checkFailure(pod: KubeObject, state: JsonObject): string {
 }
 
 /** Whether the node's container does not run, and has ended with this exit code. */
-export function hasEndedWith(pod: KubeObject, exitCode: number): boolean {
-  const container = nodeContainerOf(pod);
-  if (container === undefined || isRunning(container)) return false;
-  return ["state", "lastState"].some(
-    (field) => objectIn(objectIn(container, field), "terminated")["exitCode"] === exitCode,
-  );
-}
+export const hasEndedWith = (pod: KubeObject, exitCode: number): boolean =>
+  withoutSidecars(listIn(pod.status, "containerStatuses"))
+    .filter((container) => !isRunning(container))
+    .flatMap((container) => [objectIn(container, "state"), objectIn(container, "lastState")])
+    .some((state) => objectIn(state, "terminated")["exitCode"] === exitCode);
 
 function waitingReason(
   containers: readonly JsonObject[],

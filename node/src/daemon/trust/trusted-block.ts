@@ -1,12 +1,12 @@
 // The block that the operator trusts (sync.trust): read from the configuration, and held against the chain.
 
-import { equalBytes } from "../codec/bytes.ts";
-import { fromHex, toHex } from "../codec/hex.ts";
-import { blockHashOf } from "../crypto/ids.ts";
-import type { TrustedBlock } from "../driver/state-sync/trusted-links.ts";
-import type { Store } from "../ports.ts";
-import type { BlockHeader } from "../types/chain.ts";
-import { CodedError } from "../types/errors.ts";
+import { equalBytes } from "../../codec/bytes.ts";
+import { fromHex, toHex } from "../../codec/hex.ts";
+import { blockHashOf } from "../../crypto/ids.ts";
+import type { TrustedBlock } from "../../driver/state-sync/trusted-links.ts";
+import type { Store } from "../../ports.ts";
+import type { BlockHeader } from "../../types/chain.ts";
+import { CodedError } from "../../types/errors.ts";
 
 /** `text`: HEIGHT:HASH, as the configuration's schema checks it. */
 export function parseTrust(text: string): TrustedBlock {

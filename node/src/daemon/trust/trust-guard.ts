@@ -2,18 +2,18 @@
 // another chain from an old height on, and lose nothing. That chain need not show that they left. So no block tells a
 // node whether it is exposed. Only the age of what it trusts does: the genesis, or sync.trust. Called by buildNode.
 
-import type { NodeConfig } from "../config.ts";
-import type { ChainState } from "../driver/chain/chain-state.ts";
-import type { Genesis } from "../genesis.ts";
-import { trustPeriodOf } from "../ledger/light-client.ts";
-import type { LastingSigner, Log } from "../ports.ts";
-import type { BlockHeader, UnixMs } from "../types/chain.ts";
-import { CodedError } from "../types/errors.ts";
+import type { NodeConfig } from "../../config.ts";
+import type { ChainState } from "../../driver/chain/chain-state.ts";
+import type { Genesis } from "../../genesis.ts";
+import { trustPeriodOf } from "../../ledger/light-client.ts";
+import type { LastingSigner, Log } from "../../ports.ts";
+import type { BlockHeader, UnixMs } from "../../types/chain.ts";
+import { CodedError } from "../../types/errors.ts";
 import { parseTrust, requireTrusted } from "./trusted-block.ts";
 
 export interface TrustGuardOptions {
   readonly genesis: Genesis;
-  readonly sync: Pick<NodeConfig["sync"], "trust" | "oldTrust">;
+  readonly config: Pick<NodeConfig, "sync">;
   readonly chain: Pick<ChainState, "head" | "selfIndex">;
   readonly signer: LastingSigner | undefined;
   /** The time of the start. A replay that takes long does not make the trusted block old. */
@@ -26,7 +26,8 @@ export interface TrustGuardOptions {
  * @throws CodedError TRUST_OLD. What it returns throws TRUST_OLD or TRUST_MISMATCH.
  */
 export function guardTrust(options: TrustGuardOptions): (header: BlockHeader) => void {
-  const { genesis, sync, chain, nowMs, log } = options;
+  const { genesis, chain, nowMs, log } = options;
+  const { sync } = options.config;
   const { head } = chain;
   const trust = sync.trust === undefined ? undefined : parseTrust(sync.trust);
   // The coins of such a network are worth nothing, and its nodes are wiped unattended.
@@ -40,7 +41,8 @@ export function guardTrust(options: TrustGuardOptions): (header: BlockHeader) =>
   if (trust === undefined || trust.height <= head.height) {
     // A whole network may have stood still for long, and must start again without anybody's word.
     if (head.height > 0) judgeAge(`its last block ${head.height}`, head.timestampMs, true);
-    else judgeAge("it has no block and no --trust, and the genesis", genesis.timeMs, begins(options));
+    else
+      judgeAge("it has no block and no --trust, and the genesis", genesis.timeMs, begins(options));
   }
   return (header) => {
     if (header.height !== trust?.height) return;

@@ -2,17 +2,22 @@
 // they begin the chain again with their old keys. On that fork nobody has ever left.
 
 import { beforeAll, expect, it } from "vitest";
-import { DriverNetwork } from "../../test/driver-network.ts";
-import type { TestNode } from "../../test/driver-node.ts";
-import { walletOf } from "../../test/ledger-fixtures.ts";
-import { txSignBytes } from "../codec/sign-bytes.ts";
-import { txidOf } from "../crypto/ids.ts";
-import { exitPayload } from "../crypto/member-request.ts";
-import type { Height } from "../types/chain.ts";
+import { DriverNetwork } from "../../../test/driver-network.ts";
+import type { TestNode } from "../../../test/driver-node.ts";
+import { walletOf } from "../../../test/ledger-fixtures.ts";
+import { txSignBytes } from "../../codec/sign-bytes.ts";
+import { txidOf } from "../../crypto/ids.ts";
+import { exitPayload } from "../../crypto/member-request.ts";
+import type { Height } from "../../types/chain.ts";
 
 /** With a block each 200 ms, a block is trusted for 8 s. */
 const EVIDENCE_AGE = 60;
-const parameters = { maxEvidenceAgeBlocks: EVIDENCE_AGE, minValidators: 1, setChangesPerEpoch: 4 };
+const parameters = {
+  maxEvidenceAgeBlocks: EVIDENCE_AGE,
+  minValidators: 1,
+  setChangesPerEpoch: 4,
+  faultInjection: false,
+};
 
 const network = new DriverNetwork({ profile: "Testnet", parameters });
 const honest = network.at(3);
@@ -33,7 +38,9 @@ function sendExit(index: number): void {
 function newNode(side: "fork" | "chain", sync: object = {}): TestNode {
   const node = network.addFullNode();
   Object.assign(node.options.config, { sync: { ...node.options.config.sync, ...sync } });
-  network.partition(...(side === "fork" ? [[...thieves, node], [honest]] : [thieves, [honest, node]]));
+  network.partition(
+    ...(side === "fork" ? [[...thieves, node], [honest]] : [thieves, [honest, node]]),
+  );
   return node;
 }
 
@@ -99,12 +106,15 @@ it.each([
   expect(node.height).toBeLessThan(8);
 });
 
-it.each(["lost", "kept"] as const)("is refused by a wiped validator whose sign state is %s", (state) => {
-  const node = network.addTwinOf(3);
-  node.wipe(state);
-  if (state === "kept") node.signer = honest.signer;
-  expect(() => node.start()).toThrow(expect.objectContaining({ code: "TRUST_OLD" }));
-});
+it.each(["lost", "kept"] as const)(
+  "is refused by a wiped validator whose sign state is %s",
+  (state) => {
+    const node = network.addTwinOf(3);
+    node.wipe(state);
+    if (state === "kept") node.signer = honest.signer;
+    expect(() => node.start()).toThrow(expect.objectContaining({ code: "TRUST_OLD" }));
+  },
+);
 
 it("halts no node that has the true chain", () => {
   const forked = network.at(0).height;
