@@ -12,7 +12,7 @@ function stopping(...ids: string[]) {
   let isOver = false;
   void handOver({
     mempool: {
-      entries: () => pool.values().map((id) => ({ id }) as MempoolEntry),
+      entries: () => [...pool].map((id) => ({ id }) as MempoolEntry).values(),
       has: (id) => pool.has(id),
     },
     onCommit: (listener) => commits.add(listener),
