@@ -63,6 +63,8 @@ describe("the charts", () => {
       "storageclasses",
       "timecoinkeyreservations",
       "namespaces",
+      "persistentvolumes",
+      "nodes",
     ]);
     expect(await clusterWide("--set", "watchNamespace=*")).toContain("secrets");
   });

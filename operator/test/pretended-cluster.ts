@@ -51,6 +51,8 @@ export class PretendedCluster implements NodeProbe {
   readonly stalls: string[] = [];
   /** Validators that run outside of the cluster, by public key: whether each signs. */
   readonly outsiders = new Map<string, boolean>();
+  /** The worker of a new pod, by the pod's name; "" where it finds none. Without it: one of seven. */
+  schedule: ((pod: string) => string) | undefined;
   #addresses = 0;
 
   constructor(fake: FakeApiServer) {
@@ -215,6 +217,7 @@ export class PretendedCluster implements NodeProbe {
     const works =
       spec["schedulingGates"] === undefined && !crashes && !this.brokenTags.has(imageTag(spec));
     this.#addresses += 1;
+    const nodeName = this.schedule?.(name) ?? `node-${this.#addresses % 7}`;
     const status: JsonObject = works
       ? {
           podIP: `10.0.0.${this.#addresses}`,
@@ -234,8 +237,8 @@ export class PretendedCluster implements NodeProbe {
         namespace: NAMESPACE,
         uid: `${name}-${this.#addresses}`,
       },
-      spec: { ...spec, nodeName: `node-${this.#addresses % 7}` },
-      status,
+      spec: { ...spec, nodeName },
+      status: nodeName === "" ? UNSCHEDULABLE : status,
     };
     this.#loadNextKey(pod);
     // Where a quota or a limit refuses it, the StatefulSet is there and its pod is not.
@@ -270,6 +273,12 @@ export class PretendedCluster implements NodeProbe {
 /** It runs one command and ends: the check of an image, or the worker of a task. */
 const isCheck = ({ metadata: { labels = {} } }: KubeObject) =>
   CHECK_LABEL in labels || TASK_LABEL in labels;
+
+const UNSCHEDULABLE: JsonObject = {
+  conditions: [
+    { type: "PodScheduled", status: "False", reason: "Unschedulable", message: "no node fits" },
+  ],
+};
 
 const REVISION_LABEL = "controller-revision-hash";
 

@@ -217,6 +217,14 @@ spec:
                       type: integer
                       minimum: 0
                       maximum: 32
+                    onDrain:
+                      description: "Wait: a drain evicts a validator when the others can spare it. Replace: the operator
+                        itself takes the validators off a cordoned worker, and a new validator joins
+                        for each whose volume cannot move. Without it: Wait"
+                      type: string
+                      enum:
+                        - Wait
+                        - Replace
                 chain:
                   type: object
                   properties:

@@ -81,6 +81,13 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 - apiGroups: [""]
   resources: [namespaces]
   verbs: [get]
+# Which workers are cordoned, and whether the volume of a validator can leave one.
+- apiGroups: [""]
+  resources: [nodes]
+  verbs: [get, list, watch]
+- apiGroups: [""]
+  resources: [persistentvolumes]
+  verbs: [get]
 # Whether a new network has room. Without this right a quota shows when it refuses an object.
 - apiGroups: [""]
   resources: [resourcequotas]

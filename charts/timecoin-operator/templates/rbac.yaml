@@ -35,7 +35,8 @@ subjects:
     namespace: {{ .Release.Namespace }}
 {{- if $scoped }}
 ---
-# What is in no namespace: StorageClasses, reservations of validator keys, and whether a namespace exists.
+# What is in no namespace: StorageClasses, reservations of validator keys, whether a namespace exists, cordoned
+# workers, and where a volume can go.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -49,8 +50,11 @@ rules:
     resources: [timecoinkeyreservations]
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [""]
-    resources: [namespaces]
+    resources: [namespaces, persistentvolumes]
     verbs: [get]
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

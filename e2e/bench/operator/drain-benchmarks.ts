@@ -1,6 +1,7 @@
 // operator.drain: one of three workers is drained and comes back, as for an update of its kernel. Then with a validator
 // that serves and signs nothing: its own worker can be drained, and no other, because the rest is needed. At the end
-// a worker is switched off, and its validator is moved as the guide says.
+// a worker is switched off, and its validator is moved as the guide says. operator.drain-replace: the same drain with
+// `onDrain: Replace`, where nobody helps.
 
 import { docker } from "../../tools/cluster/docker.ts";
 import { followGuide } from "../../tools/network/guides.ts";
@@ -144,11 +145,57 @@ async function measureDrain(say: Say): Promise<Measurement> {
   return await onOwnCluster("drain-figures", measure);
 }
 
+async function measureReplace(say: Say): Promise<Measurement> {
+  const measure = async (kube: KubeAccess, product: Parameters<SpreadNetwork["start"]>[0]) => {
+    const network = new SpreadNetwork(kube, "demo");
+    await network.start(product);
+    const [crowded = ""] = await network.workersWith(2);
+    const told = (type: string, words: string) =>
+      waitFor(`${type} says "${words}"`, SETTLED_MS, async () => {
+        const { message = "" } = (await network.condition(type)) ?? {};
+        return message.includes(words) ? { done: say(message) } : { waiting: message };
+      });
+    if (await network.drain(crowded, 3_000)) throw new Error("two of four were drained");
+    await told("DisruptionBlocked", "finds no node");
+    await network.uncordon(crowded);
+    await network.isWell();
+    const guide = { page: "drain", member: "", timeoutMs: SETTLED_MS };
+    await followGuide(kube, "Let the operator move the validators", guide);
+    const height = await network.height();
+    const before = await network.lives();
+    const leaving = ((await network.byWorker()).get(crowded) ?? []).map((pod) => pod.metadata.name);
+    const startedMs = performance.now();
+    const [isDrained] = await Promise.all([
+      network.drain(crowded, SETTLED_MS),
+      told("Progressing", "is replaced"),
+    ]);
+    const took = seconds(performance.now() - startedMs);
+    await network.waitForRest(SETTLED_MS);
+    await network.uncordon(crowded);
+    await network.isWell();
+    const after = await network.lives();
+    const touched = Object.keys(before).filter((name) => before[name] !== after[name]);
+    const longestMs = await network.longestIntervalMs(height);
+    return {
+      figure: `longest interval ${seconds(longestMs)}`,
+      pass: isDrained && longestMs <= INTERVAL_MS && touched.join() === leaving.join(),
+      detail: `${isDrained ? "drained" : "not drained"} after ${took}; ${touched.join(", ")} went, and ${Object.keys(after).join(", ")} sign`,
+    };
+  };
+  return await onOwnCluster("drain-replace", measure);
+}
+
 export const OPERATOR_DRAIN_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.drain",
     bar: "no interval over 5 s; a validator that signs nothing does not keep its worker from being drained",
     what: "kubectl drain of one of three workers, then uncordon",
     measure: measureDrain,
+  },
+  {
+    name: "operator.drain-replace",
+    bar: "the drain ends by itself; no interval over 5 s; no other validator is touched",
+    what: "kubectl drain of a worker with two of four validators on its own disks, with onDrain: Replace",
+    measure: measureReplace,
   },
 ];

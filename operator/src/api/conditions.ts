@@ -138,6 +138,8 @@ export const NETWORK_CONDITIONS = {
       FinalityDegraded: "No blocks are decided.",
       EvictionRefused:
         "A disruption budget does not let the member go. `kubectl get pdb` shows which.",
+      DrainWaits:
+        "A validator cannot leave a cordoned worker. The message says why, and docs/operations/drain.md what to do.",
       ControllerBehind:
         "Kubernetes has not taken up the change of a StatefulSet. Look at its controller manager.",
       MemberCatchingUp: "The member that was replaced is not back yet.",

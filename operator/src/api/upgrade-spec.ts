@@ -59,4 +59,10 @@ export const DisruptionPolicySchema = z.object({
     .describe(
       "Further validators that may fail while one is stopped on purpose, as far as the size of the set allows. Without it: 0 below 7 validators, else 1",
     ),
+  onDrain: z
+    .enum(["Wait", "Replace"])
+    .optional()
+    .describe(
+      "Wait: a drain evicts a validator when the others can spare it. Replace: the operator itself takes the validators off a cordoned worker, and a new validator joins for each whose volume cannot move. Without it: Wait",
+    ),
 });

@@ -29,13 +29,24 @@ export interface ValidatorBudgetInput {
   readonly stoppedFullNodes?: readonly string[];
 }
 
-export function validatorBudget(context: BuildContext, input: ValidatorBudgetInput): Manifest {
-  const { active, needed, readyNotSigning, kept, keptSigning, idle, withoutVote } = input;
+/** How many pods of the validators' budget must stay ready. */
+export function minAvailableOf(input: ValidatorBudgetInput): number {
+  const { active, needed, readyNotSigning, kept, keptSigning, idle } = input;
   const wanted = Math.max(needed, active - idle.length - 1) + readyNotSigning - keptSigning;
-  const minAvailable = Math.min(active - kept.length - idle.length, Math.max(0, wanted));
-  const others = [...kept, ...idle, ...withoutVote];
+  return Math.min(active - kept.length - idle.length, Math.max(0, wanted));
+}
+
+/** The validators that their budget does not count. */
+export const outsideOfBudget = ({ kept, idle, withoutVote }: ValidatorBudgetInput) => [
+  ...kept,
+  ...idle,
+  ...withoutVote,
+];
+
+export function validatorBudget(context: BuildContext, input: ValidatorBudgetInput): Manifest {
+  const others = outsideOfBudget(input);
   return budget(context, validatorBudgetName(context.network.name), {
-    bound: { minAvailable },
+    bound: { minAvailable: minAvailableOf(input) },
     selector: {
       matchLabels: roleSelector(context.network.name, "Validator"),
       ...(others.length === 0 ? {} : { matchExpressions: [membersIn("NotIn", others)] }),

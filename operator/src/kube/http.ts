@@ -174,6 +174,7 @@ export class KubeHttp {
       resourceVersion: options.resourceVersion,
       timeoutSeconds: options.timeoutSeconds,
       labelSelector: scope.labelSelector,
+      fieldSelector: scope.fieldSelector,
     });
     const call: Call = {
       verb: "watch",
@@ -200,6 +201,7 @@ export class KubeHttp {
     const path = withQuery(collectionPath(scope), {
       ...paging,
       labelSelector: scope.labelSelector,
+      fieldSelector: scope.fieldSelector,
     });
     const call = { verb: "list", resource: scope.kind.plural, method: "GET" } as const;
     const body = await this.#caller.call({ ...call, path, idempotent: true }, options);

@@ -26,6 +26,8 @@ export const KINDS = Object.freeze({
   Lease: kindOf("coordination.k8s.io", "v1", "leases", "Lease"),
   StorageClass: clusterKindOf("storage.k8s.io", "v1", "storageclasses", "StorageClass"),
   Namespace: clusterKindOf("", "v1", "namespaces", "Namespace"),
+  Node: clusterKindOf("", "v1", "nodes", "Node"),
+  PersistentVolume: clusterKindOf("", "v1", "persistentvolumes", "PersistentVolume"),
   TimeCoinKeyReservation: clusterKindOf(
     "timecoin.dev",
     "v1alpha1",

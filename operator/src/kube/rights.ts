@@ -46,6 +46,8 @@ export const RIGHTS: readonly Right[] = [
   { kind: KINDS.StorageClass, verbs: ["get"] },
   { kind: KINDS.TimeCoinKeyReservation, verbs: OWN },
   { kind: KINDS.Namespace, verbs: ["get"] },
+  { kind: KINDS.Node, verbs: WATCH },
+  { kind: KINDS.PersistentVolume, verbs: ["get"] },
   { kind: KINDS.ResourceQuota, verbs: ["list"] },
   { kind: KINDS.Event, verbs: ["create", "patch"] },
 ];

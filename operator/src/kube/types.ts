@@ -65,6 +65,7 @@ export interface Scope {
   readonly kind: ResourceKind;
   readonly namespace?: string;
   readonly labelSelector?: string;
+  readonly fieldSelector?: string;
 }
 
 /** One page, or a whole list once its pages are joined. */

@@ -24,6 +24,7 @@ import { riskVerdict } from "./at-risk.ts";
 import { type Facts, FRESH_MS, isValidator, isVoter } from "./facts.ts";
 import { groupRegionsOf } from "./groups/regions.ts";
 import { signingMembers } from "./health.ts";
+import { replacedForDrain } from "./members/drain.ts";
 
 /** For the runner to start, and to read the chain at the end. */
 const OVERHEAD_MS = 300_000;
@@ -198,12 +199,11 @@ const guestsOf = ({ genesis }: Facts): readonly string[] =>
 /** The next validator that is added is one that an experiment has asked for. */
 export const lacksGuest = (facts: Facts): boolean => guestsOf(facts).length < wantedGuests(facts);
 
-/** The validators that the chain is to have: those of the spec, and the guests that are wanted. Other guests leave. */
+/** The validators that the chain is to have: those of the spec, and the guests that are wanted. Other guests leave, and so do those that a drain replaces. */
 export function wantedValidators(facts: Facts): TimeCoinNetwork["spec"]["validators"] {
   const { validators } = facts.network.spec;
-  const leaving = guestsOf(facts)
-    .slice(wantedGuests(facts))
-    .map((name) => ({ name, state: "Leave" as const }));
+  const names = [...guestsOf(facts).slice(wantedGuests(facts)), ...replacedForDrain(facts)];
+  const leaving = names.map((name) => ({ name, state: "Leave" as const }));
   const replicas = validators.replicas + wantedGuests(facts);
   return { ...validators, replicas, members: [...validators.members, ...leaving] };
 }

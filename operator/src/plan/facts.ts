@@ -204,6 +204,14 @@ export interface ReservationFacts {
   readonly isInUse: boolean;
 }
 
+/** A validator whose pod or volume is on a cordoned worker. */
+export interface Cordon {
+  readonly member: string;
+  readonly worker: string;
+  /** Move: its volume can follow its pod. Replace: it cannot. Stay: the operator leaves it where it is. */
+  readonly way: "Move" | "Replace" | "Stay";
+}
+
 export interface Facts {
   readonly nowMs: number;
   readonly network: TimeCoinNetwork;
@@ -217,6 +225,8 @@ export interface Facts {
   readonly members: readonly MemberFacts[];
   /** By member name, of validators that could run now. The plugin does not know them. */
   readonly reservations?: ReadonlyMap<string, ReservationFacts>;
+  /** The plugin and the tasks do not know them. */
+  readonly cordons?: readonly Cordon[];
   readonly checks: readonly CheckFacts[];
   /** Objects of an earlier network of this name, which Kubernetes is about to remove with it. */
   readonly leftovers: readonly string[];

@@ -36,6 +36,7 @@ import { planAtHeight } from "./height/at-height.ts";
 import { withLostUpgrade } from "./height/lost-status.ts";
 import { withReservations } from "./keys/reservations.ts";
 import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle.ts";
+import { withDrain, withMovesDue } from "./members/drain.ts";
 import { canEverStopOne } from "./quorum.ts";
 import { type Eviction, outdatedMembers, planRollout, type RolloutDecision } from "./rollout.ts";
 import { planScaling, type ScaleStep, type ScalingDecision } from "./scaling.ts";
@@ -78,11 +79,13 @@ const BUSY_MS_PER_MEMBER = 50;
 /** Nothing is made for a spec that is refused. A corrected one comes at once, and a mended quota is seen by then. */
 const HELD_MS = 30_000;
 
-export const plan = (facts: Facts): Decision =>
-  withReservations(
+export function plan(facts: Facts): Decision {
+  const running = withDrain(facts, planRunning(withMovesDue(facts)));
+  return withReservations(
     facts,
-    withLostUpgrade(facts, withTask(facts, withLifecycle(facts, planRunning(facts)))),
+    withLostUpgrade(facts, withTask(facts, withLifecycle(facts, running))),
   );
+}
 
 function planRunning(all: Facts): Decision {
   const health = healthOf(all);

@@ -21,6 +21,7 @@ import {
 } from "./facts.ts";
 import { takesPart } from "./failing.ts";
 import { type Health, healthOf, signingMembers } from "./health.ts";
+import { movedForDrain, replacedForDrain } from "./members/drain.ts";
 import { canEverStopOne, neededBeside } from "./quorum.ts";
 
 export interface Eviction {
@@ -76,16 +77,29 @@ export function planRollout(
 }
 
 function nextStep(facts: Facts, quorate: Verdict, waiting: readonly string[]): RolloutDecision {
-  const open = (facts.network.status.disruptions ?? []).filter(isPermit);
+  const staying = facts.members.filter((each) => mustKeepPod(facts, each));
+  const open = (facts.network.status.disruptions ?? [])
+    .filter(isPermit)
+    .filter((permit) => staying.every(({ member }) => member.name !== permit.member));
   const free = freeSteps(facts);
   const base = { ...free, disruptions: open, blocked: NOT_BLOCKED, needsFreshAnswers: false };
   const [permit] = open;
   if (permit !== undefined) return withPermit(facts, { permit, quorate, base });
   if (free.evict !== undefined) return base;
-  const candidates = rolloutOrder(facts).filter(({ member }) => !waiting.includes(member.name));
+  // A drain does not wait for an image that may never come.
+  const candidates = candidatesOf(facts).filter(
+    ({ member: { name } }) => !waiting.includes(name) || movedForDrain(facts).includes(name),
+  );
   if (candidates.length === 0) return base;
   return withoutPermit(facts, { candidates, quorate, base });
 }
+
+/** It works, and its next pod would not start: that finds no node. */
+const mustKeepPod = (facts: Facts, subject: MemberFacts): boolean =>
+  subject.pod?.ready === true && replacedForDrain(facts).includes(subject.member.name);
+
+const candidatesOf = (facts: Facts) =>
+  rolloutOrder(facts).filter((each) => !mustKeepPod(facts, each));
 
 /**
  * Steps that stop nobody: writing a workload whose pod already runs its template or runs nothing, and
@@ -169,7 +183,7 @@ function evictNow(facts: Facts, step: Step & { readonly subject: MemberFacts }):
 /** Whether a member that helps nobody could be replaced instead. */
 function givesWay(facts: Facts, subject: MemberFacts, quorate: Verdict): boolean {
   const health = healthOf(facts);
-  const [first] = rolloutOrder(facts);
+  const [first] = candidatesOf(facts);
   if (first === undefined || helps(health, first) || !helps(health, subject)) return false;
   return mayStop(facts, first, quorate).allowed;
 }

@@ -6,6 +6,7 @@
 import { claimName, genesisName, keysName, podName } from "../desired/names.ts";
 import { isBudgetRefusal, isConflict, isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
+import { movedForDrain } from "../plan/members/drain.ts";
 import type { Decision } from "../plan/plan.ts";
 import type { Refusals } from "./failures/refusals.ts";
 import type { Gathered } from "./gather/gather.ts";
@@ -61,7 +62,9 @@ export async function evictAsDecided(
     });
     return;
   }
-  const note = `stopped pod ${name} so that a current one takes its place`;
+  const note = movedForDrain(gathered.facts).includes(evict.member)
+    ? `stopped pod ${name} so that it leaves its cordoned worker`
+    : `stopped pod ${name} so that a current one takes its place`;
   options.events.record({ ...event, type: "Normal", reason: "PodEvicted", note });
 }
 

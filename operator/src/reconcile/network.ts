@@ -15,6 +15,7 @@ import { keepCheckPods } from "./check-pods.ts";
 import { createKeys, settleGenesis } from "./custody/create-once.ts";
 import { keepOwners } from "./custody/owners.ts";
 import { followRotations } from "./custody/rotated-keys.ts";
+import { cordonsOf } from "./drain/cordons.ts";
 import { keepPodLabels } from "./drift/pod-labels.ts";
 import { evictAsDecided } from "./evict.ts";
 import { keepChaosSecret, letGo, takeDown } from "./experiments.ts";
@@ -123,7 +124,9 @@ async function judgeBy(options: ReconcileOptions, seen: Gathered): Promise<Judge
   const refusal = await options.specTrial.refusalOf(options, seen);
   const reservations = await reservationsOf(options, seen);
   const sourceFault = await sourceFaultOf(options, seen.facts);
-  const gathered = { ...seen, facts: { ...seen.facts, refusal, reservations, sourceFault } };
+  const cordons = await cordonsOf(options, seen);
+  const facts = { ...seen.facts, refusal, reservations, sourceFault, cordons };
+  const gathered = { ...seen, facts };
   return { gathered, decision: plan(gathered.facts) };
 }
 

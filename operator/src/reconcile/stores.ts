@@ -1,6 +1,6 @@
 /**
- * What the operator watches: networks, experiments, tasks, reservations of keys, and of every other kind only what
- * carries its label. Secrets are not among them: a watch would need the right to list every Secret. Built by main.ts
+ * What the operator watches: networks, experiments, tasks, reservations of keys, cordoned nodes, and of every other
+ * kind only what carries its label. Secrets are not among them: a watch would need the right to list every Secret. Built by main.ts
  * and by tests.
  */
 
@@ -40,19 +40,21 @@ export const WATCHED = [
   "NetworkPolicy",
   "Ingress",
   "TimeCoinKeyReservation",
+  "Node",
 ] as const satisfies readonly (keyof typeof KINDS)[];
 
 export type WatchedKind = (typeof WATCHED)[number];
 export type ChildKind = Exclude<
   WatchedKind,
-  "TimeCoinNetwork" | "TimeCoinChaos" | "TimeCoinTask" | "TimeCoinKeyReservation"
+  "TimeCoinNetwork" | "TimeCoinChaos" | "TimeCoinTask" | "TimeCoinKeyReservation" | "Node"
 >;
 /** The operator makes objects of these kinds in the namespace of a network. */
 export const isChildKind = (kind: WatchedKind): kind is ChildKind =>
   kind !== "TimeCoinNetwork" &&
   kind !== "TimeCoinChaos" &&
   kind !== "TimeCoinTask" &&
-  kind !== "TimeCoinKeyReservation";
+  kind !== "TimeCoinKeyReservation" &&
+  kind !== "Node";
 /** What a network is made of. */
 export const CHILD_KINDS = WATCHED.filter(isChildKind);
 export type Reflectors = Readonly<Record<WatchedKind, Reflector>>;
@@ -73,6 +75,7 @@ export function makeReflectors(input: ReflectorInput): Reflectors {
       kind: KINDS[name],
       ...(namespace === undefined || KINDS[name].clusterScoped ? {} : { namespace }),
       ...(isChildKind(name) ? { labelSelector: `${MANAGED_BY_LABEL}=${MANAGED_BY}` } : {}),
+      ...(name === "Node" ? { fieldSelector: "spec.unschedulable=true" } : {}),
     };
     const keepsOwners = isChildKind(name);
     const store = new ObjectStore({
@@ -95,6 +98,7 @@ export function sourcesOf(reflectors: Reflectors): Source[] {
           TimeCoinChaos: targetKey,
           TimeCoinTask: taskKey,
           TimeCoinKeyReservation: holderKey,
+          Node: () => reflectors.TimeCoinNetwork.store.all().flatMap(ownKey),
         }[name],
   }));
 }

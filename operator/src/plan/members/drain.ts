@@ -1,0 +1,110 @@
+/**
+ * Validators on cordoned workers (docs/adr/0059). It stops nobody itself. With `onDrain: Replace` a validator whose
+ * volume can follow it counts as outdated, so rollout.ts moves it. One whose volume cannot counts as one that is to
+ * leave, so scaling.ts lets another join first. With `Wait` it only says why a drain waits. Called by plan.ts.
+ */
+import type { Verdict } from "../../api/condition.ts";
+import { minAvailableOf, outsideOfBudget } from "../../desired/budgets.ts";
+import { type Cordon, type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
+import type { Decision } from "../plan.ts";
+
+const GUIDE = "docs/operations/drain.md";
+
+const isReplacing = ({ network }: Facts) => network.spec.disruption.onDrain === "Replace";
+
+function namesWith(facts: Facts, way: Cordon["way"]): readonly string[] {
+  if (!isReplacing(facts)) return [];
+  return (facts.cordons ?? []).filter((each) => each.way === way).map(({ member }) => member);
+}
+
+/** The validators that leave the chain, because their volumes cannot leave a cordoned worker. */
+export const replacedForDrain = (facts: Facts): readonly string[] => namesWith(facts, "Replace");
+
+/** The validators whose pods go to another worker. An experiment would take such a pod for a change of the spec. */
+export const movedForDrain = (facts: Facts): readonly string[] =>
+  facts.network.status.experiment === undefined ? namesWith(facts, "Move") : [];
+
+/** The facts in which the pods that must move are outdated. */
+export function withMovesDue(facts: Facts): Facts {
+  const due = movedForDrain(facts);
+  if (due.length === 0) return facts;
+  const members = facts.members.map((each) =>
+    each.pod !== undefined && due.includes(each.member.name)
+      ? { ...each, pod: { ...each.pod, templateHash: "" } }
+      : each,
+  );
+  return { ...facts, members };
+}
+
+/** What cordoned workers, and `onDrain: Replace`, change of a decision. */
+export function withDrain(facts: Facts, decision: Decision): Decision {
+  const held = isReplacing(facts) ? withBudgetHeld(decision) : decision;
+  const { cordons = [] } = facts;
+  if (cordons.length === 0) return held;
+  const { DisruptionBlocked, Progressing } = held.verdicts;
+  const why = isReplacing(facts) ? whyNotReplaced(facts, held) : whyNotEvicted(facts, held);
+  const blocked: Verdict =
+    why === undefined || DisruptionBlocked.status === "True"
+      ? DisruptionBlocked
+      : { status: "True", reason: "DrainWaits", message: `${why}: ${GUIDE}` };
+  const told = isReplacing(facts) ? cordons.slice(0, MAX_NAMED).map(wayText) : [];
+  const progress = { ...Progressing, message: [...told, Progressing.message].join("; ") };
+  return {
+    ...held,
+    verdicts: { ...held.verdicts, DisruptionBlocked: blocked, Progressing: progress },
+  };
+}
+
+/**
+ * `kubectl drain` evicts in the same second in which it cordons. So the budget is closed beforehand, and lets only the
+ * pod go that the operator evicts in this pass.
+ */
+function withBudgetHeld(decision: Decision): Decision {
+  const { budget, evict } = decision;
+  const going = evict === undefined || outsideOfBudget(budget).includes(evict.member);
+  const withoutVote = going ? budget.withoutVote : [...budget.withoutVote, evict.member];
+  return { ...decision, budget: { ...budget, needed: budget.active, withoutVote } };
+}
+
+const MAX_NAMED = 5;
+
+const WAYS: Readonly<Record<Cordon["way"], string>> = {
+  Move: "moves to another one",
+  Replace: "is replaced, because its volume cannot move",
+  Stay: "stays",
+};
+
+const wayText = ({ member, worker, way }: Cordon) =>
+  `worker ${worker} is cordoned, and ${member} ${WAYS[way]}`;
+
+const lacksNode = ({ pod }: MemberFacts) => pod !== undefined && pod.waiting === "Unschedulable";
+
+/** Other reasons are told by the rollout and by scaling. */
+function whyNotReplaced(facts: Facts, { verdicts }: Decision): string | undefined {
+  const stays = facts.cordons?.find(({ way }) => way === "Stay");
+  if (stays !== undefined)
+    return `${stays.member} tolerates the cordon of worker ${stays.worker}, so its next pod could come back there. Take that toleration away`;
+  const stranded = facts.members
+    .filter((each) => isVoter(each) && lacksNode(each))
+    .find(({ member }) => replacedForDrain(facts).includes(member.name));
+  if (stranded === undefined || verdicts.ScaleRefused.reason !== "QuorumReserve") return undefined;
+  return `${stranded.member.name} has lost its pod, and without its vote no other validator can join. Uncordon its worker until it signs again`;
+}
+
+function whyNotEvicted(facts: Facts, { budget }: Decision): string | undefined {
+  const outside = outsideOfBudget(budget);
+  const inside = facts.members.filter(
+    (each) => isValidator(each) && !outside.includes(each.member.name),
+  );
+  const ready = inside.filter(({ pod }) => pod?.ready === true).map(({ member }) => member.name);
+  const kept = facts.cordons?.find(({ member }) => ready.includes(member));
+  if (kept === undefined || ready.length > minAvailableOf(budget)) return undefined;
+  const waits = `worker ${kept.worker} is cordoned, and no drain may take ${kept.member}`;
+  const stranded = inside.find(lacksNode);
+  if (stranded !== undefined)
+    return `${waits} while ${stranded.member.name} finds no node (${stranded.pod?.noNode}). Uncordon the worker, or give ${stranded.member.name} a place elsewhere`;
+  const away = inside.find(({ pod }) => pod?.ready !== true);
+  return away === undefined
+    ? `${waits}, because the chain cannot spare it now`
+    : `${waits} until ${away.member.name} is back`;
+}

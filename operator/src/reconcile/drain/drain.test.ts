@@ -1,0 +1,208 @@
+// Cordoned workers on the fake API server. val-0 and val-1 begin on worker `old`, and each other pod on one of its own.
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { endsWithoutCrash, settled } from "../../../test/crash-trials.ts";
+import { OperatorBench } from "../../../test/operator-bench.ts";
+import type { NetworkSpecInput } from "../../api/network-spec.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import type { JsonObject } from "../../kube/types.ts";
+
+const ON_OLD = ["demo-val-0-0", "demo-val-1-0"];
+const only = (key: string, value: string) => ({
+  nodeAffinity: {
+    required: {
+      nodeSelectorTerms: [{ matchExpressions: [{ key, operator: "In", values: [value] }] }],
+    },
+  },
+});
+const LOCAL = only("disks.example/node", "old");
+const ZONAL = only("topology.kubernetes.io/zone", "a");
+const REPLACE = { disruption: { onDrain: "Replace" } } as const;
+
+let bench: OperatorBench;
+
+beforeEach(async () => {
+  bench = await OperatorBench.start();
+});
+afterEach(() => bench.close());
+
+const worker = () => bench.fake.table.row(KINDS.Node, undefined, "old");
+
+function put(kind: "Node" | "PersistentVolume", name: string, spec: JsonObject): void {
+  const object = { apiVersion: "v1", kind, metadata: { name, uid: name }, spec };
+  bench.fake.table.put({ kind: KINDS[kind], object, ownership: new Map() });
+}
+
+const cordon = () => put("Node", "old", { unschedulable: true });
+
+function uncordon(): void {
+  bench.fake.table.remove(worker() ?? expect.unreachable());
+  for (const name of ON_OLD)
+    if (bench.object("Pod", name)?.spec?.["nodeName"] === "") bench.remove("Pod", name);
+}
+
+async function start(volume: JsonObject, spec: Partial<NetworkSpecInput> = REPLACE) {
+  bench.cluster.schedule = (pod) => {
+    if (!ON_OLD.includes(pod)) return pod;
+    if (worker() === undefined) return "old";
+    return volume === ZONAL ? pod : "";
+  };
+  bench.applyNetwork({ spec });
+  await bench.converge();
+  for (const member of ["val-0", "val-1"]) {
+    put("PersistentVolume", member, volume);
+    bench.change("PersistentVolumeClaim", `demo-${member}-data`, (claim) => ({
+      ...claim,
+      spec: { ...claim.spec, volumeName: member },
+    }));
+  }
+  bench.cluster.stalls.length = 0;
+}
+
+/** The pods that the budget lets a drain take. */
+function evictable(): readonly string[] {
+  const { minAvailable, selector } = bench.object("PodDisruptionBudget", "demo-validators")
+    ?.spec as {
+    minAvailable: number;
+    selector: { matchExpressions?: readonly { values: readonly string[] }[] };
+  };
+  const outside = (selector.matchExpressions?.[0]?.values ?? []).map((name) => `demo-${name}-0`);
+  const inside = bench.names("Pod").filter((name) => !outside.includes(name));
+  const ready = inside.filter((name) => bench.object("Pod", name)?.status?.["podIP"]);
+  return ready.length > minAvailable ? [...outside, ...inside] : outside;
+}
+
+/** One beat, in which `kubectl drain` takes a pod if the budget lets it. */
+async function drainOnce(): Promise<void> {
+  const isOnOld = (name: string) => bench.object("Pod", name)?.spec?.["nodeName"] === "old";
+  const taken = evictable().find(isOnOld);
+  if (taken !== undefined) bench.remove("Pod", taken);
+  bench.cluster.turn();
+  await bench.pass();
+}
+
+async function drain(beats: number): Promise<void> {
+  cordon();
+  for (let i = 0; i < beats; i++) await drainOnce();
+}
+
+const chain = () => bench.cluster.chainOf("demo") ?? expect.unreachable();
+const numbers = () => bench.names("StatefulSet").map((name) => Number(name.split("-").at(-1)));
+
+describe("Wait", () => {
+  it("does nothing for a cordon, and says why a drain waits", async () => {
+    await start(LOCAL, {});
+    cordon();
+    expect(await bench.pass()).toBe(0);
+    await drain(5);
+    expect(bench.cluster.evicted).toEqual(["demo-val-0-0"]);
+    expect(bench.condition("DisruptionBlocked")).toMatchObject({
+      reason: "DrainWaits",
+      message: expect.stringContaining("take val-1 while val-0 finds no node (no node fits)"),
+    });
+    expect(bench.fake.seen.filter(({ url }) => url.includes("persistentvolumes/"))).toEqual([]);
+    uncordon();
+    await settled(bench);
+    expect([bench.condition("DisruptionBlocked").status, numbers()]).toEqual([
+      "False",
+      [0, 1, 2, 3],
+    ]);
+  });
+
+  it("watches only the nodes that are cordoned", async () => {
+    cordon();
+    await bench.pass();
+    const urls = bench.fake.seen.map(({ url }) => url).filter((url) => url.includes("/v1/nodes"));
+    expect(urls).not.toEqual([]);
+    for (const url of urls) expect(url).toContain("fieldSelector=spec.unschedulable%3Dtrue");
+  });
+});
+
+describe("Replace", () => {
+  it("moves validators whose volumes can follow, one at a time, past a closed budget", async () => {
+    await start(ZONAL);
+    expect(evictable()).toEqual([]);
+    cordon();
+    for (let i = 0; i < 20; i++) {
+      const before = bench.cluster.evicted.length;
+      bench.cluster.turn();
+      await bench.pass();
+      expect(evictable()).toEqual(bench.cluster.evicted.slice(before));
+    }
+    expect(bench.cluster.evicted).toEqual(ON_OLD);
+    expect([chain().requests, bench.cluster.stalls]).toEqual([[], []]);
+    expect(bench.condition("Progressing").message).toBe("all members run the current spec");
+  });
+
+  it("moves nobody whom the chain needs", async () => {
+    await start(ZONAL);
+    bench.cluster.halt("demo-val-3-0");
+    await drain(8);
+    expect(bench.cluster.evicted).toEqual([]);
+  });
+
+  it("moves a validator while a new image cannot be pulled", async () => {
+    await start(ZONAL);
+    bench.cluster.brokenTags.add("missing");
+    const image = { repository: "registry.example/timed", tag: "missing" };
+    bench.applyNetwork({ spec: { ...REPLACE, image } });
+    await drain(20);
+    expect(bench.cluster.evicted).toEqual(ON_OLD);
+  });
+
+  it.each([
+    ["a local disk", LOCAL],
+    ["a host path", { hostPath: { path: "/data" } }],
+  ])("replaces validators on %s, and four sign all the time", async (_, volume) => {
+    await start(volume);
+    // A rollout must not stop them either: they would not come back.
+    bench.applyNetwork({ spec: { ...REPLACE, logLevel: "debug" } });
+    await drain(1);
+    expect(bench.condition("Progressing").message).toContain("val-0 is replaced");
+    for (let i = 0; i < 70; i++) await drainOnce();
+    expect([numbers(), chain().voters.length]).toEqual([[2, 3, 4, 5], 4]);
+    expect(bench.cluster.stalls).toEqual([]);
+    expect(bench.names("Secret")).toContain("demo-val-0-keys");
+    expect(bench.names("PersistentVolumeClaim")).toContain("demo-val-0-data");
+    expect(bench.condition("Progressing").reason).toBe("Complete");
+  });
+
+  it("ends the same wherever the operator dies", async () => {
+    await start(LOCAL);
+    cordon();
+    await bench.pass();
+    for (let isDone = false; !isDone; bench.restart()) {
+      bench.crashAt = bench.writes + 1;
+      isDone = await endsWithoutCrash(settled(bench));
+    }
+    expect([numbers(), chain().requests.length]).toEqual([[2, 3, 4, 5], 6]);
+    expect(bench.cluster.stalls).toEqual([]);
+  });
+
+  it.each([1, 2, 4, 6, 7, 8, 9, 10, 11, 12, 14])(
+    "ends with four validators where the worker is uncordoned after %i beats",
+    async (beats) => {
+      await start(LOCAL);
+      await drain(beats);
+      uncordon();
+      await settled(bench);
+      expect([numbers().length, chain().voters.length]).toEqual([4, 4]);
+      expect([bench.condition("Ready").status, bench.cluster.stalls]).toEqual(["True", []]);
+    },
+  );
+
+  it("says that four validators cannot replace one that has lost its pod", async () => {
+    await start(LOCAL);
+    bench.remove("Pod", "demo-val-0-0");
+    await drain(15);
+    expect(bench.condition("DisruptionBlocked").message).toContain("val-0 has lost its pod");
+    expect(bench.cluster.stalls).toEqual([]);
+  });
+
+  it("leaves a validator that would come back to the cordoned worker, and says so", async () => {
+    const scheduling = { tolerations: [{ operator: "Exists" as const }] };
+    await start(LOCAL, { ...REPLACE, template: { scheduling } });
+    await drain(5);
+    expect([numbers(), bench.cluster.evicted]).toEqual([[0, 1, 2, 3], []]);
+    expect(bench.condition("DisruptionBlocked").message).toContain("tolerates the cordon");
+  });
+});
