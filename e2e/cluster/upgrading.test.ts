@@ -53,6 +53,19 @@ describe("a network of four validators", () => {
     expect(output).toContain("ImagePull");
   });
 
+  it("gives one validator another image, past the closed budget of onDrain: Replace", async () => {
+    const patch = (spec: object) =>
+      fixture().kube.run(["patch", "tcn/demo", "--type=merge", "-p", JSON.stringify({ spec })]);
+    await patch({ image: { tag: fixture().product.tag } });
+    expect((await follow("drain", "Let the operator move the validators")).touched).toEqual([]);
+    const give = (tag: string) => follow("upgrading", "Another image for one validator", tag);
+    expect(await give("no-such-tag")).toMatchObject({ touched: [], doing: "PreparationFailed" });
+    expect(await give(tags.next)).toMatchObject({ touched: ["demo-val-2-0"], doing: "Complete" });
+    await expect(patch({ upgrade: { atHeight: 1e6 } })).rejects.toThrow("single members");
+    await patch({ validators: { members: [] }, disruption: { onDrain: "Wait" } });
+    await network().waitForRest(WAIT_MS);
+  });
+
   it("takes a crashing image back from its canary", async () => {
     expect(await follow("upgrading", "Upgrade", tags.crashing)).toMatchObject({
       touched: ["demo-val-0-0"],

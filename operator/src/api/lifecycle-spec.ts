@@ -35,6 +35,13 @@ export const FENCES_LEAVE_A_QUORUM: Required<Rule> = {
   fieldPath: ".spec.validators.members",
 };
 
+export const ONE_IMAGE_AT_A_HEIGHT: Required<Rule> = {
+  rule: "!has(self.spec.upgrade.atHeight) || self.spec.validators.members.all(m, !has(m.image))",
+  message:
+    "in an upgrade at a height all members must change the image together; take away upgrade.atHeight, or the images of single members",
+  fieldPath: ".spec.validators.members",
+};
+
 export const MemberStatesSchema = z
   .array(
     z.object({
@@ -48,6 +55,15 @@ export const MemberStatesSchema = z
         .default("Run")
         .describe(
           "Stop fences it, once the chain can spare it. It keeps its key, data and vote. Leave takes it off the chain for good, and keeps a fence that it has. Another validator joins in its place, unless replicas is lowered",
+        ),
+      image: text(
+        512,
+        /^[a-zA-Z0-9][a-zA-Z0-9._:/-]*:[A-Za-z0-9_][A-Za-z0-9._-]*(@sha256:[0-9a-f]{64})?$/,
+        "must be an image with its tag, e.g. registry.example/timed:1.4.1",
+      )
+        .optional()
+        .describe(
+          "Image of this validator, in the place of spec.image. It is checked before the validator stops. An upgrade passes this validator over",
         ),
       resources: ResourcesSchema.optional().describe(
         "CPU and memory of this validator, in the place of those of its group",

@@ -17,14 +17,17 @@ export interface Check {
   readonly member: Member;
   /** "" leaves the choice to the scheduler. */
   readonly worker: string;
+  /** The member's own image, in the place of the spec's. */
+  readonly image?: string;
   /** It asks the old image instead, whether that can stop at this height (docs/adr/0055). */
   readonly stop?: { readonly image: string; readonly height: number };
 }
 
 /** Another image, or other credentials, make another check. */
 export function checkName({ name, spec }: BuildContext["network"], check: Check): string {
-  const { member, worker, stop } = check;
-  const hash = intentHash([spec.image, member.group, worker, ...(stop ? [stop] : [])]);
+  const { member, worker, stop, image } = check;
+  const pulled = image === undefined ? spec.image : [image, spec.image.pullSecrets];
+  const hash = intentHash([pulled, member.group, worker, ...(stop ? [stop] : [])]);
   return `${name}-check-${hash.slice(0, 10)}`;
 }
 
@@ -56,7 +59,7 @@ export function checkPod(context: BuildContext, check: Check, config: string): M
       containers: [
         {
           name: "timed",
-          image: stop?.image ?? imageName(image),
+          image: stop?.image ?? check.image ?? imageName(image),
           imagePullPolicy: image.pullPolicy,
           args: [
             "config",

@@ -1,4 +1,4 @@
-/** The image that a member is to run: the spec's, unless an upgrade has not reached the member (docs/adr/0043). */
+/** The image that a member is to run: its own, or the spec's, unless an upgrade has not reached the member (docs/adr/0043). */
 import type { TimeCoinNetwork } from "../api/network.ts";
 import type { NetworkSpec } from "../api/network-spec.ts";
 import type { UpgradeStatus } from "../api/upgrade-status.ts";
@@ -15,10 +15,16 @@ export const switchedIn = (upgrade: UpgradeStatus | undefined) =>
 const isOver = (upgrade: UpgradeStatus, wanted: string) =>
   upgrade.stable === wanted && switchedIn(upgrade) === undefined;
 
+/** The image that `validators.members` gives this member; undefined for none. */
+export const ownImageOf = ({ validators }: NetworkSpec, member: string): string | undefined =>
+  validators.members.find(({ name }) => name === member)?.image;
+
 export function imageOf(
   { spec, status: { upgrade } }: Pick<TimeCoinNetwork, "spec" | "status">,
   member: string,
 ): string {
+  const own = ownImageOf(spec, member);
+  if (own !== undefined) return own;
   const wanted = imageName(spec.image);
   if (upgrade === undefined || isOver(upgrade, wanted)) return wanted;
   return upgrade.assigned?.find(({ members }) => members.includes(member))?.image ?? upgrade.stable;

@@ -37,9 +37,10 @@ import { withLostUpgrade } from "./height/lost-status.ts";
 import { withReservations } from "./keys/reservations.ts";
 import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle.ts";
 import { withDrain, withMovesDue } from "./members/drain.ts";
+import { withOwnImages } from "./members/own-image.ts";
 import { canEverStopOne } from "./quorum.ts";
 import { type Eviction, outdatedMembers, planRollout, type RolloutDecision } from "./rollout.ts";
-import { planScaling, type ScaleStep, type ScalingDecision } from "./scaling.ts";
+import { planScaling, type ScaleStep, type ScalingDecision, type ScalingInput } from "./scaling.ts";
 import { isUnbegun, membersToWrite, specFault } from "./spec-checks.ts";
 import { withTask } from "./tasks/task-permit.ts";
 import { planUpgrade, type UpgradeDecision } from "./upgrade.ts";
@@ -97,11 +98,7 @@ function planRunning(all: Facts): Decision {
   const scale = accepted.status === "True" ? scaling.step : undefined;
   // Nothing is made any more for a member that is being removed.
   const facts = scale?.kind === "Remove" ? without(all, scale.member) : all;
-  // During an experiment no member gets a new image, and no canary is judged.
-  const upgrade =
-    facts.network.status.experiment === undefined
-      ? (planAtHeight(facts, judged) ?? planUpgrade(facts, health, judged.quorate))
-      : upgradeBesideExperiment(facts);
+  const upgrade = withOwnImages(facts, upgradeOf(facts, judged));
   const rollout =
     fault === undefined
       ? rolloutBeside(facts, scaling, judged.quorate, upgrade)
@@ -149,6 +146,12 @@ function planRunning(all: Facts): Decision {
     requeueAfterMs: isHeld ? HELD_MS : experiment.needsFreshAnswers ? BUSY_MS : restMs,
   };
 }
+
+/** During an experiment no member gets a new image, and no canary is judged. */
+const upgradeOf = (facts: Facts, judged: ScalingInput): UpgradeDecision =>
+  facts.network.status.experiment === undefined
+    ? (planAtHeight(facts, judged) ?? planUpgrade(facts, judged.health, judged.quorate))
+    : upgradeBesideExperiment(facts);
 
 const without = (facts: Facts, name: string): Facts => ({
   ...facts,

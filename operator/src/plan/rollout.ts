@@ -22,6 +22,7 @@ import {
 import { takesPart } from "./failing.ts";
 import { type Health, healthOf, signingMembers } from "./health.ts";
 import { movedForDrain, replacedForDrain } from "./members/drain.ts";
+import { awaitsOwnImage } from "./members/own-image.ts";
 import { canEverStopOne, neededBeside } from "./quorum.ts";
 
 export interface Eviction {
@@ -94,9 +95,10 @@ function nextStep(facts: Facts, quorate: Verdict, waiting: readonly string[]): R
   return withoutPermit(facts, { candidates, quorate, base });
 }
 
-/** It works, and its next pod would not start: that finds no node. */
+/** It works, and its next pod may not start: that finds no node, or its image is not checked yet. */
 const mustKeepPod = (facts: Facts, subject: MemberFacts): boolean =>
-  subject.pod?.ready === true && replacedForDrain(facts).includes(subject.member.name);
+  awaitsOwnImage(facts, subject) ||
+  (subject.pod?.ready === true && replacedForDrain(facts).includes(subject.member.name));
 
 const candidatesOf = (facts: Facts) =>
   rolloutOrder(facts).filter((each) => !mustKeepPod(facts, each));

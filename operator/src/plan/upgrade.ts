@@ -6,7 +6,7 @@ import type { Verdict } from "../api/condition.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { Pace, UpgradeStatus } from "../api/upgrade-status.ts";
 import type { Check } from "../desired/check-pod.ts";
-import { imageName, imageOf, isPromoted } from "../desired/member-image.ts";
+import { imageName, imageOf, isPromoted, ownImageOf } from "../desired/member-image.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
 import { faultOf, periodOf, slowdownOf } from "./canary.ts";
 import { type Facts, hasSignedAnew, isStopped, isVoter, type MemberFacts } from "./facts.ts";
@@ -70,6 +70,7 @@ export function upgradeOrder(facts: Facts, health: Health): readonly MemberFacts
     (hasAbandonedImage(network, each) ? 0 : 2) + Number(takesPart(health, each));
   return facts.members
     .filter(({ standing }) => standing !== "Left" && standing !== "Ejected")
+    .filter(({ member }) => ownImageOf(network.spec, member.name) === undefined)
     .filter((each) => !isAtRisk(facts, each) && !isFenced(network.spec, each.member))
     .toSorted((a, b) => rank(a) - rank(b));
 }
@@ -270,6 +271,8 @@ const rests = (
   progress: { status: "False", reason, message },
 });
 
-/** Whether its pod is as the spec wants it, with the image of the spec. */
-export const isUpdated = ({ network }: Facts, subject: MemberFacts): boolean =>
-  isCurrent(subject) && imageOf(network, nameOf(subject)) === imageName(network.spec.image);
+/** Whether its pod is as the spec wants it, with its own image or that of the spec. */
+export function isUpdated({ network }: Facts, subject: MemberFacts): boolean {
+  const wanted = ownImageOf(network.spec, nameOf(subject)) ?? imageName(network.spec.image);
+  return isCurrent(subject) && imageOf(network, nameOf(subject)) === wanted;
+}

@@ -91,7 +91,8 @@ export async function fence(view: View, name: string, isLifted: boolean): Promis
     throw new PluginError("PLUGIN_USAGE", `${name} is a full node; only validators are fenced`);
   }
   const entry = { ...own, name, state: isLifted ? "Run" : "Stop" };
-  const members = isLifted && own?.resources === undefined ? others : [...others, entry];
+  const isPlain = own?.resources === undefined && own?.image === undefined;
+  const members = isLifted && isPlain ? others : [...others, entry];
   // The patch replaces the whole list, so it must not go over somebody else's fence.
   const path = "/spec/validators/members";
   const patch = JSON.stringify([

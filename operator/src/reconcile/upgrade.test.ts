@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { OperatorBench } from "../../test/operator-bench.ts";
 
 let bench: OperatorBench;
@@ -44,4 +44,47 @@ it("rolls a crashing image back, says so, and a new operator leaves it at that",
   expect(bench.events).toContainEqual(
     expect.objectContaining({ type: "Warning", reason: "RolledBack" }),
   );
+});
+
+describe("an image of one validator", () => {
+  const imageOf = (tag: string) => ({ repository: "registry.example/timed", tag });
+  const specWith = (own: string, tag = "1.4.0") => ({
+    image: imageOf(tag),
+    upgrade: { canary: 0 },
+    validators: {
+      replicas: 4,
+      members: [{ name: "val-0", image: `registry.example/timed:${own}` }],
+    },
+  });
+
+  async function give(own: string, tag?: string): Promise<void> {
+    bench.applyNetwork({ spec: specWith(own, tag) });
+    await bench.settle();
+  }
+
+  const tags = () =>
+    [0, 1, 2, 3].map(
+      (i) => /timed:([\w.]+)/.exec(JSON.stringify(bench.object("Pod", `demo-val-${i}-0`)))?.[1],
+    );
+
+  it("is checked first, reaches nobody else, and outlasts an upgrade", async () => {
+    await give("missing");
+    expect([bench.cluster.evicted, checks().length]).toEqual([[], 1]);
+    expect(bench.condition("Ready").message).toContain("val-0 was not stopped");
+    await give("debug");
+    expect([bench.cluster.evicted, checks()]).toEqual([["demo-val-0-0"], []]);
+    await give("debug", "1.4.1");
+    expect(tags()).toEqual(["debug", "1.4.1", "1.4.1", "1.4.1"]);
+    expect(status()).toMatchObject({ validators: { updated: 4 } });
+    await upgradeTo("1.4.1");
+    expect(tags()[0]).toBe("1.4.1");
+  });
+
+  it("is checked also where the validator has its permit already", async () => {
+    bench.applyNetwork({ spec: { logLevel: "debug" } });
+    for (let i = 0; i < 9 && !JSON.stringify(status()).includes("podUID"); i++) await bench.pass();
+    expect(status()).toMatchObject({ disruptions: [{ member: "val-0" }] });
+    await give("missing");
+    expect(bench.cluster.evicted).toEqual([]);
+  });
 });
