@@ -60,6 +60,7 @@ describe("validators that are started by hand", () => {
     await network.node(2).end("SIGTERM");
     expect(await init(2)).toContain("error SIGN_STATE_UNKNOWN");
     expect(await init(2, "--signed-up-to", "0")).toContain("signs above height 0");
+    expect(await init(2, "--signed-up-to", "7")).toContain("error SIGN_STATE_KEPT");
     network.node(2).start();
     await network.node(0).waitForHeight(3, WAIT_MS);
   });

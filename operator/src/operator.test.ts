@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { pino } from "pino";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { networkObject } from "../test/facts-fixture.ts";
@@ -23,11 +24,11 @@ afterEach(() => fake.close());
 
 const environment = { POD_NAME: "operator-0", POD_NAMESPACE: "chain" };
 
-const operatorOf = (probe: NodeProbe = cluster) =>
+const operatorOf = (probe: NodeProbe = cluster, logger = silent) =>
   buildOperator({
     config: parseConfig([], environment),
     endpoint: fake.endpoint,
-    logger: silent,
+    logger,
     onLost: () => {
       throw new Error("lost the lease");
     },
@@ -170,6 +171,22 @@ describe("the whole operator", () => {
     expect(secrets).toHaveLength(5);
     const sent = fake.seen.filter(({ url }) => !url.includes("/secrets")).map(({ body }) => body);
     for (const seed of secrets) expect(sent.join("\n")).not.toContain(seed);
+  });
+
+  it("names a CRD that is missing, and takes the Lease only once that is there", async () => {
+    const missing = { type: "status", status: 404, reason: "NotFound" } as const;
+    fake.faults.inject({ path: /timecointasks$/, times: Number.POSITIVE_INFINITY }, missing);
+    const lines: string[] = [];
+    const operator = operatorOf(cluster, pino({}, { write: (line: string) => lines.push(line) }));
+    const stop = new AbortController();
+    const done = operator.run(stop.signal);
+    const told = () => lines.filter((line) => line.includes("CRD timecointasks.timecoin.dev is"));
+    await expect.poll(() => told().length, PATIENT).toBeGreaterThan(1);
+    expect([operator.isReady(), leaseHolder()]).toEqual([false, undefined]);
+    fake.faults.clear();
+    await expect.poll(leaseHolder, PATIENT).toBeDefined();
+    stop.abort();
+    await done;
   });
 
   it("ends at once where it is told to before it leads", async () => {

@@ -217,12 +217,19 @@ async function tellMissingRights(
   }
 }
 
+/** An operator that cannot fill its caches cannot work, so it leaves the Lease to one that can. */
+async function campaignOf({ reflectors, elector }: Running, signal: AbortSignal): Promise<void> {
+  const filled = Promise.all(Object.values(reflectors).map((each) => each.whenSynced()));
+  await Promise.race([filled, once(signal, "abort")]);
+  if (!signal.aborted) await elector.run(signal);
+}
+
 async function run(options: Running, signal: AbortSignal): Promise<void> {
   const background = new AbortController();
   const election = new AbortController();
   const preflight = tellMissingRights(options, background.signal);
   const caches = Object.values(options.reflectors).map((each) => each.run(background.signal));
-  const campaign = options.config.leaderElection ? options.elector.run(election.signal) : undefined;
+  const campaign = options.config.leaderElection ? campaignOf(options, election.signal) : undefined;
   const others = [options.collector.run(background.signal), options.events.run(background.signal)];
   const standing = AbortSignal.any([signal, options.standbyEnd.signal]);
   const standby = options.standby.run(standing);

@@ -1365,6 +1365,14 @@ spec:
                               - Run
                               - Stop
                               - Leave
+                          image:
+                            description: Image of this validator, in the place of spec.image. It is checked before the validator
+                              stops. An upgrade passes this validator over
+                            type: string
+                            maxLength: 512
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-zA-Z0-9][a-zA-Z0-9._:/-]*:[A-Za-z0-9_][A-Za-z0-9._-]*(@sha256:[0-9a-f]{64})?$')
+                                message: must be an image with its tag, e.g. registry.example/timed:1.4.1
                           resources:
                             description: CPU and memory of this validator, in the place of those of its group
                             type: object
@@ -3894,7 +3902,7 @@ spec:
                     height:
                       type: integer
                       minimum: 0
-                      description: Highest height that a member reported
+                      description: Height that more than a third of the validators here have reached
                     observedAt:
                       description: When height was read
                       type: string
@@ -4399,6 +4407,10 @@ spec:
                 self.spec.validators.replicas
               message: fewer than a third of the validators may be fenced; lift another fence first, or use
                 spec.suspend to stop all
+              fieldPath: .spec.validators.members
+            - rule: "!has(self.spec.upgrade.atHeight) || self.spec.validators.members.all(m, !has(m.image))"
+              message: in an upgrade at a height all members must change the image together; take away
+                upgrade.atHeight, or the images of single members
               fieldPath: .spec.validators.members
             - rule: "!has(self.spec.validators.groups) || self.spec.validators.groups.all(v,
                 self.spec.fullNodes.all(f, f.name != v.name))"

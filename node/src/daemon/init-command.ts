@@ -15,7 +15,7 @@ import { validatorWith } from "./own-keys.ts";
 
 /**
  * What was done, for the user.
- * @throws CodedError INIT_WITHOUT_KEY, KEY_NOT_VALIDATOR, SIGN_STATE_UNKNOWN, WAL_CORRUPT, and what opening the directory throws.
+ * @throws CodedError INIT_WITHOUT_KEY, KEY_NOT_VALIDATOR, SIGN_STATE_KEPT, SIGN_STATE_UNKNOWN, WAL_CORRUPT, and what opening the directory throws.
  */
 export async function initValidator(
   config: NodeConfig,
@@ -60,9 +60,9 @@ function describe(
         ? `${path}: begun. The key has signed nothing; start the node with \`timed run\``
         : `${path}: begun. The key signs above height ${signedUpTo}; start the node with \`timed run\``;
     case "kept":
-      return signedUpTo === undefined
-        ? `${path}: nothing to do, the key has its sign state already`
-        : `${path}: nothing was changed, and ${signedUpTo} is not used: the key has its sign state already`;
+      if (signedUpTo === undefined)
+        return `${path}: nothing to do, the key has its sign state already`;
+      throw new CodedError("SIGN_STATE_KEPT", `${path}: nothing was changed`);
     case "lost":
       throw new CodedError("SIGN_STATE_UNKNOWN", `${path}: it knows nothing of the past`);
   }

@@ -9,7 +9,11 @@ import { GROUP_KIND, GROUP_RULES, GroupSpecSchema, GroupStatusSchema } from "./g
 import { GROUP_NAMES_DIFFER } from "./groups/group-spec.ts";
 import { SOURCE_IS_NO_CHILD } from "./keys/elsewhere-spec.ts";
 import { NAMED_BY_ITS_KEY, RESERVATION_KIND, ReservationSpecSchema } from "./keys/reservation.ts";
-import { FENCES_LEAVE_A_QUORUM, NO_TTL_ON_MAINNET, ONE_IMAGE_AT_A_HEIGHT } from "./lifecycle-spec.ts";
+import {
+  FENCES_LEAVE_A_QUORUM,
+  NO_TTL_ON_MAINNET,
+  ONE_IMAGE_AT_A_HEIGHT,
+} from "./lifecycle-spec.ts";
 import { MAX_NETWORK_NAME, NetworkSpecSchema } from "./network-spec.ts";
 import { NetworkStatusSchema } from "./network-status.ts";
 import { NodeSpecSchema, NodeStatusSchema } from "./node.ts";

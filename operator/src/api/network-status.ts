@@ -44,7 +44,7 @@ export const NetworkStatusSchema = z.object({
         .max(64)
         .optional()
         .describe("Hash of the genesis: the identity of the chain. Absent while it is made"),
-      height: count("Highest height that a member reported").optional(),
+      height: count("Height that more than a third of the validators here have reached").optional(),
       observedAt: dateTime.optional().describe("When height was read"),
       decidedHeight: count(
         "Highest height that more than a third of the validators have reported at any time. It never falls",

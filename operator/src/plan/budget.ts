@@ -16,13 +16,15 @@ import {
   runsRetiredKey,
 } from "./facts.ts";
 import { isIdle } from "./failing.ts";
-import { type Health, signersOf } from "./health.ts";
+import { type Health, quorateVerdict, signersOf } from "./health.ts";
 import { neededBeside } from "./quorum.ts";
 
 const nameOf = ({ member }: MemberFacts): string => member.name;
 
 export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInput {
-  const { total, needed, signing, othersSigning } = health;
+  const { total, needed, signing } = health;
+  // The last certificates of a chain that stands name validators that may be gone since.
+  const othersSigning = quorateVerdict(facts, health).status === "True" ? health.othersSigning : 0;
   const validators = facts.members.filter(isVoter);
   const withoutVote = facts.members.filter((each) => isValidator(each) && !isVoter(each));
   const kept = validators.filter((each) => isAtRisk(facts, each)).map(nameOf);

@@ -108,6 +108,8 @@ export interface AnswerFacts {
   readonly blockHash?: string | undefined;
   /** Age of its newest block when it answered; undefined before the first. */
   readonly commitAgeMs: number | undefined;
+  /** It is far behind, so that block may have been decided long ago. */
+  readonly isCatchingUp?: boolean | undefined;
   /** Height that it signed last; undefined where it never did. */
   readonly lastSignedHeight: number | undefined;
   /** Since an answer showed that it signed one of the last heights; undefined where none did. */
@@ -144,8 +146,9 @@ export type Standing =
 /** What the chain says of all its validators, as more than a third of the members have it. */
 export interface ChainFacts {
   readonly height: number;
-  /** Validators that vote and are no members here, and how many of them sign. */
+  /** Validators that vote and are no members here. */
   readonly others: number;
+  /** How many of them sign, by answers younger than RECENT_MS. */
   readonly othersSigning: number;
   /** By answers younger than FRESH_MS. */
   readonly othersSigningNow: number;
@@ -239,6 +242,8 @@ export interface Facts {
 
 /** Answers older than this decide nothing about a disruption. */
 export const FRESH_MS = 2_000;
+/** Three rounds of questions to a network at rest. */
+export const RECENT_MS = 15_000;
 /** What was seen counts for so long: one that misses a question or two has not failed. */
 export const STALE_MS = 60_000;
 /** A validator counts as signing while it signed one of so many last heights. */

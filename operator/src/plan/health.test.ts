@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import {
+  CHAIN,
   GENESIS_HASH,
+  HEIGHT,
   healthyFacts,
   podOf,
   withMembers,
@@ -177,4 +179,37 @@ it("a chain that decides blocks does not stand still, though its status says so 
   } as const;
   const facts = healthyFacts({ status: { conditions: [told] } });
   expect(standsStill(facts, healthOf(facts))).toBe(false);
+});
+
+it("the height in the status is one that no single validator can raise", () => {
+  const heightWith = (liars: number) => {
+    const facts = withAnswers(liars, (answer) => ({ ...answer, height: 9_000_000 }));
+    return networkStatus(facts, plan(facts)).chain?.height;
+  };
+  expect([heightWith(1), heightWith(2)]).toEqual([HEIGHT, 9_000_000]);
+});
+
+describe("one member of a chain with external validators", () => {
+  function shared(change: Partial<AnswerFacts>): Facts {
+    const from = { configMapRef: { name: "given" }, sha256: "0".repeat(64) };
+    const chain = { id: "demo-1", profile: "Testnet", genesis: { from } } as const;
+    const facts = withMembers(
+      healthyFacts({ spec: { chain, validators: { replicas: 1 } } }),
+      (each) => ({ ...each, answer: each.answer && { ...each.answer, ...change } }),
+    );
+    return { ...facts, chain: { ...CHAIN, others: 3, othersSigning: 3 } };
+  }
+
+  it("does not take old blocks for new ones while it catches up", () => {
+    expect(plan(shared({})).verdicts.Quorate.status).toBe("True");
+    expect(plan(shared({ isCatchingUp: true })).verdicts.Quorate).toMatchObject({
+      status: "Unknown",
+      message: expect.stringContaining("val-0 must catch up"),
+    });
+  });
+
+  it("is left to a drain only while the others decide blocks", () => {
+    const needed = (commitAgeMs: number) => plan(shared({ commitAgeMs })).budget.needed;
+    expect([needed(500), needed(20_000)]).toEqual([0, 3]);
+  });
 });

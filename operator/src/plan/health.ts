@@ -142,7 +142,11 @@ export function quorateVerdict(facts: Facts, health: Health, patienceMs = 0): Ve
   }
   // Nobody here can ask validators that are no members.
   if (ageMs === undefined && isShared(facts.network)) {
-    const message = `too few members answer to tell whether blocks are decided${whyPodsWait(facts)}`;
+    const late = facts.members.find((each) => validAnswer(facts, each, STALE_MS)?.isCatchingUp);
+    const message =
+      late === undefined
+        ? `too few members answer to tell whether blocks are decided${whyPodsWait(facts)}`
+        : `${late.member.name} must catch up before it can tell whether blocks are decided`;
     return { status: "Unknown", reason: "ProbesUnanswered", message };
   }
   if (answered + othersOf(facts) < needed) {
@@ -205,11 +209,12 @@ function whyPodsWait(facts: Facts): string {
   return `; ${waiting.length} pods wait, ${first.pod.name} for ${first.pod.waiting}`;
 }
 
-/** The commit age that f + 1 validators report or better: one of them is honest. Of a shared chain every member is a witness. */
+/** The commit age that f + 1 validators report or better: one of them is honest. Of a shared chain every member that has caught up is a witness. */
 function credibleCommitAgeMs(facts: Facts): number | undefined {
   const witnesses = isShared(facts.network) ? facts.members : facts.members.filter(isVoter);
   const ages = witnesses
     .map((member) => validAnswer(facts, member, STALE_MS))
+    .filter((answer) => answer?.isCatchingUp !== true || !isShared(facts.network))
     .map((answer) =>
       answer?.commitAgeMs === undefined ? undefined : answer.ageMs + answer.commitAgeMs,
     )

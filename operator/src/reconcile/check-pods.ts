@@ -22,7 +22,8 @@ export async function keepCheckPods(
   const wanted = new Map(checks.map((check) => [checkName(network, check), check]));
   // Until the status says that they have passed, the pods are the only record of it.
   const isRecord =
-    checks.every(({ image }) => image !== undefined) && network.status.upgrade?.stage === "Preparing";
+    checks.every(({ image }) => image !== undefined) &&
+    network.status.upgrade?.stage === "Preparing";
   for (const { name, uid } of facts.checks) {
     if (wanted.has(name) || isRecord) continue;
     await http.evict({ namespace: network.namespace, name }, { uid }).catch((error: unknown) => {

@@ -13,7 +13,7 @@ import { hasEnded } from "../plan/custody.ts";
 import { type Facts, isStopped, isValidator, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { takesPart } from "../plan/failing.ts";
 import { sharesOf } from "../plan/groups/shares.ts";
-import { quorumFigures } from "../plan/health.ts";
+import { credibleHeight, quorumFigures } from "../plan/health.ts";
 import { expiryMsOf } from "../plan/lifecycle.ts";
 import type { Decision } from "../plan/plan.ts";
 import { provenOf } from "../plan/tasks/trusted-block.ts";
@@ -94,11 +94,13 @@ function chainStatus(facts: Facts, { health, genesis }: Decision): Pick<NetworkS
   }
   if (hasEnded(facts)) return {};
   const genesisHash = facts.genesis.genesis.hash;
-  if (health.height === undefined) {
+  // Members without a vote are the only witnesses of a chain that they are about to join.
+  const height = facts.members.some(isVoter) ? credibleHeight(facts) : health.height;
+  if (height === undefined) {
     return { chain: before?.genesisHash === genesisHash ? before : { genesisHash } };
   }
   const observedAt = rfc3339(facts.nowMs);
-  return { chain: { genesisHash, height: health.height, observedAt, ...provenOf(facts) } };
+  return { chain: { genesisHash, height, observedAt, ...provenOf(facts) } };
 }
 
 function quorumStatus({ health, verdicts }: Decision): NonNullable<NetworkStatus["quorum"]> {

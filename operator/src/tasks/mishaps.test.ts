@@ -142,3 +142,48 @@ describe("a restore", () => {
     expect([claimUid(), bench.cluster.evicted]).toEqual([before, []]);
   });
 });
+
+describe("while a task has stopped its member", () => {
+  const fenced = (name: string) => ({
+    validators: { replicas: 4, members: [{ name, state: "Stop" as const }] },
+  });
+  const endWorker = (name: string) => bench.change("Pod", name, (pod) => ({ ...pod, status: {} }));
+  const isGated = (pod: string) => "schedulingGates" in (bench.object("Pod", pod)?.spec ?? {});
+
+  it("a pause keeps the member down and the task where it is, until the pause ends", async () => {
+    await approve(RESTORE);
+    const worker = await tasks.stopWorker(RUNS);
+    bench.applyNetwork({ spec: { paused: true } });
+    endWorker(worker);
+    await tasks.turns(8);
+    expect(tasks.state()).toContain("network demo is paused");
+    expect([hasPod(), tasks.workers(), tasks.permit()?.held]).toEqual([false, [worker], ["val-2"]]);
+    bench.applyNetwork();
+    await tasks.finish();
+    expect([hasPod(), tasks.commands().length]).toEqual([true, 1]);
+  });
+
+  it("a fence of that member lets the task end, and the member does not start", async () => {
+    await approve(RESTORE);
+    const worker = await tasks.stopWorker(RUNS);
+    bench.applyNetwork({ spec: fenced("val-2") });
+    await tasks.turns(4);
+    expect(hasPod()).toBe(false);
+    endWorker(worker);
+    await tasks.finish();
+    expect([isGated("demo-val-2-0"), bench.cluster.evicted]).toEqual([true, ["demo-val-2-0"]]);
+  });
+
+  it("a fence of another validator waits for the end of the task", async () => {
+    await approve(RESTORE);
+    const worker = await tasks.stopWorker(RUNS);
+    bench.cluster.stalls.length = 0;
+    bench.applyNetwork({ spec: fenced("val-0") });
+    await tasks.turns(8);
+    expect(bench.condition("DisruptionBlocked").reason).toBe("TaskRunning");
+    endWorker(worker);
+    await tasks.finish();
+    await bench.settle();
+    expect([isGated("demo-val-0-0"), bench.cluster.stalls]).toEqual([true, []]);
+  });
+});

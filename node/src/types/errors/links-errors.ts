@@ -135,6 +135,10 @@ export const LINK_ERRORS = {
     "The last-sign state cannot be read, so nothing may be signed.",
     "Restore it only from this very node; else move it away and set keys.signAboveHeight to at least the network's height now.",
   ),
+  SIGN_STATE_KEPT: entry(
+    "The key has a last-sign state already, so `timed init` does not use the height of --signed-up-to.",
+    "Start the node. If it still signs nothing, `self.notSigning` in its /status says why.",
+  ),
   SIGN_STATE_MISSING: entry(
     "The chain data shows that this key has signed, but its last-sign state is gone or belongs to another key.",
     "Make sure that no other process uses the key. Put the state back if it is this node's newest. Else stop the node and run `timed init --signed-up-to H`, where H is at least the network's height now and the key has signed nothing above it; or start with an empty data directory.",

@@ -8,7 +8,7 @@
 import type { Logger } from "pino";
 import { backoffMs } from "../backoff.ts";
 import { type Clock, type Random, sleep } from "../clock.ts";
-import { isGone, KubeError } from "../errors.ts";
+import { isGone, isNotFound, KubeError } from "../errors.ts";
 import type { KubeHttp } from "../http.ts";
 import type { Scope, WatchEvent } from "../types.ts";
 import type { Change, ObjectStore } from "./store.ts";
@@ -177,6 +177,7 @@ export class Reflector {
     const { logger } = this.#options;
     const fields = { error, code, kind: this.scope.kind.kind, relist: !resumable };
     if (isGone(error)) logger.info(fields, "watch expired, listing again");
+    else if (isNotFound(error)) logger.error(fields, missingCrd(this.scope));
     else logger.warn(fields, "watch interrupted");
     return error instanceof KubeError ? (error.retryAfterMs ?? 0) : 0;
   }
@@ -204,6 +205,9 @@ export class Reflector {
     }
   }
 }
+
+const missingCrd = ({ kind: { plural, group } }: Scope) =>
+  `the CRD ${plural}.${group} is missing: install the chart timecoin-crds of this version`;
 
 /** So many failures in a row end the trust in a resourceVersion: after a restore etcd may be behind it. */
 const MAX_RESUMES = 5;

@@ -24,6 +24,7 @@ export function answerFactsOf(
                 : Math.max(0, receivedAtMs - status.lastCommitAtMs),
             lastSignedHeight: status.lastSignedHeight,
             signedAgeMs: signedAtMs === undefined ? undefined : nowMs - signedAtMs,
+            isCatchingUp: status.isCatchingUp,
             isStateLost: status.isStateLost,
             firstHeight: collected.firstHeight ?? status.height,
             finality: collected.finality,

@@ -3,7 +3,7 @@ import {
   type ChainFacts,
   FRESH_MS,
   type GenesisState,
-  STALE_MS,
+  RECENT_MS,
   type Standing,
 } from "../../plan/facts.ts";
 import { standingOf, votersIn } from "../../plan/membership.ts";
@@ -47,7 +47,7 @@ export function chainFactsOf(
   return {
     height,
     others: others.length,
-    othersSigning: signing(STALE_MS),
+    othersSigning: signing(RECENT_MS),
     othersSigningNow: signing(FRESH_MS),
     minValidators,
     setChanges,

@@ -75,6 +75,11 @@ describe("/status", () => {
     });
   });
 
+  it("of a node that is far behind says so", async () => {
+    const target = await answering(200, { ...STATUS, sync: { state: "catchingUp", targetHeight: 52 } });
+    expect(await askStatus(target, options)).toMatchObject({ isCatchingUp: true });
+  });
+
   it("with nothing committed or signed says so by absence", async () => {
     const self = { ...STATUS.self, lastSignedHeight: 0 };
     const target = await answering(200, { ...STATUS, lastCommitAtMs: null, self });

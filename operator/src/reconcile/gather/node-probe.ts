@@ -16,6 +16,8 @@ export interface NodeAnswer {
   /** Epoch milliseconds by the node's clock; undefined before the first block. */
   readonly lastCommitAtMs: number | undefined;
   readonly lastSignedHeight: number | undefined;
+  /** It is far behind, so the blocks that it commits are old ones. */
+  readonly isCatchingUp?: true;
   /** It does not know what its key has signed. */
   readonly isStateLost: boolean;
   /** The validator key that it holds beside its own; null for none. Undefined from a node that is too old to hold two. */
@@ -45,6 +47,9 @@ export interface ProbeOptions {
 
 const MAX_ANSWER_BYTES = 256 * 1024;
 
+/** A healthy member of a fast chain is some blocks behind now and then. */
+const NEAR_BLOCKS = 10;
+
 const StatusSchema = z.object({
   genesisHash: z.string(),
   height: z.int().min(0),
@@ -67,7 +72,7 @@ const StatusSchema = z.object({
     signState: z.string().nullish(),
     nextPublicKey: z.string().nullish(),
   }),
-  sync: z.object({ state: z.string() }).optional(),
+  sync: z.object({ state: z.string(), targetHeight: z.number().optional() }).optional(),
 });
 
 const SafetySchema = z.object({ reason: z.string().max(500).catch("no reason given") });
@@ -89,6 +94,7 @@ export async function askStatus(
     lastCommitAtMs: lastCommitAtMs ?? undefined,
     // 0 is how a node says that it knows of none.
     lastSignedHeight: self.lastSignedHeight || undefined,
+    ...((parsed.data.sync?.targetHeight ?? 0) > height + NEAR_BLOCKS ? { isCatchingUp: true } : {}),
     isStateLost: self.signState === "lost",
     nextKey: self.nextPublicKey,
     isCaughtUp: parsed.data.sync?.state === "caughtUp",

@@ -173,6 +173,19 @@ describe("a genesis from elsewhere", () => {
     expect(bench.cluster.evicted).toEqual([]);
   });
 
+  it("does not open its budget on an old word that the others sign", async () => {
+    outside(true, 0, 1, 2);
+    await join([3]);
+    apply({ fullNodes: [{ name: "rpc", replicas: 1 }] });
+    await bench.settle();
+    expect(minAvailable()).toBe(0);
+    bench.cluster.mute.add("demo-rpc-0-0");
+    outside(false, 2);
+    bench.elapse(16_000);
+    await beats(3);
+    expect([bench.condition("Quorate").status, minAvailable()]).toEqual(["True", 1]);
+  });
+
   it("gives other peers to a validator that has never reached the chain", async () => {
     outside(false, 0, 1, 2);
     await join([3]);
