@@ -60,8 +60,8 @@ async function start(volume: JsonObject, spec: Partial<NetworkSpecInput> = REPLA
 
 /** The pods that the budget lets a drain take. */
 function evictable(): readonly string[] {
-  const { minAvailable, selector } = bench.object("PodDisruptionBudget", "demo-validators")
-    ?.spec as {
+  const { spec } = bench.object("PodDisruptionBudget", "demo-validators") ?? expect.unreachable();
+  const { minAvailable, selector } = spec as {
     minAvailable: number;
     selector: { matchExpressions?: readonly { values: readonly string[] }[] };
   };
