@@ -79,6 +79,14 @@ describe("an invalid spec", () => {
       },
       "lift another fence",
     ],
+    [
+      "an image of one validator beside an upgrade at a height",
+      {
+        upgrade: { atHeight: 9 },
+        validators: { replicas: 4, members: [{ name: "val-0", image: "timed:debug" }] },
+      },
+      "the images of single members",
+    ],
     ["a time that is none", { restartedAt: "now" }, "spec.restartedAt"],
     ["an unknown field", { validatorz: 4 }, "validatorz"],
     [

@@ -61,7 +61,6 @@ describe("a network of four validators", () => {
     const give = (tag: string) => follow("upgrading", "Another image for one validator", tag);
     expect(await give("no-such-tag")).toMatchObject({ touched: [], doing: "PreparationFailed" });
     expect(await give(tags.next)).toMatchObject({ touched: ["demo-val-2-0"], doing: "Complete" });
-    await expect(patch({ upgrade: { atHeight: 1e6 } })).rejects.toThrow("single members");
     await patch({ validators: { members: [] }, disruption: { onDrain: "Wait" } });
     await network().waitForRest(WAIT_MS);
   });
