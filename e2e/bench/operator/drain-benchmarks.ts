@@ -156,7 +156,9 @@ async function measureReplace(say: Say): Promise<Measurement> {
         return message.includes(words) ? { done: say(message) } : { waiting: message };
       });
     const isOpen = "--for=jsonpath={.status.disruptionsAllowed}=1";
-    await kube.run(["wait", "pdb/demo-validators", isOpen, "--timeout=2m"], { timeoutMs: SETTLED_MS });
+    await kube.run(["wait", "pdb/demo-validators", isOpen, "--timeout=2m"], {
+      timeoutMs: SETTLED_MS,
+    });
     if (await network.drain(crowded, 7_000)) throw new Error("two of four were drained");
     await told("DisruptionBlocked", "finds no node");
     await network.uncordon(crowded);
