@@ -60,6 +60,7 @@ describe("an image of one validator", () => {
   async function give(own: string, tag?: string): Promise<void> {
     bench.applyNetwork({ spec: specWith(own, tag) });
     await bench.settle();
+    await bench.converge();
   }
 
   const tags = () =>

@@ -76,7 +76,10 @@ describe("/status", () => {
   });
 
   it("of a node that is far behind says so", async () => {
-    const target = await answering(200, { ...STATUS, sync: { state: "catchingUp", targetHeight: 52 } });
+    const target = await answering(200, {
+      ...STATUS,
+      sync: { state: "catchingUp", targetHeight: 52 },
+    });
     expect(await askStatus(target, options)).toMatchObject({ isCatchingUp: true });
   });
 
