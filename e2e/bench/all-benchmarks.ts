@@ -26,6 +26,7 @@ import { REJOIN_BENCHMARKS } from "./network/rejoin-benchmarks.ts";
 import { SNAPSHOT_BENCHMARKS } from "./network/snapshot-benchmarks.ts";
 import { STRANGER_BENCHMARKS } from "./network/stranger-benchmarks.ts";
 import { SYNC_BENCHMARKS } from "./network/sync-benchmarks.ts";
+import { VERSION_BENCHMARKS } from "./network/version-benchmarks.ts";
 import { OPERATOR_CALM_BENCHMARKS } from "./operator/calm-benchmarks.ts";
 import { OPERATOR_CHANGE_BENCHMARKS } from "./operator/change-benchmarks.ts";
 import { OPERATOR_CONTROL_PLANE_BENCHMARKS } from "./operator/control-plane-benchmarks.ts";
@@ -79,6 +80,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...SNAPSHOT_BENCHMARKS,
   ...OVERHEAD_BENCHMARKS,
   ...REJOIN_BENCHMARKS,
+  ...VERSION_BENCHMARKS,
   ...CONVERGENCE_BENCHMARKS,
   ...SOAK_BENCHMARKS,
   ...FUZZ_BENCHMARKS,
