@@ -50,6 +50,9 @@ spec:
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
+        - name: Detail
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Progressing")].message
       schema:
         openAPIV3Schema:
           type: object
@@ -360,7 +363,8 @@ spec:
                                         message: must be 128 lowercase hex digits
                                     description: Proof that it has the node key
                                   owner:
-                                    description: Address that owns its bond
+                                    description: "Address that owns its bond. Without it: that of its validator key; on a Devnet it then
+                                      has no bond"
                                     type: string
                                     maxLength: 38
                                   tier:
@@ -376,7 +380,27 @@ spec:
                                   - nodeKey
                                   - possession
                                   - nodePossession
+                            admissionKey:
+                              description: "Public key that must sign the keys of each new validator. Without it: the key of the
+                                treasury"
+                              type: string
+                              maxLength: 64
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[0-9a-f]{64}$')
+                                  message: must be 64 lowercase hex digits
+                            openToAll:
+                              description: Whoever locks a bond may join, without an admission. Two who join and stay silent stop
+                                a chain of four
+                              type: boolean
+                            maxSilentBlocks:
+                              description: A validator that has signed none of so many blocks leaves for good, also a fenced one.
+                                The operator replaces its own. Without it nobody has to leave
+                              type: integer
+                              minimum: 100
+                              maximum: 100000000
                           x-kubernetes-validations:
+                            - rule: "!has(self.admissionKey) || !has(self.openToAll) || !self.openToAll"
+                              message: "a chain that is openToAll has no admissionKey: remove one of them"
                             - rule: "!has(self.blockInterval) || duration(self.blockInterval) <=
                                 duration(self.emptyBlockInterval)"
                               message: blockInterval must not be above emptyBlockInterval
@@ -1445,10 +1469,36 @@ spec:
                           enum:
                             - Treasury
                             - Manual
+                        admissions:
+                          description: Admissions of new validators, where the treasury's key is not the admission key of the
+                            chain. ScaleRefused says which is due
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          maxItems: 100
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                minLength: 1
+                                maxLength: 32
+                                description: Name of the validator, e.g. val-4
+                              signature:
+                                type: string
+                                maxLength: 128
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[0-9a-f]{128}$')
+                                    message: must be 128 lowercase hex digits
+                                description: What `time-cli validator admit` printed for its keys
+                            required:
+                              - name
+                              - signature
                         treasurySecretRef:
-                          description: Secret whose treasury.json is the key that pays for joins and leaves. Without it the
-                            operator makes NETWORK-treasury, and gives it coins in a new genesis of
-                            a Testnet or Devnet
+                          description: Secret whose treasury.json is the key that pays for joins and leaves. A new genesis
+                            waits for it. Without it the operator makes NETWORK-treasury, and gives
+                            it coins in a new genesis of a Testnet or Devnet
                           type: object
                           properties:
                             name:
@@ -3865,6 +3915,9 @@ spec:
                     !has(self.chain.genesis.create.blockInterval) &&
                     !(has(self.chain.genesis.create.faultInjection) &&
                     self.chain.genesis.create.faultInjection) &&
+                    !(has(self.chain.genesis.create.admissionKey) ||
+                    has(self.chain.genesis.create.openToAll) ||
+                    has(self.chain.genesis.create.maxSilentBlocks)) &&
                     self.chain.genesis.create.emptyBlockInterval == '1s')"
                   message: "a genesis is either created or taken from a ConfigMap: remove create or from"
                   fieldPath: .chain.genesis
@@ -4157,6 +4210,14 @@ spec:
                       minimum: 0
                   required:
                     - stable
+                pinnedImages:
+                  description: Images with the digest that their check pods resolved. The members run these
+                  x-kubernetes-list-type: atomic
+                  maxItems: 902
+                  type: array
+                  items:
+                    type: string
+                    maxLength: 512
                 disruptions:
                   description: Open permits to stop a member. The operator alone writes them, and all of them at once
                   x-kubernetes-list-type: atomic

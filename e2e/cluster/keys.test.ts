@@ -8,11 +8,10 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { readSeedFile } from "../../node/src/adapters/signer/seed-file.ts";
 import { genesisValidatorOf } from "../../node/src/genesis/possession.ts";
-import { followGuide } from "../tools/network/guides.ts";
+import { followGuide, installPrograms } from "../tools/network/guides.ts";
 import { KubeAccess } from "../tools/network/kube-access.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import type { InstalledProduct } from "../tools/network/operator-release.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
 import { run } from "../tools/run-command.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
@@ -88,8 +87,7 @@ describe("keys and chains from elsewhere", () => {
   beforeAll(async () => {
     await far().ensureNamespace();
     const cli = join(atHand, "time-cli");
-    const program = `'${process.execPath}' '${fromRoot("node/src/time-cli.ts")}'`;
-    writeFileSync(cli, `#!/bin/sh\nexec ${program} "$@"\n`, { mode: 0o755 });
+    installPrograms(atHand);
     for (const file of ["validator-key.json", "node-key.json"])
       await run(cli, ["keys", "generate", file], { cwd: atHand, timeoutMs: WAIT_MS });
     variables["IMAGE"] = fixture().product.repository;
@@ -106,6 +104,12 @@ describe("keys and chains from elsewhere", () => {
   it.each([
     ["needs validators.keys.source Import", { from }, { replicas: 1 }],
     ["remove create or from", { from, create: { blockInterval: "1s" } }, imported],
+    ["remove create or from", { from, create: { openToAll: true } }, imported],
+    [
+      "remove one of them",
+      { create: { openToAll: true, admissionKey: from.sha256 } },
+      { replicas: 4 },
+    ],
     ["another name", { from: { ...from, configMapRef: { name: "bad-genesis" } } }, imported],
     ["must be at least 4", {}, imported],
   ])("the API server refuses a spec and says: %s", async (words, genesis, validators) => {

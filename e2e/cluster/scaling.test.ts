@@ -1,9 +1,10 @@
 // `kubectl scale` on a real cluster: a validator joins and one leaves, while payments go on and no other pod is
-// touched.
+// touched. The commands are those of the guide.
 
 import { describe, expect, it } from "vitest";
 import { ToolingError } from "../tools/coded-error.ts";
 import { Faucet } from "../tools/network/faucet.ts";
+import { followGuide } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
@@ -16,12 +17,18 @@ describe("a network of four validators", () => {
   const fixture = useCluster(NAMESPACE);
   const network = () => new NetworkHandle(fixture().kube, "demo");
   let faucet: Faucet;
+  const follow = (heading: string, variables = {}) => {
+    const run = { page: "scaling", member: "val-4", variables, timeoutMs: SCALED_MS };
+    return followGuide(fixture().kube, heading, run);
+  };
 
   it("is Ready", async () => {
     const { kube, product } = fixture();
     faucet = await Faucet.ensure(kube, "demo");
-    const genesis = { create: { allocations: faucet.allocations("1000000") } };
-    const chain = { id: "demo", profile: "Devnet", genesis };
+    const genesis = {
+      create: { allocations: faucet.allocations("1000000"), maxSilentBlocks: 1_000 },
+    };
+    const chain = { id: "demo", profile: "Testnet", genesis };
     await kube.apply(smallNetwork("demo", product, { chain }));
     await network().waitForCondition("Ready", "True", READY_MS);
   });
@@ -58,17 +65,40 @@ describe("a network of four validators", () => {
   }
 
   async function scaleTo(replicas: number): Promise<void> {
-    await fixture().kube.run(["scale", "tcn/demo", `--replicas=${replicas}`]);
+    await follow("More or fewer members", { REPLICAS: String(replicas) });
     await waitFor(`${replicas} validators vote`, SCALED_MS, async () => {
       const statuses = [...(await network().nodeStatuses()).values()];
       const voting = statuses.filter(({ self }) => self.validator).length;
-      const condition = await network().condition("Progressing");
-      const isDone = condition?.status === "False" && statuses.length === replicas;
-      return isDone && voting === replicas
+      return statuses.length === replicas && voting === replicas
         ? { done: undefined }
-        : { waiting: `${voting} vote; ${condition?.message}` };
+        : { waiting: `${voting} vote` };
     });
   }
+
+  const shown = (words: RegExp) =>
+    waitFor(`kubectl get tcn shows ${words.source}`, READY_MS, async () => {
+      const table = await follow("What happens");
+      const found = words.exec(table);
+      return found === null ? { waiting: table } : { done: found };
+    });
+
+  it("says what a newcomer waits for, where the treasury is not the one of the genesis", async () => {
+    const patch = (validators: object) =>
+      fixture().kube.run([
+        "patch",
+        "tcn/demo",
+        "--type=merge",
+        "-p",
+        JSON.stringify({ spec: { validators } }),
+      ]);
+    await follow("Who pays");
+    await patch({ replicas: 5, membership: { treasurySecretRef: { name: "bank" } } });
+    const [, VALIDATOR_KEY, NODE_KEY] = await shown(/Scaling .*val-4 needs .* admit (\w+) (\w+)/);
+    const ADMISSION = (await follow("Who may join", { VALIDATOR_KEY, NODE_KEY })).trim();
+    await follow("Admit a member", { ADMISSION });
+    await shown(/Scaling .*4 of 5 validators vote; the treasury cannot pay/);
+    await patch({ membership: { treasurySecretRef: null, admissions: null } });
+  });
 
   it.each([5, 4])("has %i after kubectl scale, and nobody else is touched", async (replicas) => {
     const before = await network().lives();

@@ -29,8 +29,7 @@ describe("tasks on a network of four", () => {
     }
   }
 
-  const approve = (task: string) =>
-    follow("tasks", "Approve a plan", { task: task.trim(), blocks: 2 });
+  const approve = (task: string) => follow("tasks", "Approve a plan", { task: task.trim() });
 
   /** Returns what the API server has against the task. */
   async function create(name: string, fields: object): Promise<string> {
@@ -125,7 +124,7 @@ describe("tasks on a network of four", () => {
   });
 
   it("gives the last state as allocations that a new network takes", async () => {
-    const printed = await follow("recovery", "A new chain from the last state", { blocks: 2 });
+    const printed = await follow("recovery", "A new chain from the last state", {});
     const lists = printed.split("\n").filter((line) => line.startsWith("["));
     expect(lists).toHaveLength(4);
     const allocations: unknown = JSON.parse(lists[0] ?? "");

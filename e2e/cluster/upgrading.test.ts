@@ -17,7 +17,7 @@ describe("a network of four validators", () => {
   beforeAll(async () => {
     const { kube, product } = fixture();
     await kube.apply(smallNetwork("demo", product, { upgrade: { observe: "3s" } }));
-    tags.next = await loadVariant(kube.cluster, "next");
+    tags.next = await loadVariant(kube.cluster, "pulled");
     tags.crashing = await loadVariant(kube.cluster, "crashing");
     await network().waitForCondition("Ready", "True", WAIT_MS);
   });
@@ -83,6 +83,8 @@ describe("a network of four validators", () => {
       status: { version: { current: tags.next } },
     });
     expect(await fixture().kube.list("pods", "timecoin.dev/check")).toEqual([]);
+    for (const { spec } of await network().pods())
+      expect(JSON.stringify(spec)).toContain(`${tags.next}@sha256:`);
   });
 
   it("goes on without a fenced validator, which comes back", async () => {

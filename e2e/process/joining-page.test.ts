@@ -1,71 +1,90 @@
-// The page docs/operations/joining-a-network.md, done as it is written, in a network of this machine.
+// The pages joining-a-network.md and sync-troubleshooting.md of docs/operations, done as they are written, in a network
+// of this machine.
 
-import { execFile, spawn } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
+import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { endWithThisProcess } from "../tools/child-processes.ts";
+import { blocksOf } from "../tools/network/guides.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
-import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
+import { LocalNetwork } from "../tools/processes/local-network.ts";
+import { Reader } from "../tools/processes/reader.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 60_000;
-const PAGE = fromRoot("docs/operations/joining-a-network.md");
-const PROGRAMS = { timed: TIMED, "time-cli": fromRoot("node/src/time-cli.ts") } as const;
-/** Beside other nodes on one machine it cannot have the usual ports. */
-const ANY_PORTS = ["--p2p-port", "0", "--rpc-port", "0", "--ops-port", "0"];
-
-const page = readFileSync(PAGE, "utf8");
+const page = readFileSync(fromRoot("docs/operations/joining-a-network.md"), "utf8");
 const [, yaml = ""] = /```yaml\n(.*?)```/s.exec(page) ?? [];
-/** The arguments of the page's only command that begins so. */
-const argumentsOf = (program: keyof typeof PROGRAMS, command: string): string[] => {
-  const line = page.split("\n").find((one) => one.startsWith(`${program} ${command}`)) ?? "";
-  const [written = ""] = line.split("#");
-  return [PROGRAMS[program], ...written.trim().split(/\s+/).slice(1)];
-};
+const [makeKey = "", start = "", startTrusting = ""] = blocksOf("joining-a-network", "The node", 3);
 
 let network: LocalNetwork;
-let directory = "";
+let reader: Reader;
+let nodeId = "";
+let trust = "";
+
+/** The commands of a section, with the values that the page leaves to the reader. */
+const filled = (commands: string): string =>
+  commands
+    .replace(/http:\/\/[a-z.-]+:24101/, rpcUrlOf(network.node(0).plan))
+    .replace("HEIGHT:HASH", trust);
+const section = (name: string, heading: string) => filled(blocksOf(name, heading).join(""));
 
 beforeAll(async () => {
+  reader = await Reader.create();
   network = await LocalNetwork.create(1, { emptyBlockIntervalMs: 200 });
-  network.startAll();
+  network.node(0).start("--store-snapshot-every-blocks", "20");
   await network.node(0).waitForHeight(2, WAIT_MS);
-  directory = mkdtempSync(join(tmpdir(), "timecoin-joining-"));
+  ({ nodeId } = await network.node(0).rpc<{ nodeId: string }>("getnetworkinfo"));
+  trust = `2:${await network.node(0).rpc<string>("getblockhash", [2])}`;
+  reader.rpcUrl = rpcUrlOf(reader.plan);
+  cpSync(network.paths.genesis, join(reader.directory, "genesis.json"));
 });
 afterAll(async () => {
+  await reader.remove();
   await network.remove();
-  rmSync(directory, { recursive: true });
 });
 
-it("leads to a node that has the network's blocks", async () => {
-  const run = async (args: readonly string[]): Promise<string> =>
-    (await promisify(execFile)(process.execPath, args, { cwd: directory })).stdout;
-  cpSync(network.paths.genesis, join(directory, "genesis.json"));
-  await run(argumentsOf("time-cli", "keys generate"));
-  const { nodeId } = await network.node(0).rpc<{ nodeId: string }>("getnetworkinfo");
+it("leads to a node that has the network's blocks, and says so", async () => {
+  await reader.type(makeKey);
   const { host, p2pPort } = network.node(0).plan;
   const own = yaml
     .replace("profile: Testnet", "profile: Devnet")
     .replace(/[0-9a-f]{40}@seed\.example\.:24100/, `${nodeId}@${host}:${p2pPort}`);
   expect(own).toContain(nodeId);
-  writeFileSync(join(directory, "node.yaml"), own);
-  expect(await run(argumentsOf("timed", "config"))).toContain(`${host}:${p2pPort}`);
-  const args = [...argumentsOf("timed", "run"), ...ANY_PORTS];
-  const node = spawn(process.execPath, args, { cwd: directory, stdio: ["ignore", "pipe", "pipe"] });
-  endWithThisProcess(node, "SIGKILL");
-  let log = "";
-  for (const stream of [node.stdout, node.stderr]) {
-    stream.on("data", (bytes: Buffer) => {
-      log += bytes.toString("utf8");
-    });
-  }
-  await waitFor("the node has a block", WAIT_MS, async () =>
-    log.includes("block committed") ? { done: undefined } : { waiting: log.slice(-500) },
+  writeFileSync(join(reader.directory, "node.yaml"), own);
+  await reader.start(start);
+  expect(reader.log()).toContain(`${host}:${p2pPort}`);
+  const told = await reader.type(section("joining-a-network", "Is it in?"));
+  expect(told).toMatch(new RegExp(`at block [1-9][^]*${nodeId}`));
+  const seen = await reader.type(
+    section("sync-troubleshooting", "A node is behind, or does not sync"),
   );
-  const ended = new Promise((resolve) => node.once("exit", resolve));
-  node.kill("SIGTERM");
-  expect(await ended).toBe(0);
+  expect(seen).toMatch(new RegExp(`"sync":[^]*${nodeId}`));
+  expect(await reader.end("SIGTERM")).toMatchObject({ code: 0 });
+});
+
+it("starts it again with a trusted block, which does no harm", async () => {
+  await reader.start(filled(startTrusting));
+  expect(await reader.end("SIGTERM")).toMatchObject({ code: 0 });
+});
+
+it("proves a payment without a node of one's own", async () => {
+  const node = `time-cli --json --rpc-url ${rpcUrlOf(network.node(0).plan)}`;
+  const payer = network.paths.accountKey("account-1");
+  const sent = await reader.type(
+    `${node} send ${network.plan.accounts[1]?.address} 1 --key ${payer}`,
+  );
+  const { txid } = JSON.parse(sent) as { txid: string };
+  const verify = section("joining-a-network", "Without a node of your own").replace("TXID", txid);
+  expect(await reader.type(verify)).toMatch(/final.*true/);
+});
+
+it("lets a node without blocks join by snapshot", async () => {
+  await waitFor("a snapshot", WAIT_MS, async () =>
+    network.node(0).log().includes("snapshot for joining nodes")
+      ? { done: undefined }
+      : { waiting: "none yet" },
+  );
+  rmSync(join(reader.directory, "data"), { recursive: true });
+  await reader.start(section("sync-troubleshooting", "Joining by snapshot"));
+  expect(reader.log()).toContain("joined by snapshot");
 });

@@ -45,6 +45,8 @@ export class PretendedCluster implements NodeProbe {
   readonly tagsWithoutStop = new Set<string>();
   /** The nodes are too old to hold two keys. */
   holdsOneKey = false;
+  /** What the runtime of a worker says of the image of a check pod. */
+  imageIdOn: (worker: unknown) => string = () => "";
   /** Pods of members evicted so far, in order. */
   readonly evicted: string[] = [];
   /** Beats in which too few voting members ran for a block, by network. */
@@ -102,7 +104,11 @@ export class PretendedCluster implements NodeProbe {
     const state = this.brokenTags.has(imageTag(pod.spec ?? {}))
       ? { waiting: { reason: "ImagePullBackOff", message: "not found" } }
       : { terminated: { exitCode: Number(refuses), reason: refuses ? "Error" : "Completed" } };
-    this.#put("Pod", { ...pod, status: { containerStatuses: [{ name: "timed", state }] } });
+    const imageID = this.imageIdOn(pod.spec?.["nodeName"]);
+    this.#put("Pod", {
+      ...pod,
+      status: { containerStatuses: [{ name: "timed", state, imageID }] },
+    });
   }
 
   async finality() {
@@ -289,5 +295,5 @@ const revisionOf = ({ metadata, spec }: KubeObject): string =>
 function imageTag(spec: JsonObject): string {
   const [container] = Array.isArray(spec["containers"]) ? spec["containers"] : [];
   const image = isJsonObject(container) ? container["image"] : undefined;
-  return typeof image === "string" ? image.slice(image.lastIndexOf(":") + 1) : "";
+  return typeof image === "string" ? image.replace(/@.*/, "").replace(/.*:/, "") : "";
 }

@@ -8,13 +8,29 @@ import { run } from "../run-command.ts";
 import type { KubeAccess } from "./kube-access.ts";
 import { fromRoot } from "./product-images.ts";
 
-/** The commands below a heading of the guide: those of its first block, or of as many as `blocks` says. */
-function commandsOf(page: string, heading: string, blocks: number): string {
+/** The blocks of commands below a heading of a guide. Those above its first heading are below its title. */
+function blocksBelow(page: string, heading: string): readonly string[] {
   const guide = readFileSync(fromRoot("docs", "operations", `${page}.md`), "utf8");
-  const section = guide.split(/^## /m).find((text) => text.startsWith(`${heading}\n`));
-  const found = [...(section ?? "").matchAll(/^```sh\n(.*?)^```$/gms)].slice(0, blocks);
-  if (found.length < blocks) throw new Error(`no commands below ${heading}`);
-  return found.map(([, commands]) => commands).join("");
+  const sections = guide.replace(/^# /, "").split(/^## /m);
+  const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? "";
+  const found = [...section.matchAll(/^```sh\n(.*?)^```$/gms)];
+  if (found.length === 0) throw new Error(`no commands below ${heading}`);
+  return found.map(([, commands = ""]) => commands);
+}
+
+/** For a test that runs the blocks one by one. It fails where the section has got another one. */
+export function blocksOf(page: string, heading: string, count = 1): readonly string[] {
+  const blocks = blocksBelow(page, heading);
+  if (blocks.length !== count) throw new Error(`${blocks.length} blocks are below ${heading}`);
+  return blocks;
+}
+
+/** Puts `timed` and `time-cli` of this checkout into a folder. */
+export function installPrograms(folder: string): void {
+  for (const name of ["timed", "time-cli"]) {
+    const program = `'${process.execPath}' '${fromRoot("node", "src", `${name}.ts`)}'`;
+    writeFileSync(join(folder, name), `#!/bin/sh\nexec ${program} "$@"\n`, { mode: 0o755 });
+  }
 }
 
 export interface GuideRun {
@@ -24,17 +40,15 @@ export interface GuideRun {
   readonly tag?: string;
   /** A TimeCoinTask, as `kubectl create -o name` prints it. */
   readonly task?: string;
-  /** How many blocks of commands are run; one if absent. */
-  readonly blocks?: number;
   readonly height?: number;
-  /** A folder with the files and programs that the reader has at hand. */
+  /** A folder with the files that the reader has at hand. */
   readonly atHand?: string;
   /** Shell variables that the page asks the reader to set. */
   readonly variables?: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
 }
 
-/** Follows a section for a member of the network `demo`, with kubectl set to the cluster and its namespace. */
+/** Runs all commands of a section for a member of the network `demo`, with kubectl set to the cluster and its namespace. */
 export async function followGuide(
   { cluster, namespace }: KubeAccess,
   heading: string,
@@ -44,7 +58,6 @@ export async function followGuide(
     tag = "",
     task = "",
     height = 0,
-    blocks = 1,
     atHand,
     variables,
     timeoutMs,
@@ -53,6 +66,7 @@ export async function followGuide(
   const folder = mkdtempSync(join(tmpdir(), "timecoin-guide-"));
   try {
     if (atHand !== undefined) cpSync(atHand, folder, { recursive: true });
+    installPrograms(folder);
     const { kubectlPath, kubeconfigPath, context } = cluster;
     const flags = `--kubeconfig '${kubeconfigPath}' --context '${context}' -n ${namespace}`;
     const script = join(folder, "kubectl");
@@ -66,7 +80,7 @@ export async function followGuide(
     ];
     writeFileSync(script, `${lines.join("\n")}\n`);
     chmodSync(script, 0o755);
-    const commands = `set -eu\nNETWORK=demo BACKUP=demo-backup-1 MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${commandsOf(page, heading, blocks)}`;
+    const commands = `set -eu\nNETWORK=demo BACKUP=demo-backup-1 MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${blocksBelow(page, heading).join("")}`;
     const env = { ...variables, PATH: `${folder}:${process.env["PATH"]}` };
     return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs })).stdout;
   } finally {

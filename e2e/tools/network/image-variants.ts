@@ -4,6 +4,9 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { scratchFolder } from "../cluster/cache.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import { docker } from "../cluster/docker.ts";
+import { fullImageName } from "../cluster/images/load-image.ts";
+import { KubeAccess } from "./kube-access.ts";
 import { nodeImage } from "./product-images.ts";
 
 /** What runs before the daemon. */
@@ -11,6 +14,8 @@ const VARIANTS = {
   next: "",
   // No test waits for block 1,000.
   snapshots: 'process.env.TIMECOIN_STORE_SNAPSHOT_EVERY_BLOCKS = "5";',
+  // It gets a digest in its repository, as if it had been pulled.
+  pulled: ";",
   crashing: "process.exit(1);",
   // Each block that it leads takes 200 ms to build: too little for the others to pass it over.
   slow: `process.getBuiltinModule("module").registerHooks({ load(url, context, next) {
@@ -42,5 +47,17 @@ export async function loadVariant(
     rmSync(root, { recursive: true, force: true });
   }
   await cluster.loadImage(image);
+  if (variant === "pulled") await nameByDigest(cluster, fullImageName(image));
   return `${tag}-${variant}`;
+}
+
+async function nameByDigest(cluster: Cluster, image: string): Promise<void> {
+  for (const { metadata } of await new KubeAccess(cluster, "default").list("nodes")) {
+    const ctr = (...args: readonly string[]) =>
+      docker(["exec", metadata.name, "ctr", "-n", "k8s.io", "images", ...args], {
+        timeoutMs: 60_000,
+      });
+    const [digest] = /sha256:\w+/.exec((await ctr("ls", `name==${image}`)).stdout) ?? [];
+    await ctr("tag", "--force", image, image.replace(/:[^:]+$/, `@${digest}`));
+  }
 }

@@ -155,6 +155,7 @@ export class LocalNetwork {
       minValidators?: number;
       faultInjection?: boolean;
       rewardSlotMs?: number;
+      admissionKey?: string;
     } = {},
     options: LocalNetworkOptions = {},
   ): Promise<LocalNetwork> {

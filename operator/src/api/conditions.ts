@@ -25,7 +25,7 @@ const SPEC_FAULTS = {
 /** The image of the spec does not reach the members. */
 export const UPGRADE_FAULTS = {
   PreparationFailed:
-    "The new image cannot be pulled, or refuses the configuration; or the old one cannot stop at spec.upgrade.atHeight. No member gets the new one.",
+    "The new image cannot be pulled, refuses the configuration, or differs between workers; or the old one cannot stop at spec.upgrade.atHeight. No member gets the new one.",
   HeightPassed:
     "The chain reached spec.upgrade.atHeight before all members were set to stop there. They keep the old image.",
   ImageWithheld:
@@ -157,6 +157,8 @@ export const NETWORK_CONDITIONS = {
       KeyUnusable: "The imported key of the next validator cannot be used. The message says why.",
       AwaitingRegistration:
         "membership.mode is Manual, and the chain does not count the key of a member yet. The message has the command.",
+      AwaitingAdmission:
+        "The chain admits its validators by another key than the treasury's. The message has the command.",
       AwaitingExit:
         "membership.mode is Manual, and a member that is to leave still has its place. The message has the command.",
       TreasuryMissing: "The Secret of the treasury is not there, or has no key.",

@@ -113,6 +113,7 @@ export const DEFINITIONS: readonly Definition[] = [
       { name: "Version", type: "string", jsonPath: ".status.version.current" },
       { name: "Seen", type: "date", jsonPath: ".status.observedAt" },
       age,
+      { name: "Detail", type: "string", jsonPath: conditionPath("Progressing", "message") },
     ],
     scale: {
       specReplicasPath: ".spec.validators.replicas",

@@ -7,6 +7,7 @@
 import { z } from "zod";
 import { ExposeSchema } from "./access-spec.ts";
 import { FullNodeGroupSchema, ValidatorGroupsSchema } from "./groups/group-spec.ts";
+import { ADMISSION_FIELDS, AdmissionsSchema, OPEN_OR_ADMITTED } from "./keys/admission-spec.ts";
 import {
   ELSEWHERE_RULES,
   ExternalPeersSchema,
@@ -101,9 +102,10 @@ const GenesisCreateSchema = z
       .describe("The coins that exist from the first block on")
       .meta({ "x-kubernetes-list-type": "atomic" }),
     externalValidators: ExternalValidatorsSchema,
+    ...ADMISSION_FIELDS,
   })
   .meta(
-    rules({
+    rules(OPEN_OR_ADMITTED, {
       rule: "!has(self.blockInterval) || duration(self.blockInterval) <= duration(self.emptyBlockInterval)",
       message: "blockInterval must not be above emptyBlockInterval",
     }),
@@ -163,11 +165,12 @@ const ValidatorsSchema = z
     membership: z
       .object({
         mode: MembershipModeSchema,
+        admissions: AdmissionsSchema,
         treasurySecretRef: z
           .object({ name: z.string().min(1).max(253).describe("Name of the Secret") })
           .optional()
           .describe(
-            "Secret whose treasury.json is the key that pays for joins and leaves. Without it the operator makes NETWORK-treasury, and gives it coins in a new genesis of a Testnet or Devnet",
+            "Secret whose treasury.json is the key that pays for joins and leaves. A new genesis waits for it. Without it the operator makes NETWORK-treasury, and gives it coins in a new genesis of a Testnet or Devnet",
           ),
       })
       .prefault({})

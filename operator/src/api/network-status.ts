@@ -117,6 +117,12 @@ export const NetworkStatusSchema = z.object({
   upgrade: UpgradeStatusSchema.optional().describe(
     "Which member is to run which image. Absent until all have decided blocks with one image",
   ),
+  pinnedImages: z
+    .array(z.string().max(512))
+    .max(902)
+    .optional()
+    .describe("Images with the digest that their check pods resolved. The members run these")
+    .meta({ "x-kubernetes-list-type": "atomic" }),
   disruptions: z
     .array(DisruptionSchema)
     .max(MAX_DISRUPTIONS)

@@ -16,7 +16,7 @@ import {
   RUNNER_LABEL,
   RUNS_ON_LABEL,
 } from "../desired/labels.ts";
-import { imageOf } from "../desired/member-image.ts";
+import { pinnedImageOf } from "../desired/member-image.ts";
 import { chaosSecretName, genesisName } from "../desired/names.ts";
 import { CONFIG_FOLDER } from "../desired/paths.ts";
 import { CONTAINER_SECURITY, podBasics } from "../desired/pod-template.ts";
@@ -100,7 +100,7 @@ function podSpec(context: BuildContext): JsonMap {
       {
         name: "runner",
         // No upgrade names the runner, so this is the stable image.
-        image: imageOf(context.network, "runner"),
+        image: pinnedImageOf(context.network, "runner"),
         imagePullPolicy: image.pullPolicy,
         command: ["node", "/app/dist/time-cli.js", "chaos", "job", CONFIG_FOLDER],
         resources: { requests: { cpu: "100m", memory: "128Mi" }, limits: { memory: "1Gi" } },

@@ -6,7 +6,7 @@ import type { Manifest } from "../api/manifest.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";
 import { intentHash } from "./intent-hash.ts";
 import { CHECK_LABEL, CONFIG_ANNOTATION, networkLabels } from "./labels.ts";
-import { imageName, STOP_FLAG } from "./member-image.ts";
+import { imageName, pinned, STOP_FLAG } from "./member-image.ts";
 import { templateOf } from "./member-template.ts";
 import type { Member } from "./names.ts";
 import { CONFIG_FILE, CONFIG_FOLDER } from "./paths.ts";
@@ -59,7 +59,7 @@ export function checkPod(context: BuildContext, check: Check, config: string): M
       containers: [
         {
           name: "timed",
-          image: stop?.image ?? check.image ?? imageName(image),
+          image: check.image ?? pinned(network, stop?.image ?? imageName(image)),
           imagePullPolicy: image.pullPolicy,
           args: [
             "config",

@@ -3,6 +3,7 @@
  * claims: where the data is retained, so is the genesis that the data belongs to. It names those claims by
  * UID, so that one made later under the same name is never taken for a validator's first (docs/adr/0015).
  * A Testnet or Devnet has coins for its treasury, which pays when validators join and leave (docs/adr/0038).
+ * The treasury's key admits new validators, unless the spec says otherwise (docs/adr/0064).
  */
 import { encodeAddress } from "@timecoin/node/address";
 import { formatTime, parseTime } from "@timecoin/node/amount";
@@ -25,6 +26,12 @@ export const FIRST_MEMBERS_KEY = "first-members.json";
 /** Stands for the treasury before it has a key. */
 const NOBODY = encodeAddress(new Uint8Array(20), "testnet");
 
+export interface GenesisTreasury {
+  readonly address: string;
+  /** 64 hex digits; absent before it has a key. */
+  readonly publicKey?: string;
+}
+
 /** A new genesis of this network. The nonce makes it another chain than any before. */
 export function genesisFileOf(
   { network }: BuildContext,
@@ -33,8 +40,7 @@ export function genesisFileOf(
     readonly nonce: string;
     readonly timeMs: number;
     readonly validators: GenesisFile["validators"];
-    /** Address of the treasury; undefined where the genesis gives it nothing. */
-    readonly treasury: string | undefined;
+    readonly treasury: GenesisTreasury;
     /** Address that pays for the loads of experiments, where the genesis allows faults. */
     readonly load?: string | undefined;
   },
@@ -44,7 +50,7 @@ export function genesisFileOf(
 }
 
 /** Whether a new genesis has coins for the treasury: nowhere that money is worth something. */
-export const isTreasuryFunded = ({ spec }: BuildContext["network"]): boolean =>
+const isTreasuryFunded = ({ spec }: BuildContext["network"]): boolean =>
   spec.chain.profile !== "Mainnet" && spec.validators.membership.treasurySecretRef === undefined;
 
 /** A bond with its fee for each validator that there may be, in each tier; and small coins for `ready` and `exit`. */
@@ -66,11 +72,12 @@ const LEAST_VALIDATORS = 4;
 /** What of a genesis follows from the spec alone. Nonce and time are those of no chain. */
 export function genesisPlanOf(
   network: BuildContext["network"],
-  treasury = isTreasuryFunded(network) ? NOBODY : undefined,
+  treasury: GenesisTreasury = { address: NOBODY },
   load = NOBODY,
 ): GenesisPlan {
   const { id, profile, genesis } = network.spec.chain;
-  const { blockInterval, emptyBlockInterval, allocations } = genesis.create;
+  const { blockInterval, emptyBlockInterval, allocations, maxSilentBlocks } = genesis.create;
+  const { openToAll = false, admissionKey = treasury.publicKey } = genesis.create;
   const total = network.spec.validators.replicas + (genesis.create.externalValidators?.length ?? 0);
   return {
     chainId: id,
@@ -83,12 +90,14 @@ export function genesisPlanOf(
       emptyBlockIntervalMs: durationMs(emptyBlockInterval),
       minValidators: Math.min(LEAST_VALIDATORS, total),
       ...(profile === "Mainnet" ? {} : { setChangesPerEpoch: SET_CHANGES_PER_EPOCH }),
+      ...(openToAll || admissionKey === undefined ? {} : { admissionKey }),
+      ...(maxSilentBlocks === undefined ? {} : { maxSilentBlocks }),
       ...(hasFaultInjection(network) ? { faultInjection: true } : {}),
     },
     allocations: [
       ...allocations.flatMap(coinsOf),
-      ...(treasury === undefined ? [] : treasuryCoins(network)).map((amount) => ({
-        address: treasury ?? NOBODY,
+      ...(isTreasuryFunded(network) ? treasuryCoins(network) : []).map((amount) => ({
+        address: treasury.address,
         amount,
       })),
       ...(hasFaultInjection(network) ? [{ address: load, amount: LOAD_FUND }] : []),

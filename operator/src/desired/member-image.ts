@@ -30,6 +30,22 @@ export function imageOf(
   return upgrade.assigned?.find(({ members }) => members.includes(member))?.image ?? upgrade.stable;
 }
 
+type WithStatus = Pick<TimeCoinNetwork, "status">;
+
+/** An image with the digest that its check pods resolved; the image itself where none is known (docs/adr/0064). */
+export const pinned = ({ status: { pinnedImages = [] } }: WithStatus, image: string): string =>
+  pinnedImages.find((each) => each.startsWith(`${image}@`)) ?? image;
+
+/** What stands in the member's pod. An image of its own is never pinned. */
+export const pinnedImageOf = (network: Pick<TimeCoinNetwork, "spec" | "status">, member: string) =>
+  ownImageOf(network.spec, member) ?? pinned(network, imageOf(network, member));
+
+/** The image of a member's pod as the spec names it: without a digest that the operator has added. */
+export function unpinned(network: TimeCoinNetwork, member: string, image: string): string {
+  const isPin = network.status.pinnedImages?.includes(image) === true;
+  return isPin && image !== imageOf(network, member) ? image.replace(/@.*/, "") : image;
+}
+
 /** The node's flag for `consensus.stopHeight`. It is an argument, because nobody can edit those of a pod. */
 export const STOP_FLAG = "--consensus-stop-height=";
 

@@ -26,7 +26,7 @@ import {
   TEMPLATE_ANNOTATION,
 } from "./labels.ts";
 import { configTextOf } from "./member-config.ts";
-import { imageOf, STOP_FLAG, stopHeightOf } from "./member-image.ts";
+import { pinnedImageOf, STOP_FLAG, stopHeightOf } from "./member-image.ts";
 import { templateOf } from "./member-template.ts";
 import {
   accountName,
@@ -189,7 +189,7 @@ function container({ network }: BuildContext, input: PodInput, flags: readonly s
   const stop = stopHeight === undefined ? [] : [`${STOP_FLAG}${stopHeight}`];
   return {
     name: "timed",
-    image: imageOf(network, member.name),
+    image: pinnedImageOf(network, member.name),
     imagePullPolicy: image.pullPolicy,
     // The flags of one start come last: there the check for drift looks for them.
     args: ["run", "--config", CONFIG_FILE, ...stop, ...flags],

@@ -77,6 +77,8 @@ export interface CheckFacts {
   readonly hasPassed: boolean;
   /** In the words of the kubelet or of the image; "" while it may still pass. */
   readonly failure: string;
+  /** What the runtime has resolved: `REPOSITORY@sha256:…`, or an id that holds on this worker only. */
+  readonly imageID?: string;
 }
 
 /** A pod that works for a task. */

@@ -40,7 +40,13 @@ import { withDrain, withMovesDue } from "./members/drain.ts";
 import { withOwnImages } from "./members/own-image.ts";
 import { canEverStopOne } from "./quorum.ts";
 import { type Eviction, outdatedMembers, planRollout, type RolloutDecision } from "./rollout.ts";
-import { planScaling, type ScaleStep, type ScalingDecision, type ScalingInput } from "./scaling.ts";
+import {
+  planScaling,
+  type ScaleStep,
+  type ScalingDecision,
+  type ScalingInput,
+  withWait,
+} from "./scaling.ts";
 import { isUnbegun, membersToWrite, specFault } from "./spec-checks.ts";
 import { withTask } from "./tasks/task-permit.ts";
 import { planUpgrade, type UpgradeDecision } from "./upgrade.ts";
@@ -177,9 +183,11 @@ function rolloutBeside(
   return { ...rollout, disruptions: [] };
 }
 
-/** The decision after a request that the treasury or the chain refused: a condition says why. */
+/** The decision after a request that the treasury or the chain refused: whatever told of the step says why. */
 export function scaleRefusedBy(decision: Decision, refused: Verdict): Decision {
-  return { ...decision, verdicts: { ...decision.verdicts, ScaleRefused: refused } };
+  const { Progressing, Ready } = decision.verdicts;
+  const told = { Progressing: withWait(Progressing, refused), Ready: withWait(Ready, refused) };
+  return { ...decision, verdicts: { ...decision.verdicts, ...told, ScaleRefused: refused } };
 }
 
 /** The decision after an eviction that a disruption budget refused. Every other reason to wait comes first. */

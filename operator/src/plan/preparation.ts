@@ -1,5 +1,10 @@
-/** Which workers must have pulled and checked a new image, and how far they are. Called by upgrade.ts. */
+/**
+ * Which workers must have pulled and checked a new image, how far they are, and which digest they have found
+ * (docs/adr/0064). Called by upgrade.ts, and for the status.
+ */
+import type { UpgradeStatus } from "../api/upgrade-status.ts";
 import { type Check, checkName } from "../desired/check-pod.ts";
+import { imageName, pinned } from "../desired/member-image.ts";
 import type { Facts } from "./facts.ts";
 
 export interface Preparation {
@@ -26,10 +31,78 @@ export function preparationOf(facts: Facts, stop?: Check["stop"]): Preparation {
     checks: [...checks.values()],
     passed: pods.filter(({ hasPassed }) => hasPassed).length,
     failure:
-      failed &&
-      `pod ${failed.name} failed: ${failed.failure}. ${next}, or delete that pod to try again`,
+      failed === undefined
+        ? disagreementOf(facts, checks)
+        : `pod ${failed.name} failed: ${failed.failure}. ${next}, or delete that pod to try again`,
   };
 }
+
+interface Resolved {
+  readonly worker: string;
+  /** "" where the digest is an id of the runtime. */
+  readonly repository: string;
+  readonly digest: string;
+}
+
+/** Runtimes add the default registry to a short name. */
+const shortName = (repository: string) => repository.replace(/^(docker\.io\/)?(library\/)?/, "");
+
+/** What the checks of the spec's tag have resolved, as far as they have passed. A digest in the spec leaves no doubt. */
+function resolvedBy(facts: Facts, checks: ReadonlyMap<string, Check>): readonly Resolved[] {
+  if (facts.network.spec.image.digest !== undefined) return [];
+  return facts.checks.flatMap(({ name, hasPassed, imageID = "" }) => {
+    const check = checks.get(name);
+    const [, repository = "", digest] =
+      /^(?:[a-z-]+:\/\/)?(?:(.+)@)?(sha256:[0-9a-f]{64})$/.exec(imageID) ?? [];
+    if (!hasPassed || digest === undefined || check === undefined || check.stop) return [];
+    return [{ worker: check.worker || name, repository: shortName(repository), digest }];
+  });
+}
+
+/** One image has another digest in each repository, so only those of one repository are compared. */
+function disagreementOf(facts: Facts, checks: ReadonlyMap<string, Check>): string | undefined {
+  const all = resolvedBy(facts, checks);
+  for (const one of all) {
+    const other = all.find(
+      (each) => each.repository === one.repository && each.digest !== one.digest,
+    );
+    if (other !== undefined)
+      return `the tag is ${one.digest} on ${one.worker}, and ${other.digest} on ${other.worker}. Set spec.image.digest, or name a tag that does not move`;
+  }
+  return undefined;
+}
+
+/** The digest that every check has resolved, where any worker can pull it. An image that was loaded by hand has none. */
+function digestOf(facts: Facts): string | undefined {
+  const checks = checksOf(facts);
+  const repository = shortName(facts.network.spec.image.repository);
+  const all = resolvedBy(facts, checks).filter((each) => each.repository === repository);
+  const digest = all[0]?.digest;
+  return all.length === checks.size && all.every((each) => each.digest === digest)
+    ? digest
+    : undefined;
+}
+
+/**
+ * `status.pinnedImages` beside the next `status.upgrade`. An image gets its pin before any member has it, and keeps
+ * it while it is named. So a pin never restarts a member.
+ */
+export function pinnedImagesOf(facts: Facts, next: UpgradeStatus | undefined): string[] {
+  const { network } = facts;
+  const { upgrade } = network.status;
+  const target = imageName(network.spec.image);
+  const isNew = upgrade !== undefined && !imagesIn(upgrade).includes(target);
+  const digest = isNew && pinned(network, target) === target ? digestOf(facts) : undefined;
+  const kept = [...new Set([target, ...imagesIn(next)])]
+    .filter((image) => pinned(network, image) !== image)
+    .map((image) => pinned(network, image));
+  return digest === undefined ? kept : [`${target}@${digest}`, ...kept];
+}
+
+const imagesIn = (upgrade: UpgradeStatus | undefined): readonly string[] =>
+  upgrade === undefined
+    ? []
+    : [upgrade.stable, ...(upgrade.assigned ?? []).map(({ image }) => image)];
 
 /** By name. A worker without a ready member may be gone, and nothing waits for it. */
 function checksOf({ network, members }: Facts): ReadonlyMap<string, Check> {

@@ -70,6 +70,14 @@ export interface ScalingInput {
   readonly quorate: Verdict;
 }
 
+const VOTE = " validators vote; ";
+
+/** A verdict that ends with the progress of scaling, with `wait` in the place of the step. Any other stays. */
+export function withWait(verdict: Verdict, wait: Verdict): Verdict {
+  const [count, step] = verdict.message.split(VOTE);
+  return step === undefined ? verdict : { ...verdict, message: `${count}${VOTE}${wait.message}` };
+}
+
 export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision {
   const validators = facts.members.filter(isValidator);
   const wanted = wantedValidators(facts).replicas;
@@ -88,7 +96,7 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
   const isLeaving = validators.some(({ standing }) => standing === "Leaving");
   return {
     step,
-    progress: `${voting} of ${wanted} validators vote; ${text}`,
+    progress: `${voting} of ${wanted}${VOTE}${text}`,
     refused,
     isSetChanging: isLeaving || step?.kind === "Begin" || step?.kind === "Exit",
     needsFreshAnswers,

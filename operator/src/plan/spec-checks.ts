@@ -6,13 +6,12 @@
  */
 import { checkGenesisPlan } from "@timecoin/node/genesis";
 import type { Verdict } from "../api/condition.ts";
-import { tierOfGroup } from "../api/groups/group-spec.ts";
 import type { BuildContext } from "../desired/context.ts";
-import { genesisPlanOf, isTreasuryFunded } from "../desired/genesis-config-map.ts";
+import { genesisPlanOf } from "../desired/genesis-config-map.ts";
 import { hasLostGenesis } from "./custody.ts";
 import { type Facts, isValidator, type MemberFacts } from "./facts.ts";
 import { latencyFault } from "./groups/regions.ts";
-import { lacksGroup, missingGroupFault, placesOf } from "./groups/shares.ts";
+import { lacksGroup, missingGroupFault } from "./groups/shares.ts";
 import { externalsFault } from "./keys/elsewhere.ts";
 
 /** Nothing of this network runs or ran: it has no genesis, and nothing is there of a lost one. */
@@ -67,23 +66,13 @@ export function specFault(facts: Facts): Verdict | undefined {
   }
   const { spec } = facts.network;
   const validators = facts.members.filter(isValidator).map(({ member }) => member);
-  const ofGroups = missingGroupFault(spec.validators, validators) ?? tierFault(facts);
+  const ofGroups = missingGroupFault(spec.validators, validators);
   if (ofGroups !== undefined) return refused("InvalidSpec", `spec.validators.groups: ${ofGroups}`);
   const ofMap = latencyFault(spec);
   if (ofMap !== undefined)
     return refused("InvalidSpec", `spec.latency: ${ofMap}; correct it in place`);
   const { refusal } = facts;
   return refusal === undefined ? undefined : refused("Refused", refusal);
-}
-
-/** A tier in a genesis is a bond that the genesis makes out of nothing, like the coins of the treasury. */
-function tierFault(facts: Facts): string | undefined {
-  const { validators, chain } = facts.network.spec;
-  if (chain.genesis.from !== undefined) return undefined;
-  if (!isUnbegun(facts) || isTreasuryFunded(facts.network)) return undefined;
-  const group = placesOf(validators).find((name) => tierOfGroup(validators, name) !== "Bronze");
-  if (group === undefined) return undefined;
-  return `the tier of group ${group} needs bonds, and the operator makes no coins on Mainnet or for a treasury of your own. Give the group weight 0 until the chain runs`;
 }
 
 function chainFault(network: BuildContext["network"]): string | undefined {

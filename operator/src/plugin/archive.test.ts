@@ -10,11 +10,13 @@ import { parse } from "yaml";
 it("runs from the archive that its manifest names", () => {
   const cwd = mkdtempSync(join(tmpdir(), "timecoin-krew-"));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
-  const pack = ["operator/pack.ts", "plugin", "--base-url", "https://example.org/v/", "--out", cwd];
-  execFileSync(process.execPath, pack);
+  const page = readFileSync("docs/operations/plugin.md", "utf8");
+  const section = page.slice(page.indexOf("Without a checkout"));
+  const [, command] = /```sh\n(.*)\n```/.exec(section) ?? [];
+  execFileSync("bash", ["-c", `${command} --out '${cwd}'`]);
   const { spec } = parse(readFileSync(join(cwd, "timecoin.yaml"), "utf8"));
   const [{ uri, sha256, bin }] = spec.platforms as [Record<"uri" | "sha256" | "bin", string>];
-  expect(dirname(uri)).toBe("https://example.org/v");
+  expect(dirname(uri)).toBe("https://downloads.example/timecoin");
   expect(hash("sha256", readFileSync(join(cwd, basename(uri))))).toBe(sha256);
 
   execFileSync("tar", ["-xzf", basename(uri)], { cwd });

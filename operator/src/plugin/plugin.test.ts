@@ -88,6 +88,24 @@ it("plans nothing for a misspelt field", async () => {
   expect(text).toContain("unknown field");
 });
 
+it("restarts every member once where none is named", async () => {
+  await plugin("restart", "demo");
+  await bench.settle();
+  expect(bench.cluster.evicted.toSorted()).toEqual(bench.names("Pod"));
+});
+
+it("holds an upgrade until it is resumed", async () => {
+  await plugin("hold", "demo");
+  await bench.patchForeign("TimeCoinNetwork", "demo", { spec: { image: { tag: "2" } } });
+  await bench.settle();
+  expect(bench.condition("Progressing").reason).toBe("Held");
+  expect(bench.cluster.evicted).toEqual([]);
+  await plugin("resume", "demo");
+  await bench.settle();
+  expect(bench.condition("Progressing").reason).toBe("Complete");
+  expect(bench.cluster.evicted).toHaveLength(5);
+});
+
 it("keeps other fences, and says why a second one waits", async () => {
   await plugin("fence", "demo", "val-1");
   await bench.converge();

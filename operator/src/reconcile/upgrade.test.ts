@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { OperatorBench } from "../../test/operator-bench.ts";
+import { podFactsOf } from "./gather/read.ts";
 
 let bench: OperatorBench;
 
@@ -12,9 +13,9 @@ beforeEach(async () => {
 });
 afterEach(() => bench.close());
 
-async function upgradeTo(tag: string): Promise<void> {
+async function upgradeTo(tag: string, upgrade = {}): Promise<void> {
   const image = { repository: "registry.example/timed", tag };
-  bench.applyNetwork({ spec: { image, upgrade: { canary: 0 } } });
+  bench.applyNetwork({ spec: { image, upgrade: { canary: 0, ...upgrade } } });
   await bench.settle();
 }
 
@@ -88,4 +89,61 @@ describe("an image of one validator", () => {
     await give("missing");
     expect(bench.cluster.evicted).toEqual([]);
   });
+});
+
+describe("what the check pods resolve", () => {
+  const REPOSITORY = "registry.example/timed";
+  const [ONE, OTHER] = [`sha256:${"1".repeat(64)}`, `sha256:${"2".repeat(64)}`];
+  const images = () => [
+    ...new Set(
+      bench.names("Pod").flatMap((name) => {
+        const pod = bench.object("Pod", name);
+        return pod === undefined || name.includes("-check-") ? [] : [podFactsOf(pod).image];
+      }),
+    ),
+  ];
+
+  it("is what the members run: after a rollback, and after the loss of the status", async () => {
+    bench.cluster.imageIdOn = () => `docker-pullable://${REPOSITORY}@${ONE}`;
+    await upgradeTo("1.4.1");
+    expect(images()).toEqual([`${REPOSITORY}:1.4.1@${ONE}`]);
+    expect(bench.cluster.evicted).toHaveLength(4);
+    bench.cluster.imageIdOn = () => `${REPOSITORY}@${OTHER}`;
+    await upgradeTo("crashing");
+    await upgradeTo("1.4.1");
+    expect(status()?.["pinnedImages"]).toEqual(images());
+    bench.change("TimeCoinNetwork", "demo", (network) => ({ ...network, status: {} }));
+    bench.restart();
+    await bench.converge();
+    expect(images()).toEqual([`${REPOSITORY}:1.4.1@${ONE}`]);
+    expect(bench.cluster.evicted).toHaveLength(6);
+  });
+
+  it("is what they run after an upgrade at a height", async () => {
+    bench.cluster.imageIdOn = () => `${REPOSITORY}@${ONE}`;
+    await upgradeTo("2.0.0", { atHeight: 60 });
+    expect(bench.condition("Progressing").reason).toBe("Complete");
+    expect(images()).toEqual([`${REPOSITORY}:2.0.0@${ONE}`]);
+  });
+
+  it.each([ONE, `docker.io/library/import-2026-12-26@${ONE}`])(
+    "is not pinned where nobody could pull it: %s",
+    async (imageID) => {
+      bench.cluster.imageIdOn = (worker) =>
+        worker === "node-2" ? imageID : `${REPOSITORY}@${ONE}`;
+      await upgradeTo("1.4.1");
+      expect(images()).toEqual([`${REPOSITORY}:1.4.1`]);
+    },
+  );
+
+  it.each([`${REPOSITORY}@`, ""])(
+    "stops nobody where two workers differ: %ssha256",
+    async (name) => {
+      bench.cluster.imageIdOn = (worker) => `${name}${worker === "node-2" ? OTHER : ONE}`;
+      await upgradeTo("1.4.1");
+      expect(bench.condition("Ready").reason).toBe("PreparationFailed");
+      expect(bench.condition("Ready").message).toContain(`${OTHER} on node-2`);
+      expect(bench.cluster.evicted).toEqual([]);
+    },
+  );
 });

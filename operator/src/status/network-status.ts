@@ -16,6 +16,7 @@ import { sharesOf } from "../plan/groups/shares.ts";
 import { credibleHeight, quorumFigures } from "../plan/health.ts";
 import { expiryMsOf } from "../plan/lifecycle.ts";
 import type { Decision } from "../plan/plan.ts";
+import { pinnedImagesOf } from "../plan/preparation.ts";
 import { provenOf } from "../plan/tasks/trusted-block.ts";
 import { isUpdated } from "../plan/upgrade.ts";
 
@@ -35,6 +36,7 @@ export function networkStatus(facts: Facts, decision: Decision): NetworkStatus {
   const context = { previous, generation: network.generation, now: rfc3339(nowMs) };
   const expiryMs = expiryMsOf(network);
   const validators = members.filter(isVoter);
+  const pinnedImages = pinnedImagesOf(facts, decision.upgrade.status);
   return {
     observedGeneration: network.generation,
     observedAt: rfc3339(nowMs),
@@ -53,6 +55,7 @@ export function networkStatus(facts: Facts, decision: Decision): NetworkStatus {
       target: network.spec.image.tag,
     },
     ...(decision.upgrade.status === undefined ? {} : { upgrade: decision.upgrade.status }),
+    ...(pinnedImages.length === 0 ? {} : { pinnedImages }),
     disruptions: [...decision.disruptions],
     ...(decision.experiment === undefined ? {} : { experiment: decision.experiment }),
     ...(decision.task === undefined ? {} : { task: decision.task }),

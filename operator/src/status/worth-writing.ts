@@ -64,6 +64,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   validators: rest.quorum?.total,
   version: rest.version,
   upgrade: rest.upgrade,
+  pinnedImages: rest.pinnedImages,
   disruptions: rest.disruptions,
   experiment: rest.experiment,
   task: rest.task,

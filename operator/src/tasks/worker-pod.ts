@@ -10,7 +10,7 @@ import type { BuildContext } from "../desired/context.ts";
 import { GENESIS_KEY } from "../desired/genesis-config-map.ts";
 import { VALIDATOR_KEY_FILE } from "../desired/keys-secret.ts";
 import { BACKUP_LABEL, CONFIG_ANNOTATION, networkLabels, TASK_LABEL } from "../desired/labels.ts";
-import { imageOf } from "../desired/member-image.ts";
+import { pinnedImageOf } from "../desired/member-image.ts";
 import { templateOf } from "../desired/member-template.ts";
 import { claimName, genesisName, keysName, type Member } from "../desired/names.ts";
 import { CONFIG_FILE, CONFIG_FOLDER, DATA_FOLDER, GENESIS_FILE } from "../desired/paths.ts";
@@ -98,7 +98,7 @@ export function workerPod(context: BuildContext, task: TimeCoinTask, work: Work)
       containers: [
         {
           name: "timed",
-          image: imageOf(network, member.name),
+          image: pinnedImageOf(network, member.name),
           imagePullPolicy: network.spec.image.pullPolicy,
           args: argsOf(task, work),
           resources: template.resources,

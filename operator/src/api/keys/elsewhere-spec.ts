@@ -3,7 +3,7 @@ import { TIERS } from "@timecoin/node/types/tiers";
 import { z } from "zod";
 import { atomic, mapByName, type Rule, text } from "../schema-parts.ts";
 
-const hex = (digits: number) =>
+export const hex = (digits: number) =>
   text(digits, new RegExp(`^[0-9a-f]{${digits}}$`), `must be ${digits} lowercase hex digits`);
 
 export const GenesisFromSchema = z
@@ -27,7 +27,13 @@ export const ExternalValidatorsSchema = z
       nodeKey: hex(64).describe("Public key of its peer links"),
       possession: hex(128).describe("Proof that it has the validator key"),
       nodePossession: hex(128).describe("Proof that it has the node key"),
-      owner: z.string().max(38).optional().describe("Address that owns its bond"),
+      owner: z
+        .string()
+        .max(38)
+        .optional()
+        .describe(
+          "Address that owns its bond. Without it: that of its validator key; on a Devnet it then has no bond",
+        ),
       tier: z.enum(TIERS).optional().describe("Size of its bond and of its rewards"),
     }),
   )
@@ -63,6 +69,7 @@ export const MembershipModeSchema = z
 const FROM = "has(self.chain.genesis.from)";
 const CREATE = "self.chain.genesis.create";
 const EXTERNALS = `(has(${CREATE}.externalValidators) ? ${CREATE}.externalValidators.size() : 0)`;
+const HAS_ADMISSION = `(has(${CREATE}.admissionKey) || has(${CREATE}.openToAll) || has(${CREATE}.maxSilentBlocks))`;
 const HAS_FAULTS = `(has(${CREATE}.faultInjection) && ${CREATE}.faultInjection)`;
 
 /** Rules over the whole spec. The API server always fills in `create`, so its presence says nothing. */
@@ -74,7 +81,7 @@ export const ELSEWHERE_RULES: readonly Rule[] = [
     fieldPath: ".validators",
   },
   {
-    rule: `!${FROM} || (${CREATE}.allocations.size() + ${EXTERNALS} == 0 && !has(${CREATE}.blockInterval) && !${HAS_FAULTS} && ${CREATE}.emptyBlockInterval == '1s')`,
+    rule: `!${FROM} || (${CREATE}.allocations.size() + ${EXTERNALS} == 0 && !has(${CREATE}.blockInterval) && !${HAS_FAULTS} && !${HAS_ADMISSION} && ${CREATE}.emptyBlockInterval == '1s')`,
     message: "a genesis is either created or taken from a ConfigMap: remove create or from",
     fieldPath: ".chain.genesis",
   },

@@ -6,7 +6,6 @@ import { templateOf } from "../../desired/member-template.ts";
 import { validatorNamed } from "../../desired/names.ts";
 import type { Facts } from "../facts.ts";
 import { plan } from "../plan.ts";
-import { specFault } from "../spec-checks.ts";
 import { sharesOf } from "./shares.ts";
 
 type Validators = NetworkSpecInput["validators"];
@@ -133,15 +132,4 @@ it("gives a validator its own resources, else those of its group, else those of 
     ({ member }) => templateOf(facts.network.spec, member).resources.requests.cpu,
   );
   expect(amounts).toEqual(["3", "100m", "2", "100m"]);
-});
-
-it("makes no bonds for a tier in the genesis of a Mainnet", () => {
-  const reasonWith = (weight: number) => {
-    const groups = [{ name: "a" }, { name: "b", weight, tier: "Gold" as const }];
-    const chain = { id: "main", profile: "Mainnet" as const };
-    const facts = healthyFacts({ spec: { chain, validators: { replicas: 4, groups } } });
-    return specFault({ ...facts, genesis: { state: "Missing" }, members: [] })?.message;
-  };
-  expect(reasonWith(1)).toContain("the tier of group b needs bonds");
-  expect(reasonWith(0)).toBeUndefined();
 });

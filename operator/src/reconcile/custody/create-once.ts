@@ -3,20 +3,18 @@
  * server itself before it acts, because a cache may be behind and these acts cannot be taken back.
  */
 
-import { toHex } from "@timecoin/node/codec/hex";
+import { addressOf } from "@timecoin/node/address";
+import { fromHex, toHex } from "@timecoin/node/codec/hex";
 import {
+  addressNetworkOf,
   type GenesisFile,
   genesisHashOf,
   genesisValidatorOf,
   parseGenesis,
 } from "@timecoin/node/genesis";
 import { tierOfGroup } from "../../api/groups/group-spec.ts";
-import type { BuildContext, GenesisFacts } from "../../desired/context.ts";
-import {
-  genesisConfigMap,
-  genesisFileOf,
-  isTreasuryFunded,
-} from "../../desired/genesis-config-map.ts";
+import type { GenesisFacts } from "../../desired/context.ts";
+import { genesisConfigMap, genesisFileOf } from "../../desired/genesis-config-map.ts";
 import { MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL } from "../../desired/labels.ts";
 import { claimName, genesisName, type Member, podName, workloadName } from "../../desired/names.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
@@ -33,7 +31,7 @@ import { claimFactsOf, runsAnything } from "../gather/read.ts";
 import { copyGenesis } from "../keys/genesis-source.ts";
 import type { NetworkObject, ReconcileOptions } from "../options.ts";
 import { readIfThere } from "../read-if-there.ts";
-import { makeTreasury, openTreasury } from "../scaling/treasury.ts";
+import { treasuryOfGenesis } from "../scaling/treasury.ts";
 import { keepGenesisMetadata, restoreGenesis } from "./genesis-care.ts";
 import { wipe } from "./key-custody.ts";
 import { newestKeys, rosterTextOf } from "./rotated-keys.ts";
@@ -89,11 +87,10 @@ async function createGenesis(
   const members = await newestKeys(options, gathered);
   const own = await genesisValidators(options, gathered, members);
   if (own === undefined) return;
-  await makeTreasury(options, context);
-  const treasury = await fundedTreasury(options, context);
+  const treasury = await treasuryOfGenesis(options, context);
   const validators = [
-    ...own.map((entry) => withTier(gathered.facts, entry, treasury)),
-    ...(create.externalValidators ?? []),
+    ...own.map((entry) => withBond(gathered.facts, entry, treasury.address)),
+    ...(create.externalValidators ?? []).map((entry) => withOwnBond(gathered.facts, entry)),
   ];
   const file = genesisFileOf(context, {
     nonce: toHex(options.randomBytes(32)),
@@ -133,26 +130,21 @@ async function createGenesis(
   });
 }
 
-/** Above Bronze a validator of the genesis has a bond, and that needs an owner. */
-function withTier(
-  { network, members }: Facts,
-  entry: GenesisFile["validators"][number],
-  owner: string | undefined,
-): GenesisFile["validators"][number] {
+type Entry = GenesisFile["validators"][number];
+
+/** An owner gives a validator its bond. Only Bronze ones of a Devnet have none. */
+function withBond({ network, members }: Facts, entry: Entry, owner: string): Entry {
   const group = members.find(({ member }) => member.name === entry.name)?.member.group ?? "";
   const tier = tierOfGroup(network.spec.validators, group);
-  return tier === "Bronze" ? entry : { ...entry, tier, owner };
+  if (tier !== "Bronze") return { ...entry, tier, owner };
+  return network.spec.chain.profile === "Devnet" ? entry : { ...entry, owner };
 }
 
-/** Its address, where a new genesis has coins for it. */
-async function fundedTreasury(
-  options: ReconcileOptions,
-  context: BuildContext,
-): Promise<string | undefined> {
-  if (!isTreasuryFunded(context.network)) return undefined;
-  const { key, address } = await openTreasury(options, context);
-  key.seed.fill(0);
-  return address;
+/** The bond of an external validator that names no owner belongs to the address that gets its rewards anyway. */
+function withOwnBond({ network }: Facts, entry: Entry): Entry {
+  const { profile } = network.spec.chain;
+  if (entry.owner !== undefined || profile === "Devnet") return entry;
+  return { ...entry, owner: addressOf(fromHex(entry.publicKey, 32), addressNetworkOf(profile)) };
 }
 
 /** The claims that the validators have now, before any of them has run: their first ones. */

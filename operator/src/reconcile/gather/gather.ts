@@ -51,6 +51,7 @@ import type { GenesisReader } from "./genesis-reader.ts";
 import { withKeptFences } from "./kept-fences.ts";
 import { workloadBuilder } from "./kept-workloads.ts";
 import { maxKeyAgeMs } from "./key-age.ts";
+import { withKeptPin, withoutPin } from "./pins.ts";
 import {
   checkFactsOf,
   claimFactsOf,
@@ -154,7 +155,7 @@ type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
 /** What follows from the objects that were read. The plugin calls it, too. */
 export function factsFrom(options: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
   const { genesis, live, identities, leftovers, experiments = [], tasks = [] } = found;
-  const network = withKeptFences(found.network, live.statefulSets);
+  const network = withKeptFences(withKeptPin(found.network, live.pods), live.statefulSets);
   const key = `${network.namespace}/${network.name}`;
   const members = membersNow(network, genesis, live);
   const workloads = wantedWorkloads(
@@ -173,7 +174,7 @@ export function factsFrom(options: FactSources, found: Found): Omit<Gathered, "g
     genesis,
     chain: chainFactsOf(genesis, list, (ageMs) => options.collector.signedRecently(key, ageMs)),
     refusal: undefined,
-    members: members.map((member) => memberFacts(read, member)),
+    members: members.map((member) => withoutPin(network, memberFacts(read, member))),
     checks: checkFactsOf(live.pods.values()),
     leftovers,
     experiments,
@@ -267,13 +268,12 @@ function claimOf(
 
 /** The pods that the collector asks from now on. */
 export function targetsOf({ facts: { network, members }, live }: Gathered): CollectorTarget[] {
-  const { ops, rpc } = portsOf(network.spec.chain.profile);
+  const { ops: port, rpc: rpcPort } = portsOf(network.spec.chain.profile);
   return members.flatMap(({ member }) => {
     const pod = live.pods.get(podName(network.name, member.name));
     const address = pod === undefined ? undefined : podAddressOf(pod);
     if (pod === undefined || address === undefined) return [];
-    const podUID = pod.metadata.uid ?? "";
-    return [{ member: member.name, podUID, address, port: ops, rpcPort: rpc }];
+    return [{ member: member.name, podUID: pod.metadata.uid ?? "", address, port, rpcPort }];
   });
 }
 

@@ -108,7 +108,8 @@ export const checkFactsOf = (pods: Iterable<KubeObject>): readonly CheckFacts[] 
       const { name = "", uid = "" } = pod.metadata;
       const state = objectIn(nodeContainerOf(pod), "state");
       const hasPassed = objectIn(state, "terminated")["exitCode"] === 0;
-      return { name, uid, hasPassed, failure: hasPassed ? "" : checkFailure(pod, state) };
+      const imageID = textIn(nodeContainerOf(pod), "imageID");
+      return { name, uid, hasPassed, imageID, failure: hasPassed ? "" : checkFailure(pod, state) };
     });
 
 /** The pods among these that work for a task. */

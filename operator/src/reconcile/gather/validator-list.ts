@@ -27,6 +27,7 @@ export const ListSchema = z.object({
     }),
   ),
   validatorBond: z.object({ satoshi: z.string().regex(/^\d{1,20}$/) }),
+  admissionKey: z.string().optional(),
   minValidators: height,
   setChanges: height,
   maxSetChanges: height,

@@ -3,8 +3,10 @@
  * once, whatever ends the operator in between: the node is asked first whether the chain has done it already, and
  * whether an earlier payment of the treasury still waits. The chain itself takes no request of a key twice.
  */
+import { fromHex, toHex } from "@timecoin/node/codec/hex";
 import { keyHashOf, publicKeyOf, signWithSeed } from "@timecoin/node/keys";
 import {
+  admissionOf,
   exitPayload,
   readyPayload,
   registerPayload,
@@ -38,6 +40,8 @@ export interface MemberRequest {
   readonly treasury: Treasury;
   /** For `register`. Without it: Bronze. */
   readonly tier?: Tier;
+  /** For `register`: the member's name, and the admission that the spec has for it, as 128 hex digits. */
+  readonly newcomer?: { readonly name: string; readonly admission: string | undefined };
   readonly genesis: GenesisFacts;
 }
 
@@ -103,7 +107,7 @@ async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<str
     return undefined;
   const { address, key } = treasury;
   if (await hasPending(client, address)) return undefined;
-  const asking = askingFor(request, BigInt(list.validatorBond.satoshi));
+  const asking = askingFor(request, list);
   const { hex, txid } = await prepareTransfer({
     client,
     key,
@@ -121,17 +125,37 @@ async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<str
   return txid;
 }
 
-function askingFor(
-  { kind, seeds, newSeed, treasury, tier = "Bronze" }: MemberRequest,
-  bond: bigint,
-): Asking {
+/**
+ * 64 bytes; undefined where the chain is open to all.
+ * @throws ScaleRefusal where the key is not the treasury's, and the spec has no admission.
+ */
+function admissionFor(
+  { seeds, treasury, genesis, newcomer }: MemberRequest,
+  admissionKey: string | undefined,
+): Uint8Array | undefined {
+  if (admissionKey === undefined) return undefined;
+  const keys = {
+    publicKey: publicKeyOf(seeds.validatorSeed),
+    nodeKey: publicKeyOf(seeds.nodeSeed),
+  };
+  if (admissionKey === toHex(treasury.key.publicKey))
+    return admissionOf(signerOf(treasury.key.seed), fromHex(genesis.hash, 32), keys);
+  if (newcomer?.admission !== undefined) return fromHex(newcomer.admission, 64);
+  const command = `time-cli validator admit ${toHex(keys.publicKey)} ${toHex(keys.nodeKey)} --admission-key FILE --genesis FILE`;
+  const words = `${newcomer?.name} needs an admission. Put into validators.membership.admissions what the holder of the admission key gets from: ${command}`;
+  throw new ScaleRefusal("AwaitingAdmission", words);
+}
+
+function askingFor(request: MemberRequest, list: z.output<typeof ListSchema>): Asking {
+  const { kind, seeds, newSeed, treasury, tier = "Bronze" } = request;
   const validator = signerOf(seeds.validatorSeed);
   if (kind === "Register") {
     const node = signerOf(seeds.nodeSeed);
     const owner = keyHashOf(treasury.key.publicKey);
+    const admission = admissionFor(request, list.admissionKey);
     return {
-      locked: bondOfTier(tier, bond),
-      payloadFor: (place) => registerPayload(validator, node, { ...place, owner, tier }),
+      locked: bondOfTier(tier, BigInt(list.validatorBond.satoshi)),
+      payloadFor: (place) => registerPayload(validator, node, { ...place, owner, tier, admission }),
     };
   }
   if (newSeed !== undefined)

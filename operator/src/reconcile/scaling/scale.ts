@@ -108,12 +108,14 @@ async function request(
     if (kind !== "Register") refuseOldRuling(options, gathered, name);
     const { validatorSeed, nodeSeed } = seeds;
     const { publicKey } = entry;
+    const { admissions = [] } = network.spec.validators.membership;
     return await sendRequest(client, {
       kind,
       publicKey,
       seeds: { validatorSeed, nodeSeed },
       treasury,
       tier: tierOfGroup(network.spec.validators, subject.member.group),
+      newcomer: { name, admission: admissions.find((each) => each.name === name)?.signature },
       genesis,
     });
   } finally {

@@ -126,9 +126,7 @@ describe("the treasury", () => {
   });
 
   it("that the spec names and nobody has made is asked for", async () => {
-    bench.applyNetwork({ spec: { validators: validators(4) } });
-    await bench.converge();
-    expect(bench.names("Secret")).not.toContain("demo-treasury");
+    await started(4);
     bench.applyNetwork({ spec: { validators: validators(5) } });
     await bench.converge();
     expect(bench.condition("ScaleRefused")).toMatchObject({ reason: "TreasuryMissing" });
@@ -157,6 +155,8 @@ describe("the treasury", () => {
     const { reason, message } = bench.condition("ScaleRefused");
     expect(reason).toBe("TreasuryEmpty");
     expect(message).toMatch(/Pay to TIME1\w{33}/);
+    expect(bench.condition("Progressing").message).toBe(`4 of 5 validators vote; ${message}`);
+    expect(bench.condition("Ready").message).toContain(message);
     expect(bench.condition("Ready").status).toBe("True");
     expect(bench.names("Secret")).toContain("demo-treasury");
   });

@@ -3,12 +3,15 @@
  * name and never written again, and its seed lives for the length of one call (docs/adr/0038).
  */
 import { type AddressNetwork, addressOf } from "@timecoin/node/address";
+import { toHex } from "@timecoin/node/codec/hex";
 import { addressNetworkOf } from "@timecoin/node/genesis";
 import { formatSeed } from "@timecoin/node/key-file";
 import { type KeyPair, publicKeyOf } from "@timecoin/node/keys";
 import type { BuildContext } from "../../desired/context.ts";
+import type { GenesisTreasury } from "../../desired/genesis-config-map.ts";
 import { treasuryName } from "../../desired/names.ts";
 import { TREASURY_KEY_FILE, treasurySecret } from "../../desired/treasury-secret.ts";
+import { TerminalError } from "../../kube/controller/controller.ts";
 import { isAlreadyExists } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { fileIn } from "../custody/key-custody.ts";
@@ -38,9 +41,27 @@ export async function openTreasury(
 ): Promise<Treasury> {
   const found = await readTreasury(options, context);
   if (found.ok) return found;
+  throw new ScaleRefusal("TreasuryMissing", missingText(context, found.reason));
+}
+
+/**
+ * What a new genesis says of the treasury. Its key is made here, unless the spec names one.
+ * @throws TerminalError where its Secret is missing, or holds no key.
+ */
+export async function treasuryOfGenesis(
+  options: TreasuryOptions,
+  context: BuildContext,
+): Promise<GenesisTreasury> {
+  await makeTreasury(options, context);
+  const found = await readTreasury(options, context);
+  if (!found.ok) throw new TerminalError(missingText(context, found.reason));
+  found.key.seed.fill(0);
+  return { address: found.address, publicKey: toHex(found.key.publicKey) };
+}
+
+function missingText(context: BuildContext, reason: string): string {
   const name = secretNameOf(context);
-  const words = `Secret ${name} ${found.reason}. It must hold the key of the treasury: kubectl create secret generic ${name} --from-file=${TREASURY_KEY_FILE}`;
-  throw new ScaleRefusal("TreasuryMissing", words);
+  return `Secret ${name} ${reason}. It must hold the key of the treasury: kubectl create secret generic ${name} --from-file=${TREASURY_KEY_FILE}`;
 }
 
 /** Its address; undefined where there is no key. */
@@ -76,7 +97,7 @@ async function readTreasury(
 }
 
 /** Only for a new genesis: later a new key would hide that the money of the old one is lost. */
-export async function makeTreasury(options: TreasuryOptions, context: BuildContext): Promise<void> {
+async function makeTreasury(options: TreasuryOptions, context: BuildContext): Promise<void> {
   const { network } = context;
   if (network.spec.validators.membership.treasurySecretRef !== undefined) return;
   if ((await findTreasury(options, context)) !== undefined) return;
