@@ -158,7 +158,7 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
     steps.add("wait for blocks", waitForBlocks(opened.held.store, systemClock, options.onNoBlocks));
   const timeoutMs = Math.min(HAND_OVER_MS, config.shutdownTimeoutMs / 2);
   steps.add("waiting transactions", () =>
-    handOver({ ...node, onCommit: facts.onCommit, clock: systemClock, log, timeoutMs }),
+    handOver({ ...node, facts, clock: systemClock, log, timeoutMs }),
   );
   const rpc = config.rpc.enabled ? await openRpc(rpcOptions) : undefined;
   if (rpc !== undefined) steps.add("RPC listener", () => rpc.close(1_000));

@@ -15,7 +15,7 @@ function stopping(...ids: string[]) {
       entries: () => [...pool].map((id) => ({ id }) as MempoolEntry).values(),
       has: (id) => pool.has(id),
     },
-    onCommit: (listener) => commits.add(listener),
+    facts: { onCommit: (listener) => commits.add(listener) },
     clock,
     log: { warn },
     timeoutMs: 3_000,

@@ -3,14 +3,14 @@
 
 import type { Mempool } from "../mempool/mempool.ts";
 import type { Clock, Log } from "../ports.ts";
+import type { NodeFacts } from "../rpc/node-facts.ts";
 
 /** Longer than any gossip takes to pass them on. Where no block comes in this time, peers have them all the same. */
 export const HAND_OVER_MS = 3_000;
 
 export interface HandOverOptions {
   readonly mempool: Pick<Mempool, "entries" | "has">;
-  /** Calls the listener after each block; the result ends that. */
-  readonly onCommit: (listener: () => void) => () => void;
+  readonly facts: Pick<NodeFacts, "onCommit">;
   readonly clock: Pick<Clock, "startTimer">;
   readonly log: Pick<Log, "warn">;
   readonly timeoutMs: number;
@@ -18,11 +18,11 @@ export interface HandOverOptions {
 
 /** Resolves when all that waits now has left the pool, or after `timeoutMs`. What peers bring meanwhile is theirs. */
 export function handOver(options: HandOverOptions): Promise<void> {
-  const { mempool, onCommit, clock, log, timeoutMs } = options;
+  const { mempool, facts, clock, log, timeoutMs } = options;
   let waiting = Array.from(mempool.entries(), ({ id }) => id);
   if (waiting.length === 0) return Promise.resolve();
   return new Promise((resolve) => {
-    const stopListening = onCommit(() => {
+    const stopListening = facts.onCommit(() => {
       waiting = waiting.filter((id) => mempool.has(id));
       if (waiting.length === 0) end();
     });
