@@ -214,7 +214,8 @@ spec:
                   properties:
                     reserve:
                       description: "Further validators that may fail while one is stopped on purpose, as far as the size
-                        of the set allows. Without it: 0 below 7 validators, else 1"
+                        of the set allows. A scale-down that would lower it is refused. Without it:
+                        0 below 7 validators, else 1"
                       type: integer
                       minimum: 0
                       maximum: 32

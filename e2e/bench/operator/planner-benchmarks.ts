@@ -1,5 +1,5 @@
 // operator.planner: the operator's pure plan against a model of StatefulSets, budget, evictions and chain
-// (operator/test/rollout-world.ts). Then each guard of the plan is taken out, and the model must notice.
+// (operator/test/model). Then each guard of the plan is taken out, and the model must notice.
 
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { runProgram } from "../own-program.ts";
@@ -9,8 +9,11 @@ const STATES = 1_000_000;
 /** File of operator/src/plan, its text, and what takes its place. */
 const GUARDS = {
   "enough others sign": ["arbiter.ts", "othersSigning < needed", "false"],
-  "the reserve": ["arbiter.ts", "neededBeside(total, reserve)", "neededBeside(total, 0)"],
-  "a silent member needs no reserve": ["arbiter.ts", "isKnownSilent(facts, subject) ?", "false ?"],
+  "the reserve": ["arbiter.ts", "health, wantedReserve(facts))", "health, 0)"],
+  "a silent member needs no reserve": ["arbiter.ts", "!isJoiner && isKnown", "false && isKnown"],
+  "a crashed member does not count": ["arbiter.ts", " && !isGoing(other)", ""],
+  "a stop waits for a task": ["arbiter.ts", "if (task !== undefined)", "if (false)"],
+  "a stop waits for an experiment": ["arbiter.ts", "if (experiment !== undefined)", "if (false)"],
   "answers are fresh": ["health.ts", "answer.ageMs > maxAgeMs", "false"],
   "a second ruling before the eviction": ["rollout.ts", "if (!ruling.allowed)", "if (false)"],
   "the controller has seen the template": [
@@ -24,41 +27,75 @@ const GUARDS = {
   "a pod that does not run goes first": ["rollout.ts", "base.evict !== undefined", "false"],
   "the image is checked": ["preparation.ts", "network.spec.upgrade.prepare", "false"],
   "a failing member goes first": ["upgrade.ts", "failing !== undefined && mayGive", "false"],
+  "a joiner gets time to sign": ["canary.ts", "chain?.lastJoinHeight ?? 0", "0"],
+  "a change of the set needs fresh answers": ["scaling.ts", "fresh < needed ?", "false ?"],
+  "a change of the set keeps the reserve": [
+    "scaling.ts",
+    "total, wantedReserve(facts)",
+    "total, 0",
+  ],
+  "the changes of an epoch": ["scaling.ts", "chain.setChanges >= chain.maxSetChanges", "false"],
+  "scaling waits for a rollout": ["scaling.ts", "if (open !== undefined)", "if (false)"],
+  "scaling waits for an experiment": ["scaling.ts", "if (experiment !== undefined)", "if (false)"],
+  "only one that has left is removed": ["scaling.ts", '=== "Left"', '.startsWith("Le")'],
+  "the least size of the set": ["groups/gap.ts", "total - 1 < least", "false"],
+  "a scale-down keeps the spec's reserve": ["groups/gap.ts", "!isScaleDown ||", "true ||"],
+  "an exit may be on its way": ["groups/gap.ts", "- exits, reserve) + exits", ", reserve)"],
+  "a join may be on its way": ["groups/gap.ts", 'isOpen && standing === "Registered"', "false"],
+  "the budget keeps the quorum": ["budget.ts", "rule.needed - othersSigning", "0"],
+  "the budget keeps the reserve": ["budget.ts", "health, health.reserve)", "health, 0)"],
+  "ready is not signing": ["budget.ts", "!signs(each) &&", "false &&"],
+  "the budget takes no old signature": ["budget.ts", "<= RECENT_MS", "<= 60_000"],
+  "a task asks the arbiter": ["tasks/task-permit.ts", "if (ruling.allowed)", "if (true)"],
+  "a second ruling before a task's stop": [
+    "tasks/task-permit.ts",
+    "holder !== undefined &&",
+    "true ||",
+  ],
+  "a task has the whole budget": ["tasks/task-permit.ts", ", needed: decision.budget.active", ""],
+  "no member starts beside a worker": ["tasks/task-permit.ts", "isWorked ? open :", ""],
+  "an experiment has the whole budget": ["experiments.ts", "needed: budget.active, ", ""],
+  "all sign before an experiment": ["experiments.ts", " && signing.has(member.name)", ""],
 } as const;
 
 interface Trial {
   readonly states: number;
   readonly stops: number;
+  readonly drains: number;
+  readonly joins: number;
+  readonly exits: number;
+  readonly tasks: number;
+  readonly experiments: number;
   readonly histories: number;
   readonly failure: string;
 }
 
 async function measurePlanner(say: Say, scale: number): Promise<Measurement> {
   const trial = async (...change: readonly string[]) => {
-    const args = ["operator/test/planner-trial.ts", `${STATES * scale}`, ...change];
+    const args = ["operator/test/model/trial.ts", `${STATES * scale}`, ...change];
     return JSON.parse((await runProgram(args, say)).output) as Trial;
   };
-  const { states, stops, histories, failure } = await trial();
+  const { states, histories, failure, ...acts } = await trial();
   if (failure !== "") return { figure: failure, pass: false, detail: `after ${states} states` };
   const guards = Object.entries(GUARDS);
   let noticed = 0;
   for (const [name, change] of guards) {
     const without = await trial(...change);
-    say(`without "${name}": ${without.failure || "not noticed"}`);
+    say(`without "${name}": ${without.failure || "not noticed"} (${without.states} states)`);
     noticed += Number(without.failure !== "");
   }
   return {
     figure: `${states} states, none unsafe or stuck; ${noticed} of ${guards.length} missing guards noticed`,
     pass: scale === 1 && noticed === guards.length,
-    detail: `${histories} histories, in which a signing validator was stopped ${stops} times`,
+    detail: `${histories} histories. A signing validator was stopped ${acts.stops} times for a rollout, ${acts.tasks} times for a task and ${acts.drains} times by a drain. ${acts.joins} joins, ${acts.exits} exits, ${acts.experiments} experiments`,
   };
 }
 
 export const OPERATOR_PLANNER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.planner",
-    bar: "1,000,000 states: no stop below quorum and reserve, every fix ends, each missing guard is noticed",
-    what: "the plan against a model, with bad images, crashes, drains, late answers and an operator that dies",
+    bar: "1,000,000 states: never below quorum and reserve by an act of ours, every safe request ends, each missing guard is noticed",
+    what: "the plan against a model, with rollouts, scaling, drains, tasks, experiments, crashes, late answers and an operator that dies",
     measure: measurePlanner,
   },
 ];

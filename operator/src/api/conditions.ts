@@ -153,6 +153,8 @@ export const NETWORK_CONDITIONS = {
     reasons: {
       None: "Nothing does, or not for long.",
       BelowMinimum: "The chain lets no more validators leave. Ask for more of them.",
+      BelowReserve:
+        "Fewer validators could not keep spec.disruption.reserve. Ask for more of them, or for a smaller reserve.",
       KeyMissing: "The key of the next validator is not imported yet.",
       KeyUnusable: "The imported key of the next validator cannot be used. The message says why.",
       AwaitingRegistration:

@@ -57,7 +57,7 @@ export const DisruptionPolicySchema = z.object({
     .max(32)
     .optional()
     .describe(
-      "Further validators that may fail while one is stopped on purpose, as far as the size of the set allows. Without it: 0 below 7 validators, else 1",
+      "Further validators that may fail while one is stopped on purpose, as far as the size of the set allows. A scale-down that would lower it is refused. Without it: 0 below 7 validators, else 1",
     ),
   onDrain: z
     .enum(["Wait", "Replace"])

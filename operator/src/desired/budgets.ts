@@ -12,7 +12,7 @@ import { MEMBER_LABEL, networkLabels, roleSelector } from "./labels.ts";
 import { fullNodeBudgetName, keptBudgetName, validatorBudgetName } from "./names.ts";
 
 export interface ValidatorBudgetInput {
-  /** Members that vote. */
+  /** Members that vote, and one that is about to. */
   readonly active: number;
   /** How many validators must sign while one is stopped on purpose. */
   readonly needed: number;
@@ -23,7 +23,7 @@ export interface ValidatorBudgetInput {
   readonly keptSigning: number;
   /** Members that are fenced, have stopped at a height or run a retired key, or that serve and have signed nothing for long, while the others decide blocks. */
   readonly idle: readonly string[];
-  /** Members that join, or have left. */
+  /** Members that are new, or have left. */
   readonly withoutVote: readonly string[];
   /** Full nodes that have stopped at a height. Their budget spares them. */
   readonly stoppedFullNodes?: readonly string[];

@@ -17,7 +17,8 @@ import {
   type MemberFacts,
   runsRetiredKey,
 } from "./facts.ts";
-import { healthOf, signingMembers, validAnswer } from "./health.ts";
+import { stopRuleOf } from "./groups/gap.ts";
+import { type Health, healthOf, signingMembers, validAnswer } from "./health.ts";
 import { isShared } from "./keys/elsewhere.ts";
 import { neededBeside, reserveOf } from "./quorum.ts";
 
@@ -39,20 +40,24 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   if (experiment !== undefined) return blocked("ExperimentRunning", experiment);
   const task = taskInTheWay(facts.network);
   if (task !== undefined) return blocked("TaskRunning", task);
-  if (!isVoter(subject) || runsRetiredKey(subject)) return { allowed: true };
+  const health = healthOf(facts);
+  const rule = stopRuleOf(facts, health, wantedReserve(facts));
+  const isJoiner = member.name === rule.joiner?.member.name && subject.pod?.ready === true;
+  if (!(isVoter(subject) || isJoiner) || runsRetiredKey(subject)) return { allowed: true };
   if (isShared(facts.network)) {
     // It has never reached the chain, and the change may be what it needs for that.
     if (validAnswer(facts, subject, FRESH_MS)?.height === 0) return { allowed: true };
     if (facts.chain === undefined)
       return blocked("ProbeUnanswered", "too few members tell who votes");
   }
-  const validators = facts.members.filter(isVoter);
   const others = votersBeside(facts, subject);
   const fresh = others.filter((other) => validAnswer(facts, other, FRESH_MS) !== undefined);
-  const total = validators.length + (facts.chain?.others ?? 0);
-  const reserve = isKnownSilent(facts, subject) ? 0 : wantedReserve(facts);
-  const needed = neededBeside(total, reserve);
-  const othersSigning = freshSignersBeside(facts, subject);
+  const { total } = health;
+  const isSilent = !isJoiner && isKnownSilent(facts, health, subject);
+  const reserve = isSilent ? 0 : wantedReserve(facts);
+  const needed = isSilent ? neededBeside(total, 0) : rule.needed;
+  const joins = !isSilent && !isJoiner && isAboutToSign(facts, rule.joiner);
+  const othersSigning = freshSignersBeside(facts, subject) + Number(joins);
   if (othersSigning < needed) {
     const silent = others.filter((other) => !isStopped(facts, other)).length - fresh.length;
     return silent > 0 && othersSigning + silent >= needed
@@ -65,7 +70,7 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   if (quorate.status !== "True") return blocked("FinalityDegraded", quorate.message);
   // A node counts with the usual reserve, so it would object to every smaller one.
   const hasSay = subject.pod?.ready === true && reserveOf(total, reserve) >= reserveOf(total);
-  return hasSay ? nodeAgrees(subject) : { allowed: true };
+  return hasSay && !isJoiner ? nodeAgrees(subject) : { allowed: true };
 }
 
 /** How many validators other than `subject` sign, by answers at most two seconds old. Scaling counts so, too. */
@@ -83,10 +88,15 @@ const votersBeside = ({ members, network }: Facts, { member }: MemberFacts) =>
 
 const isGoing = ({ pod }: MemberFacts) => pod !== undefined && (pod.deleting || !pod.running);
 
+const isAboutToSign = (facts: Facts, joiner: MemberFacts | undefined) =>
+  joiner?.pod?.ready === true &&
+  !isGoing(joiner) &&
+  validAnswer(facts, joiner, FRESH_MS) !== undefined;
+
 /** Its stop takes no vote away. With a reserve beside each, two such members would block each other's repair. */
-function isKnownSilent(facts: Facts, subject: MemberFacts): boolean {
+function isKnownSilent(facts: Facts, health: Health, subject: MemberFacts): boolean {
   const { name } = subject.member;
-  if (healthOf(facts).signing.has(name) || signingMembers(facts, FRESH_MS).has(name)) return false;
+  if (health.signing.has(name) || signingMembers(facts, FRESH_MS).has(name)) return false;
   return validAnswer(facts, subject, FRESH_MS) !== undefined;
 }
 

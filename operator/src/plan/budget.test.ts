@@ -63,6 +63,28 @@ describe("a drain", () => {
     ]);
   });
 
+  it("takes nobody beside a validator whose last signature is 20 seconds old", () => {
+    const late = change(healthy(4), "val-1", ({ answer }) => ({
+      answer: answer && { ...answer, signedAgeMs: 20_000 },
+    }));
+    expect(evictable(late)).toEqual([]);
+  });
+
+  it("takes nobody whom the set needs after an exit", () => {
+    const spec = { validators: { replicas: 7 }, disruption: { reserve: 0 } };
+    const facts = notSigning(healthyFacts({ spec }), "val-1");
+    expect(evictable(facts)).toHaveLength(7);
+    const { network } = healthyFacts({ spec: { ...spec, validators: { replicas: 6 } } });
+    expect(evictable({ ...facts, network })).toEqual(["val-1"]);
+  });
+
+  it("takes a validator or the member that is about to join, and never both", () => {
+    const joining = change(healthy(5), "val-4", () => ({ standing: "Registered" }));
+    expect(evictable(joining)).toHaveLength(5);
+    const drained = change(joining, "val-4", () => ({ pod: undefined }));
+    expect(evictable(drained)).toEqual([]);
+  });
+
   it("takes nobody whom the operator cannot ask, and nobody while no block is decided", () => {
     const silent = change(healthy(4), "val-1", () => ({ answer: undefined }));
     expect(evictable(silent)).toEqual([]);

@@ -13,20 +13,24 @@ import {
   isValidator,
   isVoter,
   type MemberFacts,
+  RECENT_MS,
   runsRetiredKey,
 } from "./facts.ts";
 import { isIdle } from "./failing.ts";
+import { stopRuleOf } from "./groups/gap.ts";
 import { type Health, quorateVerdict, signersOf } from "./health.ts";
-import { neededBeside } from "./quorum.ts";
 
 const nameOf = ({ member }: MemberFacts): string => member.name;
 
 export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInput {
-  const { total, needed, signing } = health;
+  const { needed, signing } = health;
+  const rule = stopRuleOf(facts, health, health.reserve);
   // The last certificates of a chain that stands name validators that may be gone since.
   const othersSigning = quorateVerdict(facts, health).status === "True" ? health.othersSigning : 0;
   const validators = facts.members.filter(isVoter);
-  const withoutVote = facts.members.filter((each) => isValidator(each) && !isVoter(each));
+  const withoutVote = facts.members.filter(
+    (each) => isValidator(each) && !isVoter(each) && each !== rule.joiner,
+  );
   const kept = validators.filter((each) => isAtRisk(facts, each)).map(nameOf);
   const others = validators.filter((each) => !kept.includes(nameOf(each)));
   const isDeciding = signersOf(health) >= needed;
@@ -43,16 +47,19 @@ export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInpu
   const isStarting = facts.network.status.conditions?.some(
     ({ type, reason }) => type === "Progressing" && reason === "Creating",
   );
+  // The status has more patience, but a drain cannot be taken back.
+  const signs = (each: MemberFacts) =>
+    signing.has(nameOf(each)) && (each.answer?.signedAgeMs ?? 0) <= RECENT_MS;
   const readyNotSigning = others.filter(
     (each) =>
       (isStarting === true || each.pod?.ready === true) &&
-      !signing.has(nameOf(each)) &&
+      !signs(each) &&
       !idle.includes(nameOf(each)),
   ).length;
   const keptSigning = kept.filter((name) => signing.has(name)).length;
   return {
-    active: validators.length,
-    needed: neededBeside(total, health.reserve) - othersSigning,
+    active: validators.length + Number(rule.joiner !== undefined),
+    needed: rule.needed - othersSigning,
     readyNotSigning,
     kept,
     keptSigning,

@@ -18,7 +18,7 @@ export function faultOf(facts: Facts, health: Health, subject: MemberFacts): str
   // A user who promotes an image has seen the restarts so far.
   const isExcused = upgrade?.promoted === true && pod.ready;
   if (pod.halted || (pod.restarts > 0 && !isExcused)) return `${member.name} has crashed`;
-  if (isVoter(subject) && isIdle(facts, health, subject) && isLeftOut(health, answer)) {
+  if (isVoter(subject) && isIdle(facts, health, subject) && isLeftOut(facts, health, answer)) {
     return `${member.name} serves and does not sign`;
   }
   const permit = disruptions.find((each) => each.member === member.name);
@@ -32,8 +32,10 @@ export function faultOf(facts: Facts, health: Health, subject: MemberFacts): str
 /** Half a minute says nothing on a chain with few blocks. */
 const BLOCKS_WITHOUT = 15;
 
-const isLeftOut = ({ height = 0 }: Health, answer: MemberFacts["answer"]) =>
-  answer !== undefined && height - answer.firstHeight >= BLOCKS_WITHOUT;
+/** A joiner may have served for long before it got its vote. */
+const isLeftOut = ({ chain }: Facts, { height = 0 }: Health, answer: MemberFacts["answer"]) =>
+  answer !== undefined &&
+  height - Math.max(answer.firstHeight, chain?.lastJoinHeight ?? 0) >= BLOCKS_WITHOUT;
 
 export interface Period {
   /** Where the period began that is open now. */

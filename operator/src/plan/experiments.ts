@@ -191,7 +191,7 @@ const wantedGuests = ({ network }: Facts): number =>
   network.status.experiment?.changes?.guests ?? 0;
 
 /** The names of the validators that experiments have let join, the oldest first. */
-const guestsOf = ({ genesis }: Facts): readonly string[] =>
+export const guestsOf = ({ genesis }: Facts): readonly string[] =>
   genesis.state === "Present"
     ? genesis.genesis.roster.validators.filter(({ isGuest }) => isGuest).map(({ name }) => name)
     : [];

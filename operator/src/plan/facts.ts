@@ -158,6 +158,8 @@ export interface ChainFacts {
   /** Joins and exits in this epoch, and how many there may be. */
   readonly setChanges: number;
   readonly maxSetChanges: number;
+  /** The height from which the newest validator votes. */
+  readonly lastJoinHeight?: number;
   /** First height of the next epoch. */
   readonly nextEpoch: number;
 }

@@ -1,7 +1,12 @@
-import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { CHAIN, healthyFacts, podOf, withMembers, withStatus } from "../../test/facts-fixture.ts";
-import { ScalingWorld, type WorldEvent } from "../../test/scaling-world.ts";
+import {
+  CHAIN,
+  healthyFacts,
+  networkOf,
+  podOf,
+  withMembers,
+  withStatus,
+} from "../../test/facts-fixture.ts";
 import type { ChainFacts, Facts, MemberFacts, Standing } from "./facts.ts";
 import { plan } from "./plan.ts";
 
@@ -111,6 +116,30 @@ describe("fewer validators", () => {
     expect(plan(facts).verdicts.ScaleRefused.message).toContain("replicas to 4 or more");
   });
 
+  it("stay as many as a reserve in the spec needs, with a word what to do", () => {
+    const withReserve = (size: number, replicas: number, reserve: number): Facts => ({
+      ...scaled(size, replicas),
+      network: networkOf({ spec: { validators: { replicas }, disruption: { reserve } } }),
+    });
+    expect(plan(withReserve(11, 4, 2)).scale?.kind).toBe("Exit");
+    expect(plan(withReserve(10, 4, 1)).scale?.kind).toBe("Exit");
+    // This set has never had room for it.
+    expect(plan(withReserve(5, 4, 1)).scale?.kind).toBe("Exit");
+    const { scale, verdicts, budget } = plan(withReserve(10, 4, 2));
+    expect([scale, verdicts.ScaleRefused.reason]).toEqual([undefined, "BelowReserve"]);
+    expect(verdicts.ScaleRefused.message).toBe(
+      "disruption.reserve is 2, and 9 validators can keep a reserve of only 1. Set validators.replicas to 10 or more, or disruption.reserve to 1",
+    );
+    expect(budget.needed).toBe(9);
+  });
+
+  it("let a silent one be replaced, also where the set is too small for its reserve meanwhile", () => {
+    const members = [{ name: "val-0", state: "Leave" } as const];
+    const spec = { validators: { replicas: 7, members }, disruption: { reserve: 1 } };
+    const facts = change(healthyFacts({ spec }), "val-0", { answer: undefined });
+    expect(plan(facts).scale).toEqual({ kind: "Exit", member: "val-0" });
+  });
+
   it("have an ejected one among them until fewer are wanted: a person should look first", () => {
     const facts = standing(scaled(7, 7), "val-2", "Ejected");
     expect(plan(facts).scale).toBeUndefined();
@@ -180,35 +209,5 @@ describe("validators outside of the cluster", () => {
     expect(verdicts.Quorate.status).toBe("True");
     expect(verdicts.FaultTolerant.status).toBe("True");
     expect(budget).toMatchObject({ active: 4, needed: 3 });
-  });
-});
-
-const events: fc.Arbitrary<WorldEvent> = fc.oneof(
-  { weight: 6, arbitrary: fc.constant<WorldEvent>({ kind: "Pass" }) },
-  { weight: 6, arbitrary: fc.constant<WorldEvent>({ kind: "Block" }) },
-  fc.integer({ min: 4, max: 12 }).map((replicas): WorldEvent => ({ kind: "Spec", replicas })),
-  fc
-    .record({ member: fc.nat(20), isUp: fc.boolean() })
-    .map((turn): WorldEvent => ({ kind: "Turn", ...turn })),
-  fc.nat(20).map((member): WorldEvent => ({ kind: "Freeze", member })),
-  fc.constant<WorldEvent>({ kind: "Forget" }),
-);
-
-describe("whatever happens in between", () => {
-  it("an act of ours never takes the quorum, and the chain gets the validators of the spec", () => {
-    fc.assert(
-      fc.property(
-        fc.integer({ min: 4, max: 10 }),
-        fc.array(events, { maxLength: 80, size: "max" }),
-        (n, all) => {
-          const world = new ScalingWorld(n);
-          for (const event of all) world.happen(event);
-          world.settle();
-          expect(world.voting).toBe(world.replicas);
-          expect(world.names).toHaveLength(world.replicas);
-        },
-      ),
-      { numRuns: 100 },
-    );
   });
 });

@@ -9,8 +9,8 @@ import { taskInTheWay } from "../api/task/task-permit.ts";
 import { freshSignersBeside } from "./arbiter.ts";
 import { risksOf } from "./at-risk.ts";
 import { experimentInTheWay, lacksGuest, wantedReserve, wantedValidators } from "./experiments.ts";
-import { type Facts, isValidator, isVoter, type MemberFacts, type Standing } from "./facts.ts";
-import { excessOf, isToLeave } from "./groups/shares.ts";
+import { type Facts, isValidator, isVoter, type MemberFacts } from "./facts.ts";
+import { type Gap, gapOf, LEAVES_FIRST, whyItStays } from "./groups/gap.ts";
 import { type Health, signersOf } from "./health.ts";
 import { leftToAPerson } from "./keys/by-hand.ts";
 import { neededBeside } from "./quorum.ts";
@@ -162,36 +162,6 @@ function nextPlan(
   return { step, text: "the next one gets its key" };
 }
 
-/** What the validators have too much or too little of, as the spec sees it. */
-interface Gap {
-  /** Those that are to leave, and those of groups beyond their share. The first leaves next. */
-  readonly surplus: readonly MemberFacts[];
-  /** The group that lacks most; undefined where none lacks any. */
-  readonly short: string | undefined;
-}
-
-/** Those without a vote that they could lose leave first. */
-const LEAVES_FIRST: readonly Standing[] = ["Ejected", "New", "Registered"];
-
-/** Then those that the spec names, the silent ones first. Then the highest number of the fullest group. */
-function gapOf(facts: Facts, validators: readonly MemberFacts[], { signing }: Health): Gap {
-  const spec = wantedValidators(facts);
-  const excess = excessOf(
-    spec,
-    validators.map(({ member }) => member),
-  );
-  const over = ({ member }: MemberFacts) => excess.get(member.group) ?? 0;
-  const rank = ({ standing, member }: MemberFacts) => {
-    if (LEAVES_FIRST.includes(standing)) return LEAVES_FIRST.indexOf(standing);
-    return LEAVES_FIRST.length + (isToLeave(spec, member) ? Number(signing.has(member.name)) : 2);
-  };
-  const surplus = validators
-    .filter((each) => isToLeave(spec, each.member) || over(each) > 0)
-    .toSorted((a, b) => rank(a) - rank(b) || over(b) - over(a) || b.member.index - a.member.index);
-  const [emptiest] = [...excess].filter(([, count]) => count < 0).toSorted((a, b) => a[1] - b[1]);
-  return { surplus, short: emptiest?.[0] };
-}
-
 const isClosed = ({ surplus, short }: Gap) => surplus.length === 0 && short === undefined;
 
 /** One that is replaced leaves after the other has joined. Not so where it gives no vote: a larger set may need it. */
@@ -211,17 +181,9 @@ function leave(facts: Facts, subject: MemberFacts | undefined, input: ScalingInp
   if (standing === "Ejected" || standing === "New") return removal(subject);
   const exit: Plan = { step: { kind: "Exit", member: member.name }, text: `${member.name} leaves` };
   if (standing === "Registered") return exit;
-  const { total } = input.health;
-  const least = facts.chain?.minValidators ?? total;
-  if (total - 1 < least) {
-    const hasEjected = facts.members.some((each) => each.standing === "Ejected");
-    const next =
-      hasEjected && facts.network.spec.validators.replicas >= least
-        ? `${member.name} stays until the ejected ones are replaced: give them state Leave in validators.members`
-        : `Set validators.replicas to ${least} or more`;
-    return waits(`the chain keeps at least ${least} validators. ${next}`, "BelowMinimum");
-  }
-  return changeOfSet(facts, input, { subject, total: total - 1, change: exit });
+  const stays = whyItStays(facts, subject, input.health);
+  if (stays !== undefined) return waits(stays.message, stays.reason);
+  return changeOfSet(facts, input, { subject, total: input.health.total - 1, change: exit });
 }
 
 function join(facts: Facts, newcomer: MemberFacts, input: ScalingInput): Plan {

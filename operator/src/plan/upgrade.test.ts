@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { healthyFacts } from "../../test/facts-fixture.ts";
-import { checkHistories } from "../../test/rollout-histories.ts";
-import { RolloutWorld } from "../../test/rollout-world.ts";
+import { CHAIN, healthyFacts, withMembers } from "../../test/facts-fixture.ts";
+import { checkHistories } from "../../test/model/histories.ts";
+import { World } from "../../test/model/world.ts";
 import type { NetworkSpecInput } from "../api/network-spec.ts";
 import { slowdownOf } from "./canary.ts";
 import { plan } from "./plan.ts";
@@ -9,8 +9,8 @@ import { plan } from "./plan.ts";
 const OLD = "1.4.0";
 const all = (tag: string) => [tag, tag, tag, tag];
 
-function upgraded(tag: string, upgrade: NetworkSpecInput["upgrade"] = {}): RolloutWorld {
-  const world = new RolloutWorld(4);
+function upgraded(tag: string, upgrade: NetworkSpecInput["upgrade"] = {}): World {
+  const world = new World(4);
   world.change({ upgrade });
   world.setTag(tag);
   world.run(200);
@@ -19,12 +19,12 @@ function upgraded(tag: string, upgrade: NetworkSpecInput["upgrade"] = {}): Rollo
 
 describe("a good image", () => {
   it("stops each member once, also beside another change", () => {
-    const world = new RolloutWorld(4);
+    const world = new World(4);
     world.change({ restartedAt: "now" });
     world.setTag("good");
     world.run(200);
     expect(world.tags).toEqual(all("good"));
-    expect(world.stops).toHaveLength(4);
+    expect(world.operator.stops).toHaveLength(4);
     expect(world.condition("Progressing")?.reason).toBe("Complete");
   });
 
@@ -48,10 +48,10 @@ describe("a good image", () => {
   });
 
   it("reaches all members of a chain that stands", () => {
-    const world = new RolloutWorld(4);
+    const world = new World(4);
     for (const index of [0, 1, 2, 3]) world.crash(index, 1e9);
     world.setTag("good");
-    world.run(100);
+    world.run(200);
     expect(world.tags).toEqual(all("good"));
     expect(world.condition("Ready")?.status).toBe("True");
   });
@@ -59,7 +59,7 @@ describe("a good image", () => {
 
 it("a missing image stops nobody", () => {
   const world = upgraded("missing");
-  expect(world.stops).toEqual([]);
+  expect(world.operator.stops).toEqual([]);
   expect(world.condition("Ready")).toMatchObject({ status: "False", reason: "PreparationFailed" });
 });
 
@@ -70,12 +70,12 @@ describe.each([
 ])("the image %s", (tag, why) => {
   it("reaches one member and is rolled back; other changes go on", () => {
     const world = upgraded(tag);
-    expect(world.stops.filter((template) => template.includes(tag))).toHaveLength(1);
+    expect(world.operator.stops.filter((template) => template.includes(tag))).toHaveLength(1);
     expect(world.condition("Ready")?.reason).toBe("RolledBack");
     expect(world.condition("Ready")?.message).toContain(why);
     world.change({ restartedAt: "later" });
     world.run(100);
-    expect(world.stops.filter((template) => template.includes("later"))).toHaveLength(4);
+    expect(world.operator.stops.filter((template) => template.includes("later"))).toHaveLength(4);
     expect(world.tags).toEqual(all(OLD));
   });
 
@@ -114,12 +114,12 @@ it.each([
   expect(plan(facts).health.reserve).toBe(kept);
 });
 
-it("is safe in random histories, and a good image ends each of them", () => {
-  expect(checkHistories({ numRuns: 20, seed: 1 }).stops).toBeGreaterThan(50);
+it("is safe in random histories with every kind of act, and each of them ends", () => {
+  expect(Object.values(checkHistories({ numRuns: 40, seed: 1 }))).not.toContain(0);
 });
 
 it("passes a fenced member over, where the reserve allows it", () => {
-  const world = new RolloutWorld(7, 0);
+  const world = new World(7, 0);
   world.fence(0);
   world.setTag("good");
   world.run(200);
@@ -164,6 +164,21 @@ it("waits for a new signature of a member that got the image without a permit", 
   }));
   expect(plan({ ...facts, members }).upgrade.status?.assigned).toEqual(assigned);
   expect(plan(facts).upgrade.status?.assigned).not.toEqual(assigned);
+});
+
+it("does not blame the image for a joiner that has served for long and has just got its vote", () => {
+  const target = `registry.example/timed:${OLD}`;
+  const assigned = [{ image: target, members: ["val-0"] }];
+  const upgrade = { stable: "before", target, stage: "Rolling" as const, assigned };
+  const facts = withMembers(healthyFacts({ status: { upgrade } }), (each, index) =>
+    index > 0
+      ? each
+      : { ...each, answer: each.answer && { ...each.answer, signedAgeMs: undefined } },
+  );
+  const failureAt = (lastJoinHeight: number) =>
+    plan({ ...facts, chain: { ...CHAIN, lastJoinHeight } }).upgrade.status?.failure;
+  expect(failureAt(CHAIN.height)).toBeUndefined();
+  expect(failureAt(1)).toBe("val-0 serves and does not sign");
 });
 
 it("passes a canary over only once its fence has taken effect", () => {

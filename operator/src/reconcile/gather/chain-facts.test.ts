@@ -34,6 +34,15 @@ it("tells where each validator stands", () => {
   expect(standingsOf(genesis, { ...list, genesisHash: "another" }).size).toBe(0);
 });
 
+it("tells from which height the newest validator votes", () => {
+  const list = listOf([
+    { publicKey: keyOf(0), from: 51 },
+    { publicKey: keyOf(1), from: 1 },
+    { publicKey: keyOf(2) },
+  ]);
+  expect(chainFactsOf(genesis, list, () => [])?.lastJoinHeight).toBe(51);
+});
+
 it("counts validators of others, who sign where more than a third of the members say so", () => {
   const own = [0, 1, 2].map((i) => ({ publicKey: keyOf(i), from: 1 }));
   const rotated = { publicKey: "bb".repeat(32), formerKey: keyOf(3), from: 1 };

@@ -52,6 +52,7 @@ export function chainFactsOf(
     minValidators,
     setChanges,
     maxSetChanges,
+    lastJoinHeight: Math.max(0, ...list.members.map(({ from = 0 }) => from)),
     nextEpoch,
   };
 }

@@ -43,6 +43,8 @@ export interface MemberRequest {
   /** For `register`: the member's name, and the admission that the spec has for it, as 128 hex digits. */
   readonly newcomer?: { readonly name: string; readonly admission: string | undefined };
   readonly genesis: GenesisFacts;
+  /** What the plan knew of the validator and of the set. Where the chain has gone on since, it must decide again. */
+  readonly ruledOn?: { readonly standing: Standing; readonly setChanges: number | undefined };
 }
 
 /** Where a validator stands that the request is for. */
@@ -102,7 +104,10 @@ async function hasPending(client: RpcClient, address: string): Promise<boolean> 
 async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<string | undefined> {
   const { kind, publicKey, treasury, genesis } = request;
   const list = await ask(client, "getvalidators", { publicKey }, ListSchema);
-  if (!BEFORE[kind].includes(standingOf(list, publicKey, genesis))) return undefined;
+  const standing = standingOf(list, publicKey, genesis);
+  if (!BEFORE[kind].includes(standing)) return undefined;
+  const { ruledOn = { standing, setChanges: list.setChanges } } = request;
+  if (ruledOn.standing !== standing || ruledOn.setChanges !== list.setChanges) return undefined;
   if (kind === "Rotate" && list.members.some(({ formerKey }) => formerKey === publicKey))
     return undefined;
   const { address, key } = treasury;

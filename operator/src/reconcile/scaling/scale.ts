@@ -117,6 +117,7 @@ async function request(
       tier: tierOfGroup(network.spec.validators, subject.member.group),
       newcomer: { name, admission: admissions.find((each) => each.name === name)?.signature },
       genesis,
+      ruledOn: { standing: subject.standing, setChanges: gathered.facts.chain?.setChanges },
     });
   } finally {
     wipe(seeds);

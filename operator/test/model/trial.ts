@@ -1,9 +1,10 @@
 /**
- * `node planner-trial.ts STATES [FILE GUARD REPLACEMENT]`: random histories until the plan has decided on so many
+ * `node trial.ts STATES [FILE GUARD REPLACEMENT]`: random histories until the plan has decided on so many
  * states, with one guard of a file of src/plan replaced while it is loaded. Prints a line of JSON. Run by the
  * benchmark operator.planner.
  */
 import { registerHooks } from "node:module";
+import type { Counts } from "./histories.ts";
 
 const [states, file, guard = "", replacement = ""] = process.argv.slice(2);
 registerHooks({
@@ -15,18 +16,18 @@ registerHooks({
     return { ...loaded, source: source.replace(guard, replacement) };
   },
 });
-const { checkHistories } = await import("./rollout-histories.ts");
-const result = { states: 0, stops: 0, histories: 0, failure: "" };
+const { checkHistories } = await import("./histories.ts");
 const numRuns = 50;
+let counts: Counts | undefined;
+let histories = 0;
+let failure = "";
 try {
-  for (let seed = 1; result.states < Number(states); seed++) {
-    const { passes, stops } = checkHistories({ numRuns, seed, endOnFailure: file !== undefined });
-    result.states += passes;
-    result.stops += stops;
-    result.histories += numRuns;
+  for (let seed = 1; (counts?.states ?? 0) < Number(states); seed++) {
+    counts = checkHistories({ numRuns, seed, endOnFailure: file !== undefined }, counts);
+    histories += numRuns;
   }
 } catch (error) {
   if (file === undefined) console.error(error);
-  result.failure = String((error as Error).cause);
+  failure = String((error as Error).cause);
 }
-console.log(JSON.stringify(result));
+console.log(JSON.stringify({ states: 0, ...counts, histories, failure }));

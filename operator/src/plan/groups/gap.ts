@@ -1,0 +1,102 @@
+/**
+ * How the validators differ from the spec: who leaves next, why it must stay, and which change of the set may be on
+ * its way to the chain. Called by scaling.ts, the arbiter and the budget.
+ */
+import type { Verdict } from "../../api/condition.ts";
+import { guestsOf, wantedValidators } from "../experiments.ts";
+import { type Facts, isValidator, isVoter, type MemberFacts, type Standing } from "../facts.ts";
+import type { Health } from "../health.ts";
+import { neededBeside, reserveOf } from "../quorum.ts";
+import { excessOf, isToLeave } from "./shares.ts";
+
+/** What the validators have too much or too little of, as the spec sees it. */
+export interface Gap {
+  /** Those that are to leave, and those of groups beyond their share. The first leaves next. */
+  readonly surplus: readonly MemberFacts[];
+  /** The group that lacks most; undefined where none lacks any. */
+  readonly short: string | undefined;
+}
+
+/** Those without a vote that they could lose leave first. */
+export const LEAVES_FIRST: readonly Standing[] = ["Ejected", "New", "Registered"];
+
+/** Then those that the spec names, the silent ones first. Then the highest number of the fullest group. */
+export function gapOf(facts: Facts, validators: readonly MemberFacts[], { signing }: Health): Gap {
+  const spec = wantedValidators(facts);
+  const excess = excessOf(
+    spec,
+    validators.map(({ member }) => member),
+  );
+  const over = ({ member }: MemberFacts) => excess.get(member.group) ?? 0;
+  const rank = ({ standing, member }: MemberFacts) => {
+    if (LEAVES_FIRST.includes(standing)) return LEAVES_FIRST.indexOf(standing);
+    return LEAVES_FIRST.length + (isToLeave(spec, member) ? Number(signing.has(member.name)) : 2);
+  };
+  const surplus = validators
+    .filter((each) => isToLeave(spec, each.member) || over(each) > 0)
+    .toSorted((a, b) => rank(a) - rank(b) || over(b) - over(a) || b.member.index - a.member.index);
+  const [emptiest] = [...excess].filter(([, count]) => count < 0).toSorted((a, b) => a[1] - b[1]);
+  return { surplus, short: emptiest?.[0] };
+}
+
+/** Why the set may not become smaller by this voting member, with the next step; undefined where it may. */
+export function whyItStays(
+  facts: Facts,
+  { member }: MemberFacts,
+  { total }: Health,
+): Omit<Verdict, "status"> | undefined {
+  const { validators, disruption } = facts.network.spec;
+  const least = facts.chain?.minValidators ?? total;
+  if (total - 1 < least) {
+    const hasEjected = facts.members.some((each) => each.standing === "Ejected");
+    const next =
+      hasEjected && validators.replicas >= least
+        ? `${member.name} stays until the ejected ones are replaced: give them state Leave in validators.members`
+        : `Set validators.replicas to ${least} or more`;
+    const message = `the chain keeps at least ${least} validators. ${next}`;
+    return { reason: "BelowMinimum", message };
+  }
+  const { reserve = 0 } = disruption;
+  const kept = reserveOf(total - 1, reserve);
+  const voters = facts.members.filter(isVoter).length;
+  // A silent one that is replaced leaves before its successor joins. A guest was never there to stay.
+  const isScaleDown = voters > validators.replicas && !guestsOf(facts).includes(member.name);
+  if (!isScaleDown || kept === reserveOf(total, reserve)) return undefined;
+  const message = `disruption.reserve is ${reserve}, and ${total - 1} validators can keep a reserve of only ${kept}. Set validators.replicas to ${voters} or more, or disruption.reserve to ${kept}`;
+  return { reason: "BelowReserve", message };
+}
+
+/** A request is in a block long before this, or it is lost. */
+const REQUEST_MS = 10_000;
+
+/** No request is sent while a rollout or a task has a permit. So beside an old permit none is on its way. */
+function mayHaveSent({ network: { spec, status }, tasks, nowMs }: Facts): boolean {
+  const times = [status.disruptions?.[0]?.since, ...tasks.map((task) => task.status.startTime)];
+  const isOld = (time?: string) => time !== undefined && nowMs - Date.parse(time) > REQUEST_MS;
+  return spec.validators.membership.mode !== "Manual" && !times.some(isOld);
+}
+
+export interface StopRule {
+  /** The registered member whose `ready` may be on its way. It counts like a validator. */
+  readonly joiner: MemberFacts | undefined;
+  /** How many must sign beside the one that is stopped, the joiner among them. */
+  readonly needed: number;
+}
+
+/**
+ * What a stop must leave, so that quorum and reserve hold before and after a join or an exit that may be on its way.
+ * That is one more than the smaller set needs. Example: 7 validators without a reserve need 5, and so do 6. While one
+ * of the 7 leaves, 6 must sign.
+ */
+export function stopRuleOf(facts: Facts, health: Health, reserve?: number): StopRule {
+  const validators = facts.members.filter(isValidator);
+  const isOpen = mayHaveSent(facts);
+  const joiner = validators.find(({ standing }) => isOpen && standing === "Registered");
+  const [spare] = isOpen ? gapOf(facts, validators, health).surplus : [];
+  const exits = Number(
+    validators.some(({ standing }) => standing === "Leaving") ||
+      (spare?.standing === "Voting" && whyItStays(facts, spare, health) === undefined),
+  );
+  const joins = Number(joiner !== undefined);
+  return { joiner, needed: neededBeside(health.total - exits, reserve) + exits + joins };
+}

@@ -1,0 +1,112 @@
+/** The model's chain: who votes, blocks, joins and exits, and what the nodes answer. It has its own arithmetic. */
+import type { ChainFacts, Standing } from "../../src/plan/facts.ts";
+import type { RequestKind } from "../../src/plan/scaling.ts";
+import { CHAIN, GENESIS_HASH, NOW_MS } from "../facts-fixture.ts";
+import type { Cluster, Seat } from "./cluster.ts";
+
+const EPOCH = 30;
+export const MAX_CHANGES = 2;
+export const MIN_VALIDATORS = 4;
+
+export const quorumIn = (size: number) => size - Math.ceil(size / 3) + 1;
+
+export class Chain {
+  height = 100;
+  blockAtMs = NOW_MS;
+  /** Joins and exits in this epoch. */
+  changes = 0;
+  /** The next block takes it, unless it is lost before. */
+  request: { readonly kind: RequestKind; readonly seat: Seat } | undefined;
+  /** What the operator has read last. */
+  told: ChainFacts = CHAIN;
+  #waitedMs = 0;
+  readonly #cluster: Cluster;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Those that vote on the next block. */
+  get voters(): readonly Seat[] {
+    const next = this.height + 1;
+    return this.#cluster.seats.filter(({ from, until }) => from <= next && next < until);
+  }
+
+  /** Those that vote once all that was asked for has taken effect. */
+  get comingVoters(): readonly Seat[] {
+    return this.#cluster.seats.filter((seat) => {
+      const asked = this.request?.seat === seat ? this.request.kind : undefined;
+      if (asked === "Exit" || Number.isFinite(seat.until)) return false;
+      return asked === "Begin" || Number.isFinite(seat.from);
+    });
+  }
+
+  standingOf({ isRegistered, from, until }: Seat): Standing {
+    if (Number.isFinite(until)) return until <= this.height ? "Left" : "Leaving";
+    if (Number.isFinite(from)) return "Voting";
+    return isRegistered ? "Registered" : "New";
+  }
+
+  /** A quorum decides a block. */
+  tick(): void {
+    const { voters } = this;
+    const signing = voters.filter((seat) => this.#cluster.canSign(seat));
+    if (signing.length < quorumIn(voters.length)) {
+      // No running member of a chain that stands is ever stopped, so here sickness ends by itself.
+      for (const { pod } of voters) if (pod !== undefined) pod.isSick = false;
+      return;
+    }
+    this.height += 1;
+    this.blockAtMs = this.#cluster.nowMs;
+    this.#waitedMs += signing.some(({ pod }) => pod?.template.includes(":slow")) ? 2_000 : 1_000;
+    for (const seat of signing) seat.signedHeight = this.height;
+    this.#takeRequest();
+    if (this.height % EPOCH === 0) this.changes = 0;
+  }
+
+  /** The set changes two blocks after the one that takes the request. */
+  #takeRequest(): void {
+    if (this.request === undefined) return;
+    const { kind, seat } = this.request;
+    this.request = undefined;
+    if (kind === "Register") seat.isRegistered = true;
+    if (kind === "Begin") seat.from = this.height + 2;
+    const hasVote = Number.isFinite(seat.from);
+    if (kind === "Exit") seat.until = this.height + (hasVote ? 2 : 0);
+    this.changes += Number(hasVote);
+  }
+
+  /** The operator asks. A node tells the last signature of its key, also of an earlier pod. */
+  answer(): void {
+    const { seats, nowMs } = this.#cluster;
+    const { height } = this;
+    const answering = seats.filter((seat) => this.#cluster.answers(seat));
+    for (const { pod, signedHeight } of answering) {
+      if (pod === undefined) continue;
+      if (signedHeight > height - 3) pod.signedAtMs = nowMs;
+      pod.answer = {
+        atMs: nowMs,
+        ageMs: 0,
+        signedAgeMs: undefined,
+        genesisHash: GENESIS_HASH,
+        height,
+        commitAgeMs: nowMs - this.blockAtMs,
+        lastSignedHeight: signedHeight,
+        isStateLost: false,
+        firstHeight: pod.answer?.firstHeight ?? height,
+        finality: { transactions: 10 * height, waitedMs: this.#waitedMs },
+      };
+    }
+    if (3 * answering.length <= seats.length) return;
+    for (const seat of seats) seat.told = this.standingOf(seat);
+    this.told = {
+      ...CHAIN,
+      height,
+      minValidators: MIN_VALIDATORS,
+      setChanges: this.changes,
+      maxSetChanges: MAX_CHANGES,
+      lastJoinHeight: Math.max(...seats.map(({ from }) => from).filter(Number.isFinite)),
+      nextEpoch: height - (height % EPOCH) + EPOCH + 1,
+    };
+  }
+}

@@ -1,0 +1,116 @@
+/**
+ * The model's Kubernetes: StatefulSets, pods, and the eviction API with its budget. What an image does is in its tag:
+ * good, missing, crash, mute or slow.
+ */
+import type { AnswerFacts, MemberFacts, Standing } from "../../src/plan/facts.ts";
+import { NOW_MS } from "../facts-fixture.ts";
+
+export interface Pod {
+  readonly uid: string;
+  /** Image, restart time and fence. */
+  readonly template: string;
+  readonly createdAtMs: number;
+  upAtMs: number;
+  restarts: number;
+  /** It serves and does not sign. */
+  isSick: boolean;
+  /** Until then it is ready, and neither signs nor answers. */
+  thawsAtMs: number;
+  /** Its worker is cordoned. */
+  isCordoned?: true;
+  /** What the operator has of it: its last answer, and when one showed a signature. */
+  answer: (AnswerFacts & { readonly atMs: number }) | undefined;
+  signedAtMs: number | undefined;
+}
+
+/** One validator, with all that Kubernetes, the chain and the operator have of it. */
+export interface Seat {
+  readonly name: string;
+  readonly base: MemberFacts;
+  readonly isGuest: boolean;
+  /** The template as it was written, and as the StatefulSet controller has seen it; "" without a StatefulSet. */
+  written: string;
+  seen: string;
+  pod: Pod | undefined;
+  /** Its volume cannot leave a cordoned worker. Its pod can still start there. */
+  isBound?: true;
+  isRegistered: boolean;
+  /** It votes from this height on, and below that one. Infinity for what has not happened. */
+  from: number;
+  until: number;
+  signedHeight: number;
+  /** Where it stood when the operator asked last. */
+  told: Standing;
+  /** What the plan has stopped it for while it signed. It has not signed since. */
+  awayFor: "Rollout" | "Task" | "Experiment" | undefined;
+}
+
+export interface Budget {
+  readonly minAvailable: number;
+  readonly selector: { readonly matchExpressions?: readonly { readonly values: string[] }[] };
+}
+
+/** Ends the template of a StatefulSet without a replica. */
+export const NO_REPLICAS = " suspended";
+
+export class Cluster {
+  nowMs = NOW_MS;
+  seats: readonly Seat[] = [];
+  budget: Budget = { minAvailable: 100, selector: {} };
+  /** How long a pod takes to start. */
+  startMs = 3_000;
+  #pods = 0;
+
+  /** The StatefulSet controller sees what was written. */
+  control(): void {
+    for (const seat of this.seats) {
+      seat.seen = seat.written;
+      if (seat.seen.endsWith(NO_REPLICAS)) seat.pod = undefined;
+    }
+  }
+
+  /** A second passes, and missing pods are made. */
+  tick(): void {
+    this.nowMs += 1_000;
+    for (const seat of this.seats)
+      if (seat.seen !== "" && !seat.seen.endsWith(NO_REPLICAS)) seat.pod ??= this.#podOf(seat.seen);
+  }
+
+  /** Whether the eviction API lets this pod go. */
+  mayEvict(seat: Seat): boolean {
+    const outside = this.budget.selector.matchExpressions?.[0]?.values ?? [];
+    const healthy = this.seats.filter((each) => !outside.includes(each.name) && this.isUp(each));
+    return !healthy.includes(seat) || healthy.length > this.budget.minAvailable;
+  }
+
+  /** Its pod runs and is ready. */
+  isUp({ pod }: Seat): boolean {
+    if (pod === undefined || pod.upAtMs > this.nowMs) return false;
+    return !/:(missing|crash|fenced)/.test(pod.template);
+  }
+
+  answers(seat: Seat): boolean {
+    return this.isUp(seat) && (seat.pod?.thawsAtMs ?? 0) <= this.nowMs;
+  }
+
+  /** A node can sign two seconds after it serves. */
+  canSign(seat: Seat): boolean {
+    const { pod } = seat;
+    if (pod === undefined || pod.isSick || pod.template.includes(":mute")) return false;
+    return this.answers(seat) && pod.upAtMs + 2_000 <= this.nowMs;
+  }
+
+  #podOf(template: string): Pod {
+    return {
+      uid: `${this.#pods++}`,
+      template,
+      createdAtMs: this.nowMs,
+      upAtMs: this.nowMs + this.startMs,
+      restarts: Number(template.includes(":crash") && !template.includes(":fenced")),
+      isSick: false,
+      thawsAtMs: 0,
+      answer: undefined,
+      signedAtMs: undefined,
+    };
+  }
+}

@@ -1,0 +1,164 @@
+/** Random histories of the model in world.ts. Each must be safe, and all that it has asked for must end. */
+import * as fc from "fast-check";
+import { MIN_VALIDATORS } from "./chain.ts";
+import { keptIn } from "./judge.ts";
+import { WRITES } from "./operator.ts";
+import { World } from "./world.ts";
+
+const KINDS = ["good", "good", "missing", "crash", "mute", "slow"];
+
+/** `dice` and `member` are any whole numbers. */
+type Event = (world: World, dice: number, member: number) => void;
+
+/** How time passes, and who is late. Every history has these. */
+const PACE = {
+  pass: (world) => world.pass(),
+  ask: (world) => world.chain.answer(),
+  tick: (world) => world.tick(),
+  run: (world, dice) => world.run(dice % 30),
+  step: (world, dice) => world.run(dice % 4),
+  /** Passes between two blocks. */
+  rush: (world, dice) => {
+    world.chain.answer();
+    for (let i = 0; i <= dice % 4; i++) {
+      world.pass();
+      world.cluster.control();
+    }
+  },
+} satisfies Record<string, Event>;
+
+function runUntil(world: World, isThere: () => boolean): void {
+  for (let i = 0; i < 15 && !isThere(); i++) world.run(1);
+}
+
+/** A history has only some of these. With all at once, a network would hardly ever be at rest. */
+const EVENTS = {
+  die: (world, dice) => world.die(dice % WRITES),
+  silence: (world, dice) => {
+    for (let i = 0; i < dice % 12; i++) world.tick();
+    world.pass();
+    world.pass();
+    world.cluster.control();
+    world.pass();
+  },
+  image: (world, dice) => world.setTag(`${KINDS[dice % KINDS.length]}-${dice}`),
+  restart: (world, dice) => world.change({ restartedAt: `${dice}` }),
+  policy: (world, dice) => {
+    const onDegraded = dice % 2 === 0 ? "Hold" : "Rollback";
+    world.change({
+      upgrade: { observe: "3s", onDegraded, canary: dice % 3, hold: dice % 5 === 0 },
+    });
+  },
+  pace: (world, dice) => {
+    world.cluster.startMs = (dice % 3) * 3_000;
+  },
+  crash: (world, dice, member) => world.crash(member, (dice % 19) * 1_000),
+  freeze: (world, dice, member) => world.freeze(member, (dice % 41) * 1_000),
+  sicken: (world, _, member) => world.sicken(member),
+  fence: (world, dice, member) => world.fence(...[member, 0].slice(0, dice % 3)),
+  suspend: (world, dice) => world.change({ suspend: dice % 4 === 0 }),
+  drain: (world, dice, member) => world.drain(member, dice % 3 === 0),
+  scale: (world, dice) =>
+    world.scale(Math.min(11, Math.max(3, world.cluster.seats.length - 3 + (dice % 6)))),
+  loseRequest: (world) => {
+    world.chain.request = undefined;
+  },
+  // These three fall into the moment between a ruling and its effect, which chance alone seldom hits.
+  crashInRestart: (world, dice, member) => {
+    world.change({ restartedAt: `${world.cluster.nowMs}-${dice}` });
+    world.pass();
+    // Only a new pod mends it.
+    world.crash(member, 1e9);
+  },
+  crashInTask: (world, dice, member) => {
+    world.holders.applyTask("Snapshot", world.seat(dice));
+    runUntil(world, () => world.operator.network.status.task?.held.length === 1);
+    world.crash(member, 9_000);
+  },
+  drainInJoin: (world, _, member) => {
+    const { length } = world.cluster.seats;
+    world.scale(Math.min(11, length + 1));
+    runUntil(world, () => world.chain.request?.kind === "Begin");
+    for (const index of [member, world.cluster.seats.length - 1]) world.drain(index);
+  },
+  task: (world, dice, member) =>
+    world.holders.applyTask(dice % 2 === 0 ? "Snapshot" : "Restore", world.seat(member)),
+  experiment: (world, dice, member) =>
+    world.holders.applyExperiment(dice % 3 === 0 ? undefined : world.seat(member), dice % 2 === 0),
+  abort: (world, dice) => {
+    world.holders[dice % 2 === 0 ? "task" : "experiment"] = undefined;
+  },
+} satisfies Record<string, Event>;
+
+const ALL: Record<keyof typeof PACE | keyof typeof EVENTS, Event> = { ...PACE, ...EVENTS };
+const namesOf = <T extends object>(events: T) => Object.keys(events) as (keyof T)[];
+
+const history = fc.record({
+  replicas: fc.constantFrom(4, 5, 7, 8, 10),
+  reserve: fc.constantFrom(undefined, 0, 1, 2),
+  onDrain: fc.constantFrom(undefined, "Wait", "Replace"),
+  events: fc.subarray(namesOf(EVENTS), { minLength: 3 }).chain((some) => {
+    const name = fc.oneof(fc.constantFrom(...namesOf(PACE)), fc.constantFrom(...some));
+    const dice = fc.noBias(fc.nat(9_999));
+    return fc.array(fc.tuple(name, dice, dice), { maxLength: 160, size: "max" });
+  }),
+});
+
+/** What is not done yet, in words; "" for nothing. A scale-down that is rightly refused is taken back. */
+function openIn(world: World): string {
+  const { replicas } = world.operator.network.spec.validators;
+  const { reserve = 0 } = world.operator.network.spec.disruption;
+  const size = world.cluster.seats.length;
+  if (size > replicas) {
+    const isLeast = size === MIN_VALIDATORS || keptIn(size - 1, reserve) < keptIn(size, reserve);
+    const isTold = world.condition("ScaleRefused")?.reason.startsWith("Below") === true;
+    if (isLeast && isTold) world.scale(size);
+  }
+  if (world.tags.some((tag) => tag !== "fix") || world.signers < size) return "the fix";
+  if (size !== replicas) return "scaling";
+  if (world.draining.size > 0 || world.cluster.seats.some(({ isBound }) => isBound))
+    return "a drain";
+  if (world.holders.task !== undefined) return "a task";
+  if (world.holders.experiment !== undefined) return "an experiment";
+  return world.condition("Progressing")?.reason === "Complete" ? "" : "the status";
+}
+
+/** Nothing fails any more, and the owner names a good image. */
+function settle(world: World): void {
+  world.change({ upgrade: { observe: "3s" }, suspend: false });
+  world.fence();
+  world.setTag("fix");
+  for (let i = 0; i < 100 && (i === 0 || world.condition("Ready")?.reason !== "RolledBack"); i++) {
+    world.run(10);
+    if (openIn(world) === "") return;
+    // A task may wait for a validator that only the fix brings back, and the fix waits for the task. Its owner gives up.
+    const isStuck = i % 6 === 5 && world.operator.network.status.task !== undefined;
+    const isBroken = world.cluster.seats.some(
+      (each) =>
+        each.pod?.isSick === true || /:(missing|crash|mute|fenced)/.test(each.pod?.template ?? ""),
+    );
+    if (isStuck && isBroken) world.holders.task = undefined;
+  }
+  const said = ["Progressing", "DisruptionBlocked"].map((type) => world.condition(type)?.message);
+  throw new Error(`${openIn(world)} does not end: ${world.tags.join()}; ${said.join("; ")}`);
+}
+
+/** How often the plan has decided, and how often each kind of act was judged. */
+export type Counts = World["operator"]["counts"] & { drains: number };
+
+/** Throws with the seed and the history that fails. */
+export function checkHistories(
+  parameters: Pick<fc.Parameters, "numRuns" | "seed" | "endOnFailure">,
+  counts: Counts = { states: 0, stops: 0, drains: 0, joins: 0, exits: 0, tasks: 0, experiments: 0 },
+): Counts {
+  const property = fc.property(history, ({ replicas, reserve, onDrain, events }) => {
+    const world = new World(replicas, reserve, onDrain);
+    world.change({ upgrade: { observe: "3s" } });
+    for (const [name, dice, member] of events) ALL[name](world, dice, member);
+    settle(world);
+    const own = { ...world.operator.counts, drains: world.drains };
+    for (const name of namesOf(own)) counts[name] += own[name];
+  });
+  fc.assert(property, parameters);
+  return counts;
+}

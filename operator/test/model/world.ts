@@ -1,0 +1,163 @@
+/**
+ * A network as a model, against which the real plan runs: cluster, chain, operator, a task and an experiment. Its
+ * methods are what an owner, a drain, a failure or time can do. They throw where the operator breaks a promise
+ * (judge.ts). It has validators only, each with its key and claim.
+ */
+import type { NetworkSpecInput } from "../../src/api/network-spec.ts";
+import { networkOf } from "../facts-fixture.ts";
+import { Chain } from "./chain.ts";
+import { Cluster, NO_REPLICAS, type Pod, type Seat } from "./cluster.ts";
+import { Judge } from "./judge.ts";
+import { Operator } from "./operator.ts";
+import { PermitHolders } from "./permit-holders.ts";
+
+const ALLOWS_FAULTS = {
+  chain: { id: "demo-1", profile: "Testnet", genesis: { create: { faultInjection: true } } },
+  chaos: { policy: "AllowQuorumLoss" },
+} as const;
+/** How often the members of a large network are asked, unless the plan wants fresh answers. */
+const ASKED_MS = 3_000;
+
+export class World {
+  readonly cluster = new Cluster();
+  readonly chain = new Chain(this.cluster);
+  readonly holders = new PermitHolders(this.cluster);
+  readonly operator: Operator;
+  /** The pods that a drain waits for. */
+  readonly draining = new Map<Seat, Pod>();
+  /** Evictions of signing validators by drains. */
+  drains = 0;
+  readonly #judge = new Judge(this.cluster, this.chain);
+  #spec: Partial<NetworkSpecInput>;
+
+  constructor(replicas: number, reserve?: number, onDrain?: "Wait" | "Replace") {
+    this.#spec = { ...ALLOWS_FAULTS, validators: { replicas }, disruption: { reserve, onDrain } };
+    const { cluster, chain, holders } = this;
+    const network = networkOf({ spec: this.#spec });
+    this.operator = new Operator({ cluster, chain, holders, judge: this.#judge, network });
+    this.run(9);
+  }
+
+  get tags(): readonly string[] {
+    return this.cluster.seats.map(({ pod }) => /:(\S+)/.exec(pod?.template ?? "")?.[1] ?? "");
+  }
+
+  get signers(): number {
+    return this.chain.voters.filter((seat) => this.cluster.canSign(seat)).length;
+  }
+
+  condition(type: string) {
+    return this.operator.network.status.conditions?.find((each) => each.type === type);
+  }
+
+  /** `index` is any whole number. */
+  seat(index: number): Seat {
+    const { seats } = this.cluster;
+    return seats[index % seats.length] as Seat;
+  }
+
+  change(spec: Partial<NetworkSpecInput>): void {
+    this.#spec = { ...this.#spec, ...spec };
+    const { network } = this.operator;
+    const next = { spec: networkOf({ spec: this.#spec }).spec, generation: network.generation + 1 };
+    this.operator.network = { ...network, ...next };
+  }
+
+  /** Left out while an exit is on its way: a spec that takes it back hides it from the operator (docs/adr/0038). */
+  scale(replicas: number): void {
+    const coming = this.chain.comingVoters;
+    if (this.cluster.seats.some((each) => each.told === "Voting" && !coming.includes(each))) return;
+    this.change({ validators: { ...this.#spec.validators, replicas } });
+  }
+
+  fence(...indices: readonly number[]): void {
+    const names = new Set(indices.map((index) => this.seat(index).name));
+    const members = [...names].map((name) => ({ name, state: "Stop" as const }));
+    const { replicas } = this.operator.network.spec.validators;
+    this.change({ validators: { replicas, members } });
+  }
+
+  setTag(tag: string): void {
+    this.change({ image: { repository: "registry.example/timed", tag } });
+  }
+
+  crash(index: number, forMs: number): void {
+    const { pod } = this.seat(index);
+    if (pod === undefined) return;
+    pod.upAtMs = this.cluster.nowMs + forMs;
+    pod.restarts += 1;
+  }
+
+  freeze(index: number, forMs: number): void {
+    const { pod } = this.seat(index);
+    if (pod !== undefined) pod.thawsAtMs = this.cluster.nowMs + forMs;
+  }
+
+  sicken(index: number): void {
+    const { pod } = this.seat(index);
+    if (pod !== undefined) pod.isSick = true;
+  }
+
+  /** As `kubectl drain`: it cordons, and tries again until the pod is gone. `isBound` matters with Replace only. */
+  drain(index: number, isBound = false): void {
+    const seat = this.seat(index);
+    if (seat.pod === undefined) return;
+    seat.pod.isCordoned = true;
+    if (isBound && this.operator.network.spec.disruption.onDrain === "Replace") seat.isBound = true;
+    this.draining.set(seat, seat.pod);
+    this.#evictDrained();
+  }
+
+  /** The operator dies after so many writes of a pass. The next one knows no answers, and asks first. */
+  die(writes: number): void {
+    this.pass(writes);
+    for (const { pod } of this.cluster.seats)
+      Object.assign(pod ?? {}, { answer: undefined, signedAtMs: undefined });
+    this.chain.answer();
+  }
+
+  pass(writes?: number): void {
+    this.operator.pass(writes);
+    this.#evictDrained();
+  }
+
+  /** A second, in which the operator does nothing. */
+  tick(): void {
+    const { cluster, chain, holders } = this;
+    cluster.tick();
+    chain.tick();
+    holders.tick(this.operator.network.status);
+    if (holders.worker?.seat.pod !== undefined) throw new Error("a member runs beside a worker");
+    const { voters, height } = chain;
+    for (const seat of cluster.seats) {
+      const isDown = seat.written.endsWith(NO_REPLICAS);
+      const isBack = seat.signedHeight === height && cluster.canSign(seat) && !isDown;
+      const isMeantDown = seat.seen.includes(":fenced") || (isDown && seat.awayFor === "Rollout");
+      if (isBack || isMeantDown || !voters.includes(seat)) seat.awayFor = undefined;
+    }
+  }
+
+  /** So many seconds in which nothing is late. */
+  run(seconds: number): void {
+    for (let i = 0; i < seconds; i++) {
+      this.cluster.control();
+      this.tick();
+      if (this.operator.needsFreshAnswers || this.cluster.nowMs % ASKED_MS === 0)
+        this.chain.answer();
+      this.pass();
+    }
+  }
+
+  #evictDrained(): void {
+    for (const [seat, pod] of this.draining) {
+      if (seat.pod !== pod) this.draining.delete(seat);
+      if (seat.pod !== pod || !this.cluster.mayEvict(seat)) continue;
+      if (this.#judge.hasVoteToLose(seat)) {
+        this.#judge.drain(this.operator.network, seat);
+        this.drains += 1;
+      }
+      seat.pod = undefined;
+      this.draining.delete(seat);
+    }
+  }
+}
