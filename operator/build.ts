@@ -2,7 +2,7 @@
  * Bundles the operator for its image, so that it needs no node_modules at run time. What only a kubeconfig needs is a
  * file of its own, which a pod never loads (docs/adr/0060). Called by `npm run build` and by the Dockerfile.
  */
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { build, type Plugin } from "esbuild";
 
@@ -42,8 +42,9 @@ const { outputFiles } = await build({
     js: 'import { createRequire as createBundleRequire } from "node:module"; const require = createBundleRequire(import.meta.url);',
   },
 });
-rmSync(outdir, { recursive: true, force: true });
-mkdirSync(outdir);
+mkdirSync(outdir, { recursive: true });
+// Only the last bundle goes: pack.ts puts the files of a release here, too.
+for (const name of readdirSync(outdir)) if (name.endsWith(".mjs")) rmSync(join(outdir, name));
 for (const { path, text } of outputFiles) {
   // With one character beyond ASCII, V8 keeps the whole file with two bytes for each.
   const escaped = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
