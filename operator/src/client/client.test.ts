@@ -79,6 +79,25 @@ it("is serving and not ready where the chain stands still", async () => {
   expect(await state()).toMatchObject({ serving: true, ready: false });
 });
 
+it.each([
+  [0, false, false],
+  [2, true, false],
+  [4, true, true],
+])("goes by a count of %i while no member has a status", async (ready, serving, caughtUp) => {
+  for (const name of bench.names("TimeCoinNode"))
+    bench.change("TimeCoinNode", name, (node) => ({ ...node, status: {} }));
+  change("status", { groups: [{ name: "val", role: "Validator", desired: 4, ready }] });
+  expect(await state()).toMatchObject({ serving, caughtUp });
+});
+
+it("counts validators in their groups", async () => {
+  const groups = [{ name: "east" }, { name: "west" }];
+  bench.applyNetwork({ name: "wide", spec: { validators: { replicas: 4, groups } } });
+  await bench.converge("wide");
+  const wide = await readNetwork(api(), { ...DEMO, name: "wide" });
+  expect(wide).toMatchObject({ serving: true, caughtUp: true });
+});
+
 it("counts no member of an earlier network of that name", async () => {
   change("metadata", { uid: "another" });
   expect(await state()).toMatchObject({ serving: false, caughtUp: false });

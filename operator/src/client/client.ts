@@ -6,8 +6,8 @@ import { setTimeout } from "node:timers/promises";
 import { isFresh } from "../api/heartbeat.ts";
 import type { NetworkSpecInput } from "../api/network-spec.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
-import type { NodeRole, NodeStatus } from "../api/node.ts";
-import { NETWORK_LABEL } from "../desired/labels.ts";
+import type { NodeStatus } from "../api/node.ts";
+import { GROUP_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 
@@ -73,7 +73,7 @@ interface Network extends Pick<KubeObject, "metadata"> {
 }
 
 interface Member extends Pick<KubeObject, "metadata"> {
-  readonly spec: { readonly member: string; readonly role: NodeRole };
+  readonly spec: { readonly member: string };
   readonly status?: NodeStatus;
 }
 
@@ -133,6 +133,21 @@ function whyStale({ metadata, status }: Network): string | undefined {
 const readyOf = ({ status }: Network | Member) =>
   status?.conditions?.find(({ type }) => type === "Ready");
 
+/** A validator is `val-N` in every group. */
+const groupOf = ({ metadata, spec }: Member): string =>
+  metadata.labels?.[GROUP_LABEL] ?? spec.member.replace(/-\d+$/, "");
+
+/** A member that starts has no status until it signs, and may serve before that. Then only its group's count tells of it. */
+function readyIn(
+  group: { readonly name: string; readonly ready: number },
+  members: readonly Member[],
+): number {
+  const own = members.filter((each) => groupOf(each) === group.name);
+  const ready = own.filter((each) => readyOf(each)?.status === "True").length;
+  const untold = own.filter((each) => readyOf(each) === undefined).length;
+  return Math.max(ready, Math.min(group.ready, ready + untold));
+}
+
 function stateOf(network: Network, members: readonly Member[]): NetworkState {
   const why = whyStale(network);
   if (why !== undefined) {
@@ -140,14 +155,14 @@ function stateOf(network: Network, members: readonly Member[]): NetworkState {
     return { ...nothing, stale: true, message: why };
   }
   const { groups = [], endpoints } = network.status ?? {};
-  const level = members
-    .filter(({ metadata }) => metadata.ownerReferences?.[0]?.uid === network.metadata.uid)
-    .filter((member) => readyOf(member)?.status === "True")
-    .map(({ spec }) => spec);
-  const behind = groups.flatMap(({ name, desired }) => {
-    const { length } = level.filter(({ member }) => member.replace(/-\d+$/, "") === name);
-    return length < desired ? [`${length} of ${desired} in group ${name} are caught up`] : [];
-  });
+  const own = members.filter(
+    ({ metadata }) => metadata.ownerReferences?.[0]?.uid === network.metadata.uid,
+  );
+  const counted = groups.map((group) => ({ ...group, ready: readyIn(group, own) }));
+  const level = counted.filter(({ ready }) => ready > 0);
+  const behind = counted
+    .filter(({ ready, desired }) => ready < desired)
+    .map(({ name, ready, desired }) => `${ready} of ${desired} in group ${name} are caught up`);
   const allServe = network.spec.expose?.rpc?.servedBy !== "FullNodes";
   return {
     serving: endpoints !== undefined && level.some(({ role }) => allServe || role === "FullNode"),

@@ -17,7 +17,10 @@ export function showKeys(view: View, member: string | undefined): Output {
     nodeID,
   }));
   const rows = value.map(({ name, fingerprint, nodeID }) => [name, fingerprint, nodeID]);
-  return { value, lines: columns([["MEMBER", "VALIDATOR KEY", "NODE ID"], ...rows]) };
+  const lines = columns([["MEMBER", "VALIDATOR KEY", "NODE ID"], ...rows]);
+  if (members.some(({ conditions }) => conditions === undefined))
+    lines.push("A member that starts has no status yet. Its keys are shown once it has one.");
+  return { value, lines };
 }
 
 export async function exportKey(

@@ -83,6 +83,23 @@ it.each([
   expect(calls.filter((call) => !call.startsWith("get"))).toEqual([]);
 });
 
+it("takes members without a status for ones that start, and not for ones without keys", async () => {
+  for (const name of ["demo-val-1", "demo-rpc-0"])
+    bench.change("TimeCoinNode", name, (node) => ({ ...node, status: {} }));
+  expect((await plugin("plan", "demo")).text).toBe("no member is started or stopped\n");
+  expect((await plugin("status", "demo")).text).toMatch(/val-1 +NoStatusYet/);
+  expect((await plugin("keys", "demo")).text).toContain("no status yet");
+  bench.applyNetwork({ spec: { ...SPEC, logLevel: "debug" } });
+  expect((await plugin("plan", "demo")).text.match(/replace/g)).toHaveLength(5);
+});
+
+it("tells of a key that the operator has found missing", async () => {
+  bench.remove("Secret", "demo-val-1-keys");
+  bench.later(6_000);
+  await bench.pass();
+  expect((await plugin("plan", "demo")).text).toContain("Secret demo-val-1-keys is gone");
+});
+
 it("plans nothing for a misspelt field", async () => {
   const { text } = await plugin("plan", "demo", "--patch", '{"spec":{"suspnd":true}}');
   expect(text).toContain("unknown field");

@@ -7,7 +7,7 @@ import { KEY_LABEL } from "../desired/labels.ts";
 import { genesisName, workloadName } from "../desired/names.ts";
 import { systemClock } from "../kube/clock.ts";
 import type { KubeObject } from "../kube/types.ts";
-import type { Facts, IdentityFacts, MemberFacts } from "../plan/facts.ts";
+import type { Facts, GenesisState, IdentityFacts, MemberFacts } from "../plan/facts.ts";
 import { factsFrom } from "../reconcile/gather/gather.ts";
 import { GenesisReader } from "../reconcile/gather/genesis-reader.ts";
 import { conditionIn, type MemberView } from "./view.ts";
@@ -40,18 +40,18 @@ export function reportedFacts(
     nodes: named("TimeCoinNode"),
     groups: named("TimeCoinGroup"),
   };
-  const identities = new Map(
-    members.map((each) => [
-      each.name,
-      identityOf(each, live.statefulSets.get(workloadName(network.name, each.name))),
-    ]),
-  );
   // The operator's setting shows in the host names that it has given.
   const [first] = live.statefulSets.values();
   const [, clusterDomain = ""] =
     /\.svc\.([\w.-]+)\.:/.exec(JSON.stringify(first?.spec ?? {})) ?? [];
   const configMap = live.configMaps.get(genesisName(network.name));
   const genesis = new GenesisReader().read(network, { configMap, claims: live.claims });
+  const identities = new Map(
+    members.map((each) => [
+      each.name,
+      identityOf(each, live.statefulSets.get(workloadName(network.name, each.name)), genesis),
+    ]),
+  );
   const { facts } = factsFrom(
     {
       collector: NO_ANSWERS,
@@ -64,22 +64,34 @@ export function reportedFacts(
 }
 
 function identityOf(
-  { publicKey, nodeID }: MemberView,
+  { name, publicKey, nodeID, conditions }: MemberView,
   statefulSet: KubeObject | undefined,
+  genesis: GenesisState,
 ): IdentityFacts {
   const template = statefulSet?.spec?.["template"] as Pick<KubeObject, "metadata"> | undefined;
   const keyHash = template?.metadata.labels?.[KEY_LABEL];
   if (keyHash === undefined) return { state: "Unknown" };
+  if (conditions === undefined) {
+    // It starts, and has no status yet. The loss of its key would have been written at once.
+    const roster = genesis.state === "Present" ? genesis.genesis.roster.validators : [];
+    // The node id of a full node is the hash of its key.
+    const known = roster.find((each) => each.name === name) ?? {
+      publicKey: undefined,
+      nodeID: keyHash,
+    };
+    return { state: "Present", identity: { ...known, keyHash } };
+  }
   if (nodeID === undefined) return { state: "Missing" };
   return { state: "Present", identity: { publicKey, nodeID, keyHash } };
 }
 
 function asReported({ status }: TimeCoinNetwork, subject: MemberFacts): MemberFacts {
   const signing = conditionIn(subject.node?.status, "Signing");
-  if (signing?.reason === "NotVoting") return { ...subject, standing: "Registered" };
-  if (subject.pod?.running !== true || signing?.reason === "Unanswered") return subject;
+  if (signing === undefined) return subject;
+  if (signing.reason === "NotVoting") return { ...subject, standing: "Registered" };
+  if (subject.pod?.running !== true || signing.reason === "Unanswered") return subject;
   const { genesisHash = "", height = 0 } = status.chain ?? {};
-  const signs = signing?.status === "True";
+  const signs = signing.status === "True";
   const answer = {
     ageMs: 0,
     genesisHash,
@@ -88,7 +100,7 @@ function asReported({ status }: TimeCoinNetwork, subject: MemberFacts): MemberFa
     commitAgeMs: undefined,
     lastSignedHeight: signs ? height : undefined,
     signedAgeMs: signs ? 0 : undefined,
-    isStateLost: signing?.reason === "StateLost",
+    isStateLost: signing.reason === "StateLost",
   };
   return { ...subject, answer, safety: { ageMs: 0, safe: true, reason: "" } };
 }

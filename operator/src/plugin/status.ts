@@ -31,7 +31,7 @@ export function showStatus({ network, members }: View): Output {
     const own = members.filter((each) => each.group === group.name);
     const rows = own.map((each, j) => [
       `${i === groups.length - 1 ? " " : "│"}  ${branch(j, own)} ${each.name}`,
-      conditionIn(each, "Ready")?.reason,
+      conditionIn(each, "Ready")?.reason ?? "NoStatusYet",
       each.role === "Validator" ? conditionIn(each, "Signing")?.reason : "",
       each.image,
     ]);
