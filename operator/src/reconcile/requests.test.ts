@@ -97,3 +97,11 @@ it("reads each key once in 400 s at rest, and so finds one that is lost", async 
   await rest(400);
   expect(bench.condition("Accepted").reason).toBe("KeyMissing");
 });
+
+it("names each further key that is lost within seconds", async () => {
+  // It comes after val-17, so the message of Accepted stays.
+  bench.remove("Secret", "demo-val-40-keys");
+  elapse(6);
+  await bench.pass();
+  expect(bench.condition("DisruptionBlocked").message).toContain("demo-val-17-0, demo-val-40-0");
+});

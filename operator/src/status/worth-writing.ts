@@ -76,8 +76,8 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
     type,
     status,
     reason,
-    // The message about the spec: what its author waits for while correcting it.
-    message: type === "Accepted" ? message : "",
+    // The message about the spec: what its author waits for while correcting it. And which pods must not be deleted.
+    message: type === "Accepted" || reason === "DataAtRisk" ? message : "",
   })),
 });
 

@@ -201,7 +201,7 @@ async function identitiesOf(
   await eachLimited([...members.entries()], PARALLEL_READS, async ([place, member]) => {
     const pod = pods.get(podName(network.name, member.name));
     const subject = { network, members: members.length, place, pod: pod && podFactsOf(pod) };
-    const maxAgeMs = maxKeyAgeMs({ ...subject, nowMs: clock.epochMs() });
+    const maxAgeMs = maxKeyAgeMs({ ...subject, member, nowMs: clock.epochMs() });
     identities.set(member.name, await custody.identityOf(network, member, maxAgeMs));
   });
   return identities;

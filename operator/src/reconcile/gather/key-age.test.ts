@@ -1,19 +1,35 @@
 import { expect, it } from "vitest";
 import { networkOf } from "../../../test/facts-fixture.ts";
+import type { Condition } from "../../api/condition.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import type { TaskPermit } from "../../api/task/task-permit.ts";
 import { type KeyAgeContext, maxKeyAgeMs } from "./key-age.ts";
 
 const TIME = "2026-01-01T00:00:00Z";
 
-function doing(reason: string): TimeCoinNetwork {
+const ACCEPTED = { type: "Accepted", status: "True", reason: "Valid" } as const;
+
+function doing(
+  reason: string,
+  told: readonly Pick<Condition, "type" | "status" | "reason">[] = [ACCEPTED],
+): TimeCoinNetwork {
   const network = networkOf();
-  const condition = { type: "Progressing", status: "False", reason, message: "" } as const;
-  const conditions = [{ ...condition, lastTransitionTime: TIME }];
+  const condition = { type: "Progressing", status: "False", reason } as const;
+  const conditions = [condition, ...told].map((each) => ({
+    ...each,
+    message: "",
+    lastTransitionTime: TIME,
+  }));
   return { ...network, status: { observedGeneration: network.generation, conditions } };
 }
 
 const calm = doing("Complete");
+const fenced = {
+  ...calm,
+  spec: networkOf({
+    spec: { validators: { replicas: 50, members: [{ name: "val-0", state: "Stop" }] } },
+  }).spec,
+};
 const permit = {
   id: "r-1",
   kind: "Rollout",
@@ -27,7 +43,14 @@ const experiment = { name: "a", uid: "1", deadline: TIME, members: [], down: [] 
 
 const RUNNING = { running: true, createdAtMs: 0 };
 /** The turn of the first of 50 keys was 399 s ago. */
-const LATE = { network: calm, members: 50, place: 0, pod: RUNNING, nowMs: 4_399_000 };
+const LATE = {
+  network: calm,
+  member: { name: "val-0" },
+  members: 50,
+  place: 0,
+  pod: RUNNING,
+  nowMs: 4_399_000,
+};
 
 it("reads each key of a large network once a round, one after the other", () => {
   const readAtMs = Array.from({ length: 50 }, () => LATE.nowMs);
@@ -47,6 +70,8 @@ it.each<[string, Partial<KeyAgeContext>, number]>([
   ["is young in a small network", { members: 8 }, 5_000],
   ["is read within ten minutes in any network", { members: 200, nowMs: 5_999_000 }, 599_000],
   ["is read soon where its pod does not run", { pod: { ...RUNNING, running: false } }, 30_000],
+  ["is read soon where it has no pod", { pod: undefined }, 30_000],
+  ["waits for its turn where its member is fenced", { network: fenced, pod: undefined }, 399_000],
   ["is read after its pod was made", { pod: { ...RUNNING, createdAtMs: 4_390_000 } }, 9_000],
 ])("a key %s", (_, change, ageMs) => {
   expect(maxKeyAgeMs({ ...LATE, ...change })).toBe(ageMs);
@@ -61,6 +86,14 @@ it.each<[string, TimeCoinNetwork]>([
   ["it scales", doing("Scaling")],
   ["it is suspended", { ...calm, spec: { ...calm.spec, suspend: true } }],
   ["it may expire", { ...calm, spec: { ...calm.spec, ttl: "1h" } }],
+  ["it is refused", doing("Complete", [{ ...ACCEPTED, status: "False", reason: "KeyMissing" }])],
+  [
+    "data is at risk",
+    doing("Complete", [
+      ACCEPTED,
+      { type: "DisruptionBlocked", status: "True", reason: "DataAtRisk" },
+    ]),
+  ],
   ["it has no status", { ...calm, status: {} }],
 ])("reads them every five seconds where %s", (_, network) => {
   expect(maxKeyAgeMs({ ...LATE, network })).toBe(5_000);

@@ -1,8 +1,10 @@
 /**
  * How old the operator's knowledge of a key Secret may be. It may not watch Secrets, so each look is a request. The keys
- * of a large network are read in turn while the operator stops none of its members (docs/adr/0060). Pure.
+ * of a large network are read in turn while the operator stops none of its members, and nothing is known to be
+ * wrong (docs/adr/0060). Pure.
  */
 
+import { isFenced } from "../../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import type { PodFacts } from "../../plan/facts.ts";
 
@@ -12,11 +14,12 @@ const SMALL_NETWORK = 8;
 /** From the turn of one key to that of the next. */
 const TURN_MS = 8_000;
 const LONGEST_ROUND_MS = 600_000;
-/** Of a pod that does not run. A lost key may be the cause. */
+/** Of a member whose pod is missing or does not run. A lost key may be the cause. */
 const WAITING_POD_MS = 30_000;
 
 export interface KeyAgeContext {
   readonly network: TimeCoinNetwork;
+  readonly member: { readonly name: string };
   readonly members: number;
   /** The member's place among them, from 0. */
   readonly place: number;
@@ -26,14 +29,22 @@ export interface KeyAgeContext {
 }
 
 /** Example: of 50 members at rest each key is read once in 400 s. All are read every 5 s once a member may be stopped. */
-export function maxKeyAgeMs({ network, members, place, pod, nowMs }: KeyAgeContext): number {
-  if (members <= SMALL_NETWORK || !stopsNobody(network)) return YOUNG_KEY_MS;
+export function maxKeyAgeMs(context: KeyAgeContext): number {
+  const { network, member, members, place, pod, nowMs } = context;
+  if (members <= SMALL_NETWORK || !stopsNobody(network) || isTroubled(network)) return YOUNG_KEY_MS;
   const roundMs = Math.min(LONGEST_ROUND_MS, TURN_MS * members);
   const sinceTurnMs = (nowMs - (roundMs * place) / members) % roundMs;
   // A new pod has taken what the Secret holds now.
   const sincePodMs = Math.max(YOUNG_KEY_MS, nowMs - (pod?.createdAtMs || 0));
-  return Math.min(sinceTurnMs, sincePodMs, pod?.running === false ? WAITING_POD_MS : roundMs);
+  // A fence may last for weeks.
+  const waits = pod?.running !== true && !isFenced(network.spec, member);
+  return Math.min(sinceTurnMs, sincePodMs, waits ? WAITING_POD_MS : roundMs);
 }
+
+/** One lost key is seldom alone, and a mended one must be seen soon. A key that is being deleted leaves Accepted True. */
+const isTroubled = ({ status: { conditions = [] } }: TimeCoinNetwork): boolean =>
+  !conditions.some(({ type, status }) => type === "Accepted" && status === "True") ||
+  conditions.some(({ reason }) => reason === "DataAtRisk");
 
 /** A stop follows a new spec, a permit, an experiment, a task, a suspension, a step of scaling or an expiry. */
 function stopsNobody({ generation, spec, status }: TimeCoinNetwork): boolean {
