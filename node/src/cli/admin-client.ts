@@ -67,7 +67,9 @@ function linkTo(target: AdminTarget): Promise<TLSSocket> {
   return new Promise((resolve, reject) => {
     // No authority vouches for a node: its id does.
     const socket = connect({ host, port, minVersion: "TLSv1.3", rejectUnauthorized: false });
-    socket.setTimeout(TIMEOUT_MS, () => socket.destroy(new Error("no answer in time")));
+    // For the whole call: a node that sends a byte now and then is never idle.
+    const timer = setTimeout(() => socket.destroy(new Error("no answer in time")), TIMEOUT_MS);
+    socket.once("close", () => clearTimeout(timer));
     socket.once("error", (error) => reject(unreachable(url, error)));
     socket.once("secureConnect", () => {
       const shown = shownId(socket);
@@ -86,6 +88,8 @@ async function exchange(socket: TLSSocket, call: AdminCall, token: string): Prom
     const options = { method, path, headers, host: "127.0.0.1", createConnection: () => socket };
     request(options, resolve)
       .once("error", reject)
+      // After `101 Switching Protocols` Node emits nothing else.
+      .once("close", () => reject(new Error("closed without an answer")))
       .end(body === undefined ? undefined : JSON.stringify(body));
   });
   const chunks: Buffer[] = [];

@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import type { ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { NODE } from "../../test/fake-node-facts.ts";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { openNodeIdentity } from "../adapters/ws-transport/handshake/node-identity.ts";
@@ -15,12 +16,14 @@ let listener: HttpListener;
 let directory: string;
 let seen: { line: string; authorization: string | undefined; body: string }[];
 let answer: object;
+let respond: (response: ServerResponse) => void;
 
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), "timecoin-admin-"));
   writeFileSync(join(directory, "token"), `${TOKEN}\n`);
   seen = [];
   answer = { ok: true };
+  respond = (response) => response.end(JSON.stringify(answer));
   const identity = openNodeIdentity(Uint8Array.from(NODE.seed));
   listener = await listenHttp(
     (request, response) => {
@@ -31,7 +34,7 @@ beforeEach(async () => {
       request.on("end", () => {
         const { authorization } = request.headers;
         seen.push({ line: `${request.method} ${request.url}`, authorization, body });
-        response.end(JSON.stringify(answer));
+        respond(response);
       });
     },
     { what: "admin", host: "127.0.0.1", port: 0, tls: identity.serverOptions() },
@@ -103,6 +106,24 @@ it("passes on the node's refusal, and shows the token nowhere", async () => {
   const { code, out, err } = await run("reload");
   expect([code, err]).toEqual([5, "error ADMIN_UNAUTHORIZED: no\nnext: Send the token.\n"]);
   expect(out + err).not.toContain(TOKEN);
+});
+
+it("gives up on a node that switches protocols", async () => {
+  respond = (response) => response.writeHead(101, { Connection: "Upgrade", Upgrade: "x" }).end();
+  expect((await run("reload")).err).toMatch(/ADMIN_UNREACHABLE.*closed without an answer/);
+});
+
+it("gives up on an answer that drips for ever", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  respond = (response) => {
+    const drip = setInterval(() => {
+      response.write(" ");
+      vi.advanceTimersByTime(4_000);
+    }, 10);
+    response.on("close", () => clearInterval(drip));
+  };
+  expect((await run("reload")).err).toContain("ADMIN_UNREACHABLE");
 });
 
 it("lists bans by the token where one is given, and by RPC where none is", async () => {

@@ -91,6 +91,8 @@ export interface RpcClientOptions {
   readonly fetch: Fetch;
   /** Longest wait for one answer, above what the call itself asks the node to wait. */
   readonly timeoutMs: number;
+  /** A longer answer is RPC_BAD_ANSWER. 64 MiB if absent. */
+  readonly maxAnswerBytes?: number;
 }
 
 /** How long the call asks the node to wait before it answers. */
@@ -98,13 +100,17 @@ const waitOf = ({ timeoutMs }: Readonly<Record<string, unknown>>): number =>
   typeof timeoutMs === "number" ? timeoutMs : 0;
 
 /** The body, read no further than the limit. */
-async function textOf(response: Fetched, url: string): Promise<string> {
+async function textOf(
+  response: Fetched,
+  url: string,
+  maxBytes = MAX_ANSWER_BYTES,
+): Promise<string> {
   const chunks: Uint8Array[] = [];
   let sizeBytes = 0;
   for await (const chunk of response.body ?? []) {
     sizeBytes += chunk.length;
-    if (sizeBytes > MAX_ANSWER_BYTES) {
-      throw new CodedError("RPC_BAD_ANSWER", `${url}: more than ${MAX_ANSWER_BYTES} bytes`);
+    if (sizeBytes > maxBytes) {
+      throw new CodedError("RPC_BAD_ANSWER", `${url}: more than ${maxBytes} bytes`);
     }
     chunks.push(chunk);
   }
@@ -124,7 +130,7 @@ export function createRpcClient(url: string, options: RpcClientOptions): RpcClie
           body: JSON.stringify({ jsonrpc: "2.0", id: ID, method, params }),
           signal: AbortSignal.timeout(options.timeoutMs + waitOf(params)),
         });
-        text = await textOf(response, url);
+        text = await textOf(response, url, options.maxAnswerBytes);
       } catch (cause) {
         if (cause instanceof CodedError) throw cause;
         throw new CodedError("RPC_UNREACHABLE", `${url}: ${networkReason(cause)}`, { cause });
@@ -133,6 +139,18 @@ export function createRpcClient(url: string, options: RpcClientOptions): RpcClie
     },
   };
 }
+
+/**
+ * A list in an answer. Its length is checked first. With `z.array().max()` each of a million wrong items would become an
+ * issue, which takes a hundred times the memory of the answer.
+ */
+export const boundedArray = <T extends z.ZodType>(item: T, maxItems: number) =>
+  z
+    .custom<z.input<T>[]>(
+      (value) => Array.isArray(value) && value.length <= maxItems,
+      `expected a list of at most ${maxItems}`,
+    )
+    .pipe(z.array(item));
 
 /**
  * Calls a method and reads its answer.

@@ -13,7 +13,7 @@ import type { OutPoint, Satoshi } from "../types/chain.ts";
 import { CodedError, invariant, orThrow } from "../types/errors.ts";
 import { buildTransfer, type Coin } from "./build-transfer.ts";
 import { checkInputs } from "./check-inputs.ts";
-import { ask, type RpcClient } from "./rpc-client.ts";
+import { ask, boundedArray, type RpcClient } from "./rpc-client.ts";
 import { signTransfer } from "./sign-transfer.ts";
 
 const hash = z.string().regex(/^[0-9a-f]{64}$/);
@@ -35,19 +35,18 @@ const MempoolInfo = z.object({
   feePermille: z.int().min(0).max(1000),
   dustSatoshi: satoshi,
 });
-const Unspent = z
-  .array(
-    z.object({
-      txid: hash,
-      vout: z.int().min(0),
-      satoshi,
-      height: z.int().min(0),
-      spentByPending: z.boolean(),
-    }),
-  )
-  .max(10_000);
-
 const MAX_UNSPENT = 10_000;
+const Unspent = boundedArray(
+  z.object({
+    txid: hash,
+    vout: z.int().min(0),
+    satoshi,
+    height: z.int().min(0),
+    spentByPending: z.boolean(),
+  }),
+  MAX_UNSPENT,
+);
+
 /** The node gives the largest. */
 const UNSEEN = ` (only the largest ${MAX_UNSPENT} of its outputs are looked at: gather small ones first by payments to it)`;
 

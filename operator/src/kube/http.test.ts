@@ -214,6 +214,12 @@ describe("answers that are not answers", () => {
     await expect(http.get(ref("a"))).rejects.toMatchObject({ code: "Timeout" });
   });
 
+  it("ends a call that is answered with another protocol", async () => {
+    fake.faults.inject({ verb: "get" }, { type: "upgrade" });
+    const call = clientOf(fake, { attempts: 1 }).get(ref("a"));
+    await expect(call).rejects.toMatchObject({ code: "Network" });
+  });
+
   it("puts a body together from any pieces", async () => {
     const http = clientOf(fake);
     const data = { text: "Grüße, 世界 🌍" };

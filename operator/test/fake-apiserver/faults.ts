@@ -40,6 +40,8 @@ export type Fault =
   | { readonly type: "pieces"; readonly sizeBytes: number }
   /** The first half of the body, then silence with the connection open. */
   | { readonly type: "halfBody" }
+  /** `101 Switching Protocols`, which nobody has asked for. */
+  | { readonly type: "upgrade" }
   /** A proxy's page instead of JSON. */
   | { readonly type: "page"; readonly body: string };
 

@@ -171,6 +171,7 @@ const isRefusal = (fault: Fault | undefined) =>
   fault?.type === "status" ||
   fault?.type === "hang" ||
   fault?.type === "page" ||
+  fault?.type === "upgrade" ||
   (fault?.type === "reset" && fault.afterEvents === undefined);
 
 /** Acts out a fault that comes before any work; true where the call ends with it. */
@@ -178,6 +179,10 @@ function before(fault: Fault | undefined, response: ServerResponse): boolean {
   if (fault?.type === "hang") return true;
   if (fault?.type === "reset") {
     response.socket?.resetAndDestroy();
+    return true;
+  }
+  if (fault?.type === "upgrade") {
+    response.writeHead(101, { Connection: "Upgrade", Upgrade: "other" }).end();
     return true;
   }
   if (fault?.type === "status") throw new ApiFailure({ message: "injected", ...fault });

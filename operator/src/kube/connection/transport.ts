@@ -89,6 +89,8 @@ class Flight {
       const outgoing = (endpoint.server.protocol === "http:" ? httpRequest : httpsRequest)(full);
       outgoing.once("response", resolve);
       outgoing.once("error", reject);
+      // After `101 Switching Protocols` Node emits nothing else, and heeds no signal any more.
+      outgoing.once("close", () => reject(new Error("closed without an answer")));
       outgoing.once("socket", (socket) => socket.setKeepAlive(true, 30_000));
       outgoing.end(this.#request.body);
     });

@@ -6,7 +6,7 @@
  * be safe as well. After each round the chain's list of validators is read from one of them, where it may have changed. Bound: the members of the networks that are tracked. Written by gather.ts, run by main.ts.
  */
 import { Agent } from "node:http";
-import { createRpcClient, type RpcClient } from "@timecoin/node/rpc-client";
+import type { RpcClient } from "@timecoin/node/rpc-client";
 import pLimit from "p-limit";
 import { type Clock, sleep } from "../../kube/clock.ts";
 import { type FinalityFacts, SIGNING_WINDOW } from "../../plan/facts.ts";
@@ -14,9 +14,9 @@ import {
   askFinality,
   askSafeToStop,
   askStatus,
-  leanFetch,
   type NodeAnswer,
   type ProbeTarget,
+  rpcClientOf,
   type SafetyAnswer,
 } from "./node-probe.ts";
 import { type KnownList, readList, signersTold, tellersOf } from "./validator-list.ts";
@@ -113,10 +113,7 @@ export function httpProbe(): NodeProbe {
     status: (target, budgetMs) => askStatus(target, { agent, budgetMs }),
     safety: (target, budgetMs) => askSafeToStop(target, { agent, budgetMs }),
     finality: (target, budgetMs) => askFinality(target, { agent, budgetMs }),
-    rpc: ({ address, rpcPort }) => {
-      const host = address.includes(":") ? `[${address}]` : address;
-      return createRpcClient(`http://${host}:${rpcPort}/`, { fetch: leanFetch, timeoutMs: RPC_MS });
-    },
+    rpc: ({ address, rpcPort }) => rpcClientOf({ address, port: rpcPort }, RPC_MS),
   };
 }
 

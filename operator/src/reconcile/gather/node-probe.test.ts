@@ -1,14 +1,14 @@
 import { Agent, createServer, type RequestListener, type Server } from "node:http";
-import { createRpcClient } from "@timecoin/node/rpc-client";
 import { type NodeStatus, NodeStatusSchema } from "@timecoin/node/status";
 import { afterEach, describe, expect, it } from "vitest";
 import {
   askFinality,
   askSafeToStop,
   askStatus,
-  leanFetch,
   type ProbeTarget,
+  rpcClientOf,
 } from "./node-probe.ts";
+import { ListSchema } from "./validator-list.ts";
 
 const agent = new Agent();
 const options = { agent, budgetMs: 300 };
@@ -37,6 +37,9 @@ const answering = (status: number, body: unknown) =>
     response.statusCode = status;
     response.end(typeof body === "string" ? body : JSON.stringify(body));
   });
+
+const switching = () =>
+  serve((_, response) => response.writeHead(101, { Connection: "Upgrade", Upgrade: "x" }).end());
 
 const STATUS: NodeStatus = NodeStatusSchema.parse({
   version: "0.1.0",
@@ -108,6 +111,10 @@ describe("/status", () => {
     expect(await askStatus(half, options)).toBeUndefined();
   });
 
+  it("counts a switch of protocols as no answer", async () => {
+    expect(await askStatus(await switching(), options)).toBeUndefined();
+  });
+
   it("counts a closed port as no answer", async () => {
     const target = await answering(200, STATUS);
     server?.close();
@@ -137,13 +144,42 @@ it.each([
   expect(await askFinality(await answering(200, text), options)).toEqual(counters);
 });
 
-describe("JSON-RPC over leanFetch", () => {
-  const call = ({ address, port }: ProbeTarget, timeoutMs: number) =>
-    createRpcClient(`http://${address}:${port}/`, { fetch: leanFetch, timeoutMs }).call("ping", {});
+describe("JSON-RPC", () => {
+  const call = (target: ProbeTarget, timeoutMs: number) =>
+    rpcClientOf(target, timeoutMs).call("ping", {});
 
   it("gives the result", async () => {
     const target = await answering(200, { jsonrpc: "2.0", id: 1, result: 7 });
     expect(await call(target, 60_000)).toBe(7);
+  });
+
+  it("gives up on a node that switches protocols", async () => {
+    await expect(call(await switching(), 300)).rejects.toMatchObject({ code: "RPC_UNREACHABLE" });
+  });
+
+  it("takes the longest list of coins, and not much more", async () => {
+    const coin = {
+      txid: "0".repeat(64),
+      vout: 4_095,
+      address: "t".repeat(50),
+      amount: "184467440737.09551615",
+      satoshi: "18446744073709551615",
+      height: 2 ** 32,
+      confirmations: 2 ** 32,
+      spentByPending: false,
+    };
+    const coins = async (length: number) => {
+      server?.close();
+      const result = Array.from({ length }, () => coin);
+      return await call(await answering(200, { jsonrpc: "2.0", id: 1, result }), 60_000);
+    };
+    expect(await coins(10_000)).toHaveLength(10_000);
+    await expect(coins(12_000)).rejects.toMatchObject({ code: "RPC_BAD_ANSWER" });
+  });
+
+  it("does not look at the items of a list that is too long", () => {
+    const members = Array.from({ length: 2_000 }, () => 0);
+    expect(ListSchema.shape.members.safeParse(members).error?.issues).toHaveLength(1);
   });
 
   it("gives up on an answer that never ends", async () => {

@@ -3,8 +3,13 @@
  * answer, answers late, too long, or something else gives undefined: absence is a fact for the plan,
  * not an error. Reads leniently, because nodes may be older or newer than the operator.
  */
-import { type Agent, request } from "node:http";
-import type { Fetch } from "@timecoin/node/rpc-client";
+import { type Agent, type ClientRequest, type IncomingMessage, request } from "node:http";
+import {
+  boundedArray,
+  createRpcClient,
+  type Fetch,
+  type RpcClient,
+} from "@timecoin/node/rpc-client";
 import { z } from "zod";
 import { type FinalityFacts } from "../../plan/facts.ts";
 
@@ -46,6 +51,13 @@ export interface ProbeOptions {
 }
 
 const MAX_ANSWER_BYTES = 256 * 1024;
+/**
+ * The largest honest answer is `listunspent` with 10,000 coins of the treasury: 2.8 MB. `getvalidators` with 1,024
+ * members has 0.7 MB. The operator asks for no block.
+ */
+const MAX_RPC_BYTES = 3 * 1024 * 1024;
+/** Far more than a node takes. */
+const MAX_FAULTS = 1_000;
 
 /** A healthy member of a fast chain is some blocks behind now and then. */
 const NEAR_BLOCKS = 10;
@@ -63,10 +75,10 @@ const StatusSchema = z.object({
     .object({
       membersHash: z.string().optional(),
       listHash: z.string().optional(),
-      signedRecently: z.array(z.string()).max(256).catch([]),
+      signedRecently: boundedArray(z.string(), 256).catch([]),
     })
     .optional(),
-  faults: z.array(z.object({ id: z.string(), endsAtMs: z.number() })).optional(),
+  faults: boundedArray(z.object({ id: z.string(), endsAtMs: z.number() }), MAX_FAULTS).optional(),
   self: z.object({
     lastSignedHeight: z.int().min(0).nullish(),
     signState: z.string().nullish(),
@@ -134,13 +146,17 @@ export const metricIn = (text: string, name: string): number =>
 
 const FinalitySchema = z.object({ transactions: z.int().min(0), waitedMs: z.int().min(0) });
 
-/** For JSON-RPC. The global `fetch` would load a second HTTP client. Each call has a connection of its own. */
-export const leanFetch: Fetch = (url, { body, ...options }) =>
-  new Promise((resolve, reject) => {
-    const call = request(url, { ...options, agent: false }, (answer) => resolve({ body: answer }));
-    call.on("error", reject);
-    call.end(body);
-  });
+/** The global `fetch` would load a second HTTP client. Each call has a connection of its own. */
+const leanFetch: Fetch = async (url, { body, ...options }) => ({
+  body: await responseTo(request(url, { ...options, agent: false }), body),
+});
+
+/** A client for the JSON-RPC of a node. */
+export function rpcClientOf({ address, port }: ProbeTarget, timeoutMs: number): RpcClient {
+  const host = address.includes(":") ? `[${address}]` : address;
+  const options = { fetch: leanFetch, timeoutMs, maxAnswerBytes: MAX_RPC_BYTES };
+  return createRpcClient(`http://${host}:${port}/`, options);
+}
 
 function parseJson(text: string): unknown {
   try {
@@ -155,28 +171,31 @@ interface RawAnswer {
   readonly body: string;
 }
 
-function ask(
+async function ask(
   { address, port }: ProbeTarget,
   path: string,
   { agent, budgetMs }: ProbeOptions,
 ): Promise<RawAnswer | undefined> {
-  const { promise, resolve } = Promise.withResolvers<RawAnswer | undefined>();
   const signal = AbortSignal.timeout(budgetMs);
-  const call = request({ host: address, port, path, agent, signal }, (response) => {
-    const chunks: Buffer[] = [];
-    let sizeBytes = 0;
-    response.on("data", (chunk: Buffer) => {
+  const chunks: Buffer[] = [];
+  let sizeBytes = 0;
+  try {
+    const response = await responseTo(request({ host: address, port, path, agent, signal }));
+    for await (const chunk of response as AsyncIterable<Buffer>) {
       sizeBytes += chunk.length;
-      if (sizeBytes > MAX_ANSWER_BYTES) response.destroy();
-      else chunks.push(chunk);
-    });
-    response.on("end", () => {
-      resolve({ status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString("utf8") });
-    });
-    response.on("error", () => resolve(undefined));
-    response.on("close", () => resolve(undefined));
-  });
-  call.on("error", () => resolve(undefined));
-  call.end();
-  return promise;
+      if (sizeBytes > MAX_ANSWER_BYTES) return undefined;
+      chunks.push(chunk);
+    }
+    return { status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString("utf8") };
+  } catch {
+    return undefined;
+  }
 }
+
+/** Sends the request. After `101 Switching Protocols` Node emits only `close`, and heeds no signal any more. */
+const responseTo = (call: ClientRequest, body?: string): Promise<IncomingMessage> =>
+  new Promise((resolve, reject) => {
+    call.on("response", resolve).on("error", reject);
+    call.on("close", () => reject(new Error("closed without an answer")));
+    call.end(body);
+  });

@@ -4,8 +4,9 @@
  * each status says whether the list has changed. Called by the collector after each round.
  */
 import { listDigest, type MemberTimes, membersDigest } from "@timecoin/node/members-digest";
-import { ask, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
+import { ask, boundedArray, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
 import { CodedError } from "@timecoin/node/types/errors";
+import { MAX_MEMBERS } from "@timecoin/node/types/limits";
 import { z } from "zod";
 import { SIGNING_WINDOW } from "../../plan/facts.ts";
 import { toleratedFaults } from "../../plan/quorum.ts";
@@ -16,7 +17,7 @@ const height = z.int().min(0);
 /** As far as the operator reads it; nodes may be newer. */
 export const ListSchema = z.object({
   height,
-  members: z.array(
+  members: boundedArray(
     z.object({
       publicKey: z.string(),
       formerKey: z.string().optional(),
@@ -25,6 +26,7 @@ export const ListSchema = z.object({
       until: height.optional(),
       convictedAt: height.optional(),
     }),
+    MAX_MEMBERS,
   ),
   validatorBond: z.object({ satoshi: z.string().regex(/^\d{1,20}$/) }),
   admissionKey: z.string().optional(),

@@ -12,7 +12,7 @@ import {
   registerPayload,
   rotatePayload,
 } from "@timecoin/node/member-request";
-import { ask, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
+import { ask, boundedArray, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
 import { type Asking, backOf, prepareTransfer } from "@timecoin/node/send-transfer";
 import { CodedError, type ErrorCode } from "@timecoin/node/types/errors";
 import { bondOfTier, type Tier } from "@timecoin/node/types/tiers";
@@ -28,7 +28,7 @@ import type { Treasury } from "./treasury.ts";
 
 const MAX_COINS = 1_000;
 
-const Coins = z.array(z.object({ spentByPending: z.boolean() }));
+const Coins = boundedArray(z.object({ spentByPending: z.boolean() }), MAX_COINS);
 
 export interface MemberRequest {
   readonly kind: RequestKind | "Rotate";
