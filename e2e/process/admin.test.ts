@@ -153,7 +153,7 @@ describe("a node with a wallet", () => {
     network.startAll();
     await network.node(0).waitForHeight(1, WAIT_MS);
     const { nodeId } = await network.node(0).rpc<{ nodeId: string }>("getnetworkinfo");
-    for (const file of ["vote.json", "node.json"])
+    for (const file of ["vote.json", "next.json", "node.json"])
       await promisify(execFile)(process.execPath, [
         TIME_CLI,
         "keys",
@@ -167,7 +167,11 @@ describe("a node with a wallet", () => {
       profile: "Devnet",
       dataDir: "data",
       genesisFile: network.paths.genesis,
-      keys: { validatorKeyFile: inDirectory("vote.json"), nodeKeyFile: inDirectory("node.json") },
+      keys: {
+        validatorKeyFile: inDirectory("vote.json"),
+        nextValidatorKeyFile: inDirectory("next.json"),
+        nodeKeyFile: inDirectory("node.json"),
+      },
       p2p: { port: 0, peers: [`${nodeId}@${founder.host}:${founder.p2pPort}`] },
       rpc: { port: rpcPort },
       ops: { port: opsPort },
@@ -216,11 +220,17 @@ describe("a node with a wallet", () => {
     expect(await joiner.rpc("getbonds", [owner])).toMatchObject({ bonds: [{ amount: "1000" }] });
   });
 
-  it("lets its validator vote, and leave", async () => {
-    for (const method of ["readyvalidator", "exitvalidator"]) {
+  it("lets its validator vote, and leave after a change of its key", async () => {
+    const send = async (method: string) => {
       expect(await call(method)).toMatchObject({ result: { status: "sent" } });
       await untilDone(method);
-    }
+    };
+    await send("readyvalidator");
+    const rotate = ["--rpc-url", `http://127.0.0.1:${joiner.plan.rpcPort}`, "validator", "rotate"];
+    const keys = ["--key", "payer.json", "--validator-key", "vote.json", "--new-key", "next.json"];
+    const cwd = inDirectory(".");
+    await promisify(execFile)(process.execPath, [TIME_CLI, ...rotate, ...keys], { cwd });
+    await send("exitvalidator");
     expect((await states()).join()).toMatch(/leaving|left/);
     expect((await call("registervalidator", { maxFee: "9" })).error?.data.code).toBe(
       "TX_MEMBERSHIP",

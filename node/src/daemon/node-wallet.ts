@@ -26,6 +26,7 @@ import type { NodeFacts, NodeWallet, WalletAnswer, WalletRequest } from "../rpc/
 import { CodedError, invariant, orThrow, reasonOf } from "../types/errors.ts";
 import { keysOf } from "../types/member-sets.ts";
 import { NEVER } from "../types/validator-state.ts";
+import { joinedWith } from "./own-keys.ts";
 
 export interface NodeWalletOptions {
   readonly config: Pick<NodeConfig, "admin" | "keys">;
@@ -53,7 +54,7 @@ async function requestOnce(
 ): Promise<WalletAnswer> {
   const keys: Keys = {
     payer: keyIn(config.admin.walletKeyFile, "admin.walletKeyFile"),
-    validator: keyIn(config.keys.validatorKeyFile, "keys.validatorKeyFile"),
+    validator: validatorKeyOf(config.keys, facts),
     node: keyIn(config.keys.nodeKeyFile, "keys.nodeKeyFile"),
   };
   try {
@@ -66,6 +67,16 @@ async function requestOnce(
   } finally {
     for (const { seed } of Object.values(keys)) seed.fill(0);
   }
+}
+
+/** Once the chain has taken a change of the key, it takes requests of the next key only. */
+function validatorKeyOf(files: NodeConfig["keys"], facts: NodeFacts): KeyPair {
+  if (files.nextValidatorKeyFile !== undefined) {
+    const next = keyIn(files.nextValidatorKeyFile, "keys.nextValidatorKeyFile");
+    if (joinedWith(facts, next.publicKey) !== undefined) return next;
+    next.seed.fill(0);
+  }
+  return keyIn(files.validatorKeyFile, "keys.validatorKeyFile");
 }
 
 function keyIn(file: string | undefined, setting: string): KeyPair {
