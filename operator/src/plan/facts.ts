@@ -65,7 +65,7 @@ export interface PodFacts {
   readonly stopHeight?: number;
   /** The number of the newest validator key that it was started with; absent for the first. */
   readonly keyNumber?: number;
-  /** How often the node's container has ended and was started again. */
+  /** How often the node's container has ended and was started again; 0 where it last ended to ask what to trust. */
   readonly restarts: number;
   readonly createdAtMs: number;
 }

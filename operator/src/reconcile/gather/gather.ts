@@ -42,7 +42,7 @@ import { additionsTo, driftOf, hasEditedImage, isStray } from "../drift/drift.ts
 import { eachLimited } from "../each-limited.ts";
 import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors, tasksOn } from "../stores.ts";
 import { answerFactsOf } from "./answer-facts.ts";
-import { asksForTrust, lacksTrust } from "./asked-trust.ts";
+import { lacksTrust, vouchedIfAsked } from "./asked-trust.ts";
 import { claimsOf, genesisObjectOf } from "./by-name.ts";
 import { chainFactsOf, standingsOf } from "./chain-facts.ts";
 import type { CollectorTarget, NodeCollector } from "./collector.ts";
@@ -245,14 +245,14 @@ function wantedWorkloads(
     if (member.role === "Validator" && entry?.publicKey !== known.identity.publicKey) continue;
     const claim = claimOf(context.network, member, input.live);
     const isFirstStart = isFirstClaim(genesis, member, claim);
-    const asks = asksForTrust(context.network.name, member.name, input.live);
-    const trust = trustFor(context.network, member, { genesis, claim, asksForTrust: asks });
-    const { identity } = known;
-    const statefulSet = input.live.statefulSets.get(
-      workloadName(context.network.name, member.name),
-    );
+    const { network } = context;
+    const statefulSet = input.live.statefulSets.get(workloadName(network.name, member.name));
     const restarts = restartsOf(statefulSet);
-    workloads.set(member.name, build({ member, identity, isFirstStart, trust, restarts }));
+    const wanted = vouchedIfAsked(network.name, member.name, input.live, (asksForTrust) => {
+      const trust = trustFor(network, member, { genesis, claim, asksForTrust });
+      return build({ member, identity: known.identity, isFirstStart, trust, restarts });
+    });
+    workloads.set(member.name, wanted);
   }
   return workloads;
 }

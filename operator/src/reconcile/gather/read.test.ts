@@ -11,3 +11,16 @@ it("does not take an injected sidecar for the node", () => {
   expect(podFactsOf(pod)).toMatchObject({ running: false, image: "timed:1" });
   expect(runsAnything(pod)).toBe(true);
 });
+
+const ended = (exitCode: number) => ({ terminated: { exitCode } });
+
+it.each([
+  [{ running: {} }, ended(72), 0],
+  [ended(72), ended(72), 0],
+  [ended(1), ended(72), 2],
+  [{ running: {} }, ended(70), 2],
+])("counts no question for trust as a crash: %j after %j", (state, lastState, restarts) => {
+  const status = { containerStatuses: [{ name: "timed", state, lastState, restartCount: 2 }] };
+  const pod = { apiVersion: "v1", kind: "Pod", metadata: {}, status };
+  expect(podFactsOf(pod).restarts).toBe(restarts);
+});

@@ -64,9 +64,18 @@ export function podFactsOf(pod: KubeObject): PodFacts {
     image: textIn(nodeContainerIn(pod.spec), "image"),
     ...stopHeightIn(nodeContainerIn(pod.spec)),
     ...(keyNumber === undefined ? {} : { keyNumber: Number(keyNumber) }),
-    restarts: Number(nodeContainerOf(pod)?.["restartCount"] ?? 0),
+    restarts: crashesOf(nodeContainerOf(pod)),
     createdAtMs: Date.parse(pod.metadata.creationTimestamp ?? ""),
   };
+}
+
+/** A node that asks what to trust has not crashed, however often the kubelet starts it again. */
+function crashesOf(container: JsonObject | undefined): number {
+  const [now, before] = ["state", "lastState"].map(
+    (field) => objectIn(objectIn(container, field), "terminated")["exitCode"],
+  );
+  const asks = (now ?? before) === DAEMON_EXITS.untrusting.number;
+  return asks ? 0 : Number(container?.["restartCount"] ?? 0);
 }
 
 function stopHeightIn(container: JsonObject | undefined): Pick<PodFacts, "stopHeight"> {
