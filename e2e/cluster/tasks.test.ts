@@ -90,6 +90,8 @@ describe("tasks on a network of four", () => {
     );
     const told = await approve(await follow("backup", "Restore a member", { member: "val-2" }));
     expect(told).toContain("a sign state too");
+    const claim = await kubectl("get", "pvc/demo-backup-1", "-o=jsonpath={.metadata.annotations}");
+    expect(claim.stdout).toContain(`last-hash":"${/has the hash (\w+)/.exec(told)?.[1]}"`);
     expect(told).toContain(`restored ${saved?.[1]};`);
     expect(await self("val-2")).toMatchObject({ signState: "kept", notSigning: null });
   });

@@ -48,6 +48,9 @@ export const KUBECTL_RESTART_ANNOTATION = "kubectl.kubernetes.io/restartedAt";
 /** On a claim: the hash of the genesis that its validator's sign state is for. Put there once it is. */
 export const SIGNS_FOR_ANNOTATION = "timecoin.dev/signs-for";
 
+/** On the claim of a backup: the hash of its last block. A Snapshot notes it, and a Restore demands it. */
+export const LAST_HASH_ANNOTATION = "timecoin.dev/last-hash";
+
 /** On a claim or key: that its deletion is meant. The chart's admission policy asks for it. */
 export const CONFIRMED_ANNOTATION = "timecoin.dev/confirm-deletion";
 /** On the genesis: the validators that are members now (roster.ts). */

@@ -2,6 +2,7 @@
 import { reservationName } from "../api/keys/reservation.ts";
 import type { TimeCoinTask } from "../api/task/task.ts";
 import { memberManifests } from "../desired/desired.ts";
+import { LAST_HASH_ANNOTATION } from "../desired/labels.ts";
 import { claimName, keysName, withNextKey } from "../desired/names.ts";
 import { TerminalError } from "../kube/controller/controller.ts";
 import { isAlreadyExists, isConflict, isNotFound } from "../kube/errors.ts";
@@ -39,6 +40,7 @@ export async function perform(
     await http.evict({ namespace, name }, { uid }).catch(unless(isNotFound, isConflict));
     return undefined;
   }
+  if (act.kind === "NoteHash") return await noteHash(options, task, act.lastHash);
   const { member } = act.subject;
   const name = claimName(network, member.name);
   switch (act.kind) {
@@ -76,11 +78,19 @@ export async function perform(
       const { identity } = act.subject;
       const publicKey = identity.state === "Present" ? identity.identity.publicKey : undefined;
       const isCheck = act.kind === "CheckBackup";
-      const pod = workerPod(context, task, { member, config, publicKey, isCheck });
+      const pod = workerPod(context, task, { ...act, member, config, publicKey, isCheck });
       const made = await http.create(KINDS.Pod, pod).catch(unless(isAlreadyExists));
       return made && `started pod ${pod.metadata.name}`;
     }
   }
+}
+
+async function noteHash({ http }: ReconcileOptions, task: TimeCoinTask, hash: string) {
+  const { namespace, spec } = task;
+  const name = spec.backup?.claimName ?? "";
+  const metadata = { annotations: { [LAST_HASH_ANNOTATION]: hash } };
+  await http.mergePatch({ kind: KINDS.PersistentVolumeClaim, namespace, name }, { metadata });
+  return `noted on claim ${name} that the last block of its backup has the hash ${hash}`;
 }
 
 /** The new key is read back from its Secret before the chain hears of it, so the chain never has a key that is nowhere. */

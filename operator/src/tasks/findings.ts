@@ -2,7 +2,7 @@
 import { ask } from "@timecoin/node/rpc-client";
 import { z } from "zod";
 import type { TaskSpec, TimeCoinTask } from "../api/task/task.ts";
-import { BACKUP_LABEL } from "../desired/labels.ts";
+import { BACKUP_LABEL, LAST_HASH_ANNOTATION } from "../desired/labels.ts";
 import { KINDS } from "../kube/kinds.ts";
 import { type IdentityFacts, STALE_MS } from "../plan/facts.ts";
 import { healthOf, validAnswer } from "../plan/health.ts";
@@ -17,6 +17,8 @@ import { readIfThere } from "../reconcile/read-if-there.ts";
 export interface Findings {
   /** The claim that spec.backup names. NoClass: it is missing, and so is the StorageClass to make it from. */
   readonly backup?: "Missing" | "NoClass" | "Usable" | "OfMember" | "Foreign";
+  /** The hash of the backup's last block, as it is noted on that claim. */
+  readonly lastHash?: string | undefined;
   /** The chain's entry of the member; absent while it is not known. */
   readonly listed?: ListedValidator | undefined;
   /** The Secret of a rotation's new key. */
@@ -47,7 +49,7 @@ export async function findingsOf(
     return { listed, own, nextKey };
   }
   return {
-    ...(backup === undefined ? {} : { backup: await backupOf(options, task) }),
+    ...(backup === undefined ? {} : await backupOf(options, task)),
     ...(action === "Restore" && startTime === undefined
       ? { othersWithAllBlocks: await countWholeChains(options, gathered, member) }
       : {}),
@@ -58,16 +60,19 @@ export async function findingsOf(
 async function backupOf(
   { http }: ReconcileOptions,
   { spec, namespace }: TimeCoinTask,
-): Promise<NonNullable<Findings["backup"]>> {
+): Promise<Pick<Findings, "backup" | "lastHash">> {
   const { claimName: name = "", storageClassName } = spec.backup ?? {};
   // By its name, because a network would take such a claim for the one that a member has lost.
-  if (/-\d+-data$/.test(name)) return "OfMember";
+  if (/-\d+-data$/.test(name)) return { backup: "OfMember" };
   const claim = await readIfThere(http, { kind: KINDS.PersistentVolumeClaim, namespace, name });
-  if (claim !== undefined && claim.metadata.deletionTimestamp === undefined)
-    return claim.metadata.labels?.[BACKUP_LABEL] === spec.networkRef.name ? "Usable" : "Foreign";
-  if (storageClassName === undefined || spec.action !== "Snapshot") return "Missing";
+  if (claim !== undefined && claim.metadata.deletionTimestamp === undefined) {
+    const { labels, annotations } = claim.metadata;
+    const backup = labels?.[BACKUP_LABEL] === spec.networkRef.name ? "Usable" : "Foreign";
+    return { backup, lastHash: annotations?.[LAST_HASH_ANNOTATION] };
+  }
+  if (storageClassName === undefined || spec.action !== "Snapshot") return { backup: "Missing" };
   const found = await readIfThere(http, { kind: KINDS.StorageClass, name: storageClassName });
-  return found === undefined ? "NoClass" : "Missing";
+  return { backup: found === undefined ? "NoClass" : "Missing" };
 }
 
 /** Why the task may not use the claim that it names; undefined where it may. */

@@ -187,3 +187,37 @@ describe("while a task has stopped its member", () => {
     expect([isGated("demo-val-0-0"), bench.cluster.stalls]).toEqual([true, []]);
   });
 });
+
+it("a backup notes its last hash on its claim, and a restore demands that hash", async () => {
+  const hash = "ab".repeat(32);
+  tasks.apply(SNAPSHOT);
+  const message = `saved blocks 5 to 9; the last has the hash ${hash}`;
+  await tasks.stopWorker({ terminated: { exitCode: 0, reason: "Completed", message } });
+  await tasks.finishDying();
+  bench.remove("TimeCoinTask", "a");
+  await bench.converge();
+  await approve({ ...RESTORE, newClaim: true });
+  await tasks.until(() => tasks.workers().length === 2);
+  for (const name of tasks.workers())
+    expect(bench.object("Pod", name)?.spec).toMatchObject({
+      containers: [{ env: [{ name: "TIMED_LAST_HASH", value: hash }] }],
+    });
+});
+
+describe("a member that has asked what to trust", () => {
+  const members = [{ name: "val-2", image: "registry.example/timed:0" }];
+  const shown = (kind: "Pod" | "StatefulSet", name: string) =>
+    JSON.stringify(bench.object(kind, name)?.spec);
+
+  it.each(["there", "gone"])("gives no flag to another image, while its pod is %s", async (pod) => {
+    bench.cluster.halt("demo-val-2-0", 72);
+    await bench.pass();
+    expect(shown("StatefulSet", "demo-val-2")).toContain("--old-trust");
+    if (pod === "gone") bench.remove("Pod", "demo-val-2-0");
+    bench.applyNetwork({ spec: { validators: { replicas: 4, members } } });
+    await bench.pass();
+    await bench.converge();
+    expect(shown("Pod", "demo-val-2-0")).toContain("timed:0");
+    expect(shown("Pod", "demo-val-2-0")).not.toContain("-trust");
+  });
+});

@@ -1,5 +1,6 @@
 /** The plan of a task that has not begun, in the words that a person approves; or why it has none. Pure. */
 import type { TaskPlan, TaskSpec } from "../api/task/task.ts";
+import { LAST_HASH_ANNOTATION } from "../desired/labels.ts";
 import { claimName, keysName, withNextKey } from "../desired/names.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "../plan/facts.ts";
 import { healthOf, quorateVerdict, validAnswer } from "../plan/health.ts";
@@ -129,7 +130,7 @@ function restoreOf(scene: Scene): Proposal {
 }
 
 function restoreWords(
-  { facts, spec: { source = "Peers", backup }, subject }: Scene,
+  { facts, spec: { source = "Peers", backup }, subject, findings }: Scene,
   { deletesClaim, isEmpty, keepsOldChain }: Partial<TaskPlan>,
 ): Pick<TaskPlan, "steps" | "risks"> {
   const { member, claim } = subject;
@@ -137,7 +138,7 @@ function restoreWords(
   const data = `claim ${claimName(facts.network.name, name)}`;
   const keepsClaim = claim !== undefined && deletesClaim === undefined;
   const fill = {
-    Backup: `Copy the backup in claim ${backup?.claimName} there, check it for damage, and start ${name}. It takes newer blocks from the other members, if they have them.`,
+    Backup: `Copy the backup in claim ${backup?.claimName} there, verify it, and start ${name}. It takes newer blocks from the other members, if they have them.`,
     Peers: `Start ${name}. It takes every block from the other members.`,
     PeerSnapshot: `Start ${name}. It takes the newest state from the other members, and no old blocks. Where they have no snapshot yet, it takes every block.`,
   }[source];
@@ -152,7 +153,7 @@ function restoreWords(
   const checksFirst = source === "Backup" && deletesClaim !== undefined;
   return {
     steps: [
-      ...(checksFirst ? [`Check the backup in claim ${backup?.claimName} for damage.`] : []),
+      ...(checksFirst ? [`Check the backup in claim ${backup?.claimName}.`] : []),
       `Stop ${name}.`,
       keepsClaim
         ? `Replace the chain on ${data}. All else on it stays, a sign state too.`
@@ -162,8 +163,10 @@ function restoreWords(
     risks: [
       ...(claim === undefined || isEmpty === true ? [] : oldChain),
       ...(isValidator(subject) && !keepsClaim ? [lostState] : []),
-      ...(source === "Backup"
-        ? [`No signature in the backup is checked: ${name} believes what it holds.`]
+      ...(source === "Backup" && findings.lastHash === undefined
+        ? [
+            `Claim ${backup?.claimName} has no annotation ${LAST_HASH_ANNOTATION}, so only signatures prove the backup. Validators that left long ago could have made them. A backup without old blocks may be refused.`,
+          ]
         : []),
       `${name} does not serve until it has caught up.`,
     ],

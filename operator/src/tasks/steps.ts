@@ -27,16 +27,15 @@ import { checkerName, workerName } from "./worker-pod.ts";
 
 export type Act =
   | {
-      readonly kind:
-        | "MakeKey"
-        | "Rotate"
-        | "MakeBackupClaim"
-        | "CheckBackup"
-        | "DeleteClaim"
-        | "MakeClaim"
-        | "StartWorker";
+      readonly kind: "MakeKey" | "Rotate" | "MakeBackupClaim" | "DeleteClaim" | "MakeClaim";
       readonly subject: MemberFacts;
     }
+  | {
+      readonly kind: "CheckBackup" | "StartWorker";
+      readonly subject: MemberFacts;
+      readonly lastHash: string | undefined;
+    }
+  | { readonly kind: "NoteHash"; readonly lastHash: string }
   | { readonly kind: "RemoveWorker"; readonly worker: WorkerFacts };
 
 export interface Step extends TaskState {
@@ -88,7 +87,10 @@ function preparing({ facts, task, findings }: Scene, subject: MemberFacts): Step
   const name = checkerName(task);
   const checker = facts.workers.find((each) => each.name === name);
   if (checker === undefined)
-    return { ...running(`pod ${name} starts`), act: { kind: "CheckBackup", subject } };
+    return {
+      ...running(`pod ${name} starts`),
+      act: { kind: "CheckBackup", subject, lastHash: findings.lastHash },
+    };
   if (checker.hasPassed) return stops;
   const failure = whyNoEnd(facts, checker);
   return failure === undefined ? running(doing(checker)) : givenUp(failure);
@@ -199,13 +201,16 @@ function claimStep({ facts, task, plan, findings }: Scene, subject: MemberFacts)
   return { ...running(`claim ${name} is deleted`), act: { kind: "DeleteClaim", subject } };
 }
 
-function working({ facts, task }: Scene, subjects: readonly MemberFacts[]): Step {
+function working({ facts, task, findings }: Scene, subjects: readonly MemberFacts[]): Step {
   const reports: string[] = [];
   for (const subject of subjects) {
     const name = workerName(task, subject.member);
     const worker = facts.workers.find((each) => each.name === name);
     if (worker === undefined)
-      return { ...running(`pod ${name} starts`), act: { kind: "StartWorker", subject } };
+      return {
+        ...running(`pod ${name} starts`),
+        act: { kind: "StartWorker", subject, lastHash: findings.lastHash },
+      };
     if (worker.hasFailed)
       return failed(`pod ${name} has failed: ${worker.words}. To try again, delete that pod`, task);
     if (!worker.hasPassed) return running(`${doing(worker)}. To give up, delete task ${task.name}`);
@@ -235,8 +240,18 @@ function ended({ facts, task }: Scene, last: Step): Step {
   };
 }
 
+/** The hash is kept outside of the volume. So whoever edits a backup cannot make the hash fit. */
+function notingHash({ task: { spec, status }, findings }: Scene): Step | undefined {
+  if (spec.action !== "Snapshot" || findings.backup !== "Usable") return undefined;
+  const lastHash = /has the hash ([0-9a-f]{64})/.exec(status.result ?? "")?.[1];
+  if (lastHash === undefined || lastHash === findings.lastHash) return undefined;
+  return { ...running("the backup's last hash is noted"), act: { kind: "NoteHash", lastHash } };
+}
+
 function starting(scene: Scene, subjects: readonly MemberFacts[]): Step {
   const { task } = scene;
+  const noting = notingHash(scene);
+  if (noting !== undefined) return ended(scene, noting);
   const away = subjects.find((each) => !isBack(scene, each));
   if (away === undefined && task.spec.action === "RotateKey")
     return running("the key is changed next", { step: "Rotating" });

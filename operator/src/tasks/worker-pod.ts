@@ -36,6 +36,8 @@ interface Work {
   readonly publicKey: string | undefined;
   /** The pod only checks the backup. It has an empty folder in the place of the member's claim. */
   readonly isCheck: boolean;
+  /** What is noted on the claim of the backup. */
+  readonly lastHash: string | undefined;
 }
 
 function argsOf({ spec: { action, backup }, status }: TimeCoinTask, { isCheck, publicKey }: Work) {
@@ -50,6 +52,12 @@ function argsOf({ spec: { action, backup }, status }: TimeCoinTask, { isCheck, p
   const key = command === "restore" && publicKey !== undefined ? ["--public-key", publicKey] : [];
   return ["chain", command, ...folders, ...copy, ...keep, ...key];
 }
+
+/** A variable and no flag, because an older image would refuse a flag that it does not know. */
+const envOf = ({ spec }: TimeCoinTask, { lastHash: value }: Work): JsonMap =>
+  spec.action === "Restore" && value !== undefined
+    ? { env: [{ name: "TIMED_LAST_HASH", value }] }
+    : {};
 
 /** Only `timed init` reads a key. */
 function volumesOf(network: string, { spec }: TimeCoinTask, work: Work): readonly JsonMap[] {
@@ -101,6 +109,7 @@ export function workerPod(context: BuildContext, task: TimeCoinTask, work: Work)
           image: pinnedImageOf(network, member.name),
           imagePullPolicy: network.spec.image.pullPolicy,
           args: argsOf(task, work),
+          ...envOf(task, work),
           resources: template.resources,
           securityContext: CONTAINER_SECURITY,
           terminationMessagePolicy: "FallbackToLogsOnError",
