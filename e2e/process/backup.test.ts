@@ -1,14 +1,24 @@
 // `timed chain` on the data of a real validator: a backup holds no sign state, and a restore leaves the one that is there.
 
 import { spawnSync } from "node:child_process";
-import { cpSync, readdirSync, readFileSync, rmSync, truncateSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { systemDisk } from "../../node/src/adapters/disk.ts";
+import { openLevelStore } from "../../node/src/adapters/level-store/open.ts";
 import { openDatabase } from "../../node/src/adapters/level-store/reads.ts";
-import { KEYS, seal, unseal } from "../../node/src/adapters/level-store/records.ts";
+import {
+  BALANCE_RANGE,
+  HeightRecord,
+  KEYS,
+  LocationRecord,
+  seal,
+  unseal,
+} from "../../node/src/adapters/level-store/records.ts";
+import { put } from "../../node/src/adapters/level-store/writes.ts";
 import { readSignState, signStatePath } from "../../node/src/adapters/signer/sign-state-file.ts";
 import { decodeCertifiedBlock, encodeCertifiedBlock } from "../../node/src/codec/chain.ts";
+import { finished } from "../../node/src/daemon/open-chain.ts";
 import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
@@ -101,7 +111,43 @@ it("restores no backup with a false signature, or with another last block than i
   for (const command of ["restore", "check"])
     expect(chain(command, forged)).toContain("error BACKUP_UNPROVEN: block 2: ");
   expect(chain("restore", backup, "--last-hash", "ab".repeat(32))).toContain("BACKUP_UNPROVEN");
+  vi.stubEnv("TIMED_LAST_HASH", "cd".repeat(32));
+  const told = chain("check", backup);
+  vi.unstubAllEnvs();
+  expect(told).toContain(", not cdcd");
   expect([readdirSync(join(data, "chain")), besideChain(data)]).toEqual([before, []]);
+});
+
+it("takes over no index of a backup, as no signature covers it", async () => {
+  const forged = `${backup}-indexed`;
+  cpSync(backup, forged, { recursive: true });
+  const db = await openDatabase(join(forged, "chain"));
+  const [id, thief] = [new Uint8Array(32).fill(7), new Uint8Array(20).fill(7)];
+  const [[key, value] = [id, id]] = await db.iterator({ ...BALANCE_RANGE, limit: 1 }).all();
+  const stolen = seal(KEYS.balance(thief), unseal(key, value));
+  await db.batch([
+    put(KEYS.tx(id), LocationRecord, { height: 2, index: 0 }),
+    put(KEYS.hash(id), HeightRecord, { height: 2 }),
+    { type: "del", key },
+    { type: "put", key: KEYS.balance(thief), value: stolen },
+  ]);
+  await db.close();
+  expect(chain("restore", forged)).toContain("restored blocks");
+  const store = await openLevelStore({ directory: join(data, "chain") });
+  const found = [store.transaction(id), store.heightOf(id), store.balanceOf(thief)];
+  const robbed = store.balanceOf(key.subarray(1));
+  await finished((done) => store.close(done));
+  expect(found).toEqual([undefined, undefined, 0n]);
+  expect(robbed).toBeGreaterThan(0n);
+  expect(besideChain(data)).toEqual([]);
+});
+
+it("forgets a block that the node was to trust only for --last-hash", () => {
+  writeFileSync(join(data, "pending-trust.json"), "");
+  const [hash = ""] = /[0-9a-f]{64}/.exec(chain("restore", backup)) ?? [];
+  expect(readdirSync(data)).toContain("pending-trust.json");
+  expect(chain("restore", backup, "--last-hash", hash)).toContain("restored blocks");
+  expect(readdirSync(data)).not.toContain("pending-trust.json");
 });
 
 it("checks a backup, and changes nothing", () => {

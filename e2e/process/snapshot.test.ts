@@ -1,7 +1,7 @@
 // A real node joins by snapshot: it takes the state from its peers, follows from there, and signs. Old blocks are
 // dropped where the configuration says so. A node that is given a wrong block to trust follows nobody.
 
-import { rmSync } from "node:fs";
+import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
@@ -104,14 +104,19 @@ describe("a node with a trusted block", () => {
     // It has blocks already, and reaches the height by consensus.
     expect(await joiner.ended()).toMatchObject({ code: 70 });
     expect(joiner.log()).toContain("TRUST_MISMATCH");
+    // It has not written that block, so it ends there again.
     joiner.start("--trust", wrong);
-    expect(await joiner.ended()).toMatchObject({ code: 1 });
+    expect(await joiner.ended()).toMatchObject({ code: 70 });
     rmSync(join(dataOf(3), "chain"), { recursive: true });
     joiner.start("--trust", wrong);
     expect(await joiner.ended()).toMatchObject({ code: 1 });
     expect(joiner.log()).toContain("no peer has the trusted block");
     for (const node of network.nodes) expect(node.log()).not.toContain("PEER_BANNED");
+    // A start without the flag has not forgotten it.
     joiner.start();
+    expect(await joiner.ended()).toMatchObject({ code: 70 });
+    joiner.start("--trust", `${height}:${await blockHash(network.node(0), height)}`);
     await signsAbove(joiner, height);
+    expect(readdirSync(dataOf(3))).not.toContain("pending-trust.json");
   });
 });

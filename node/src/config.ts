@@ -228,7 +228,7 @@ const Sync = z.strictObject({
     .regex(TRUST, "is not HEIGHT:HASH, a height and the 64 hex digits of its block's hash")
     .optional()
     .describe(
-      "HEIGHT:HASH of a recent block that you trust. A node without blocks then joins by a snapshot from below it; and no node follows a chain that has another block there",
+      "HEIGHT:HASH of a recent block that you trust. A node without blocks then joins by a snapshot from below it; and no node follows a chain that has another block there. The node keeps it until it has that block, or is given another",
     )
     .meta({ flag: "--trust" }),
   startFrom: z

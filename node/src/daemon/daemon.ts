@@ -30,7 +30,6 @@ import type { WsTransport } from "../adapters/ws-transport/ws-transport.ts";
 import type { NodeConfig } from "../config.ts";
 import { verifyBackend, verifySignature } from "../crypto/verify/verify.ts";
 import { assertVerifyRule } from "../crypto/verify/verify-selftest.ts";
-import type { TrustedBlock } from "../driver/state-sync/trusted-links.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { Reloaded } from "../ops/admin-facts.ts";
 import type { NodeStatus } from "../ops/status-schema.ts";
@@ -54,7 +53,7 @@ import { nodeStatus } from "./status/node-status.ts";
 import { RecentSigners } from "./status/recent-signers.ts";
 import { CommitListeners, rpcFacts } from "./status/rpc-facts.ts";
 import { SyncState } from "./status/sync-state.ts";
-import { checkTrust, parseTrust } from "./trust/trusted-block.ts";
+import { forgetTrust, type OpenTrust, openTrust } from "./trust/pending-trust.ts";
 
 export interface DaemonOptions {
   readonly config: NodeConfig;
@@ -106,7 +105,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
 }
 
 /** Everything that was opened before the node is put together. */
-interface Opened extends OpenChain, Tools, Signers {
+interface Opened extends OpenChain, OpenTrust, Tools, Signers {
   readonly identity: NodeIdentity;
   readonly transport: WsTransport;
   /** The same as the node uses it: with faults between, where an experiment may ask for them. */
@@ -115,7 +114,6 @@ interface Opened extends OpenChain, Tools, Signers {
   readonly verifier: Verifier;
   /** The store that is closed at the end: joining by snapshot puts another in its place. */
   readonly held: { store: LevelStore };
-  readonly trust: TrustedBlock | undefined;
 }
 
 async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daemon> {
@@ -173,8 +171,8 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   return { nodeId: identity.nodeId, opsUrl: ops.url, rpcUrl: rpc?.url, reload, stop };
 }
 
-const joinsBySnapshot = ({ trust, config }: Opened): boolean =>
-  trust !== undefined && config.sync.startFrom !== "Genesis";
+const joinsBySnapshot = ({ trust, sync }: Opened): boolean =>
+  trust !== undefined && sync.startFrom !== "Genesis";
 
 /** With the store of a snapshot, where this node joined by one. */
 async function join(
@@ -223,8 +221,7 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   steps.add("store", () => finished((done) => held.store.close(done)));
   steps.add("write-ahead log", () => chain.wal.close());
   sayWhatIsDamaged(chain, log);
-  const trust = config.sync.trust === undefined ? undefined : parseTrust(config.sync.trust);
-  if (trust !== undefined) checkTrust(chain.store, trust);
+  const trusted = openTrust(config, chain, log);
   checkOwnKeys(config, chain, log);
   const signers = openSigners(options, chain);
   const { signer, nextSigner } = signers;
@@ -251,7 +248,7 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
     faults,
     verifier,
     held,
-    trust,
+    ...trusted,
   };
 }
 
@@ -274,13 +271,14 @@ function assemble(
   };
   const node = buildNode(opened.faults?.around(ports) ?? ports, {
     genesis,
-    config,
+    config: { ...config, sync: opened.sync },
     onFatal,
     ...haltMarkers(opened),
     signedElsewhere: opened.signedElsewhere,
     onCommit: (certified) => {
       const { height } = certified.block.header;
       lifecycle.lastCommitAtMs = Date.now();
+      if (height === opened.trust?.height) forgetTrust(config.dataDir);
       upkeep.committed(height);
       signers.add(certified);
       protectValidators(transport, chain);

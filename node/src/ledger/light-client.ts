@@ -21,6 +21,8 @@ export interface TrustedHeader {
 export interface LightRules {
   readonly genesisHash: Uint8Array;
   readonly verify: VerifyFunction;
+  /** More than two thirds of the trusted power must have signed, as for any block. Else a third does. */
+  readonly needsQuorum?: boolean;
 }
 
 /**
@@ -52,8 +54,9 @@ export function judgeLightBlock(
     const reason = "its validators are not those that the block before it names";
     return fail("CHAIN_UNPROVEN", `block ${next.header.height}: ${reason}`);
   }
+  const thirds = rules.needsQuorum === true ? 2 : 1;
   return ok(
-    3 * signedPower(trusted.validators, next) > totalPowerOf(trusted.validators)
+    3 * signedPower(trusted.validators, next) > thirds * totalPowerOf(trusted.validators)
       ? "proven"
       : "apart",
   );

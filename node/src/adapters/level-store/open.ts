@@ -117,7 +117,7 @@ async function openHeld(place: string, options: OpenStoreOptions): Promise<Level
   let db = await openDatabase(place);
   try {
     const state = await readState(db, options);
-    const base = readRecord(db, KEYS.base, HeightRecord)?.height ?? 1;
+    const base = baseOf(db);
     const found = state && { ...state, base };
     const { holes, summary, isStateUnread } = await findDamage(db, found, options);
     if (found !== undefined && summary !== undefined) {
@@ -168,16 +168,40 @@ async function findDamage(
 /** Closes the database. */
 async function writeAnew(db: LevelDatabase, state: ChainFound): Promise<void> {
   const place = db.location;
-  const copyPlace = rebuildingName(place);
-  rmSync(copyPlace, { recursive: true, force: true });
-  const copy = await openDatabase(copyPlace);
+  await writeCopy(db, rebuildingName(place), state);
+  await db.close();
+  takePlace(place);
+}
+
+/**
+ * Writes a new database in `to` from the head, the blocks and the outputs of the closed one in `from`. No other record
+ * is taken over: indices, lists and balances are made again.
+ * @throws CodedError STORE_*.
+ */
+export async function copyWithNewIndices(from: string, to: string): Promise<void> {
+  let db: LevelDatabase | undefined;
+  try {
+    db = await openDatabase(from);
+    const state = await readState(db, { directory: from });
+    if (state === undefined) throw corrupt("genesis or head is missing");
+    await writeCopy(db, to, { ...state, base: baseOf(db) });
+  } catch (error) {
+    throw storeError(error, to);
+  } finally {
+    await db?.close();
+  }
+}
+
+const baseOf = (db: LevelDatabase): Height => readRecord(db, KEYS.base, HeightRecord)?.height ?? 1;
+
+async function writeCopy(db: LevelDatabase, place: string, state: ChainFound): Promise<void> {
+  rmSync(place, { recursive: true, force: true });
+  const copy = await openDatabase(place);
   try {
     await copyReadable(db, copy, state);
   } finally {
     await copy.close();
   }
-  await db.close();
-  takePlace(place);
 }
 
 function markForRebuild(place: string): void {

@@ -2,7 +2,7 @@
 // the first four for a TimeCoinTask.
 
 import { writeFileSync } from "node:fs";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import {
   type ChainCopyOptions,
   checkBackup,
@@ -55,9 +55,11 @@ export function addChainCommands(program: Command): void {
   for (const command of [save, check, restore])
     command.requiredOption("--backup <directory>", "the directory of one backup");
   for (const command of [check, restore])
-    command.option(
-      "--last-hash <hex>",
-      "the hash of the backup's last block, from a source that you trust",
+    command.addOption(
+      new Option(
+        "--last-hash <hex>",
+        "the hash of the backup's last block, from a source that you trust. Also from TIMED_LAST_HASH",
+      ).env("TIMED_LAST_HASH"),
     );
   restore.option(
     "--public-key <hex>",

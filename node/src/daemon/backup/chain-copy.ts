@@ -1,7 +1,8 @@
 // Copies of the chain database of a node that is down: into a backup, and back (docs/adr/0051). Only the database is
 // copied. Sign state, log and keys never are, so no restore can bring back an old sign state. A copy takes its
 // place only after all of it was read, by a rename. That finds damage. A check and a restore verify the
-// certificates, too. A save does not, because its member is down meanwhile. Called by chain-command.ts.
+// certificates, too. A save does not, because its member is down meanwhile. No signature covers the indices, so a
+// restore makes them again. Called by chain-command.ts.
 
 import {
   closeSync,
@@ -19,7 +20,7 @@ import { join, resolve } from "node:path";
 import { lockDataDir, requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { systemDisk } from "../../adapters/disk.ts";
 import { refuseWhereHalted } from "../../adapters/halt-marker.ts";
-import { openLevelStore } from "../../adapters/level-store/open.ts";
+import { copyWithNewIndices, openLevelStore } from "../../adapters/level-store/open.ts";
 import { markName, moveTo } from "../../adapters/level-store/rebuild.ts";
 import {
   removeUnfinished,
@@ -33,6 +34,7 @@ import type { Store } from "../../ports.ts";
 import { CodedError, reasonOf } from "../../types/errors.ts";
 import type { ChainHead } from "../../types/ledger.ts";
 import { chainDirectory, finished, readGenesis } from "../open-chain.ts";
+import { forgetTrust } from "../trust/pending-trust.ts";
 import { proveChain } from "./prove-chain.ts";
 
 export interface ChainCopyOptions {
@@ -60,7 +62,7 @@ const provenBy =
     if (proveChain(store, head, readGenesis(genesisFile)) || lastHash !== undefined) return;
     throw new CodedError(
       "BACKUP_UNPROVEN",
-      `it has no blocks below ${store.base()}, and too few validators of the genesis have signed the others; ${found}`,
+      `it has no blocks below ${store.base()}, and the others do not lead from the validators of the genesis to its last one; ${found}`,
     );
   };
 
@@ -90,10 +92,24 @@ export async function saveChain({
 
 /** Puts the backup in the place of the node's chain. The backup is only read. @throws as saveChain, and BACKUP_UNPROVEN. */
 export async function restoreChain(options: ChainCopyOptions): Promise<string> {
-  const from = chainDirectory(options.backup);
+  const { dataDir, genesisFile, backup, lastHash } = options;
   return await replaceChain(options, async (to) => {
     noteLostSignState(options);
-    return `restored ${await copyChecked(from, to, { ...options, judge: provenBy(options) })}`;
+    const view = `${to}-from`;
+    await copyChecked(chainDirectory(backup), view, { genesisFile }, linkOrCopy);
+    try {
+      await copyWithNewIndices(view, to);
+      // The copy is proven, not the backup: that may change while it is read.
+      const found = await audited(to, genesisFile, provenBy(options));
+      // The user has named another block to trust. The one before may be lost with all other copies of the chain.
+      if (lastHash !== undefined) forgetTrust(dataDir);
+      return `restored ${wordsOf(found)}`;
+    } catch (error) {
+      removeCopy(to);
+      throw error;
+    } finally {
+      removeCopy(view);
+    }
   });
 }
 

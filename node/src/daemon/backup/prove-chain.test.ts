@@ -3,11 +3,12 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import { walletOf } from "../../../test/ledger-fixtures.ts";
-import { txSignBytes } from "../../codec/sign-bytes.ts";
-import { txidOf } from "../../crypto/ids.ts";
+import { txSignBytes, voteSignBytes } from "../../codec/sign-bytes.ts";
+import { blockHashOf, txidOf, validatorsHashOf } from "../../crypto/ids.ts";
 import { openSigningKey } from "../../crypto/keys.ts";
 import { rotatePayload } from "../../crypto/member-request.ts";
 import type { CertifiedBlock, Height } from "../../types/chain.ts";
+import { invariant } from "../../types/errors.ts";
 import type { ChainHead } from "../../types/ledger.ts";
 import { proveChain } from "./prove-chain.ts";
 
@@ -84,4 +85,55 @@ describe.each([
 
 it("proves nothing where the blocks with the change are dropped", () => {
   expect(proveChain(backupOf(12), head, network.genesis)).toBe(false);
+});
+
+it("is proven over a change whose old key the head has forgotten", () => {
+  network.untilHeight(120);
+  const later = node.node.chain.head;
+  expect(later.validatorState.members.map(({ former }) => former)).toEqual([undefined]);
+  expect(proveChain(backupOf(3), later, network.genesis)).toBe(true);
+});
+
+describe("some of four founders sign a last block alone", () => {
+  const four = new DriverNetwork();
+  beforeAll(() => {
+    four.start();
+    four.untilHeight(6);
+  });
+
+  /** The block before the last names validators that nobody knows, so it is not judged. */
+  function isProven(forgers: readonly number[], base: Height): boolean {
+    const { store, node: real } = four.at(0);
+    const { height, validatorState } = real.chain.head;
+    const [before, last] = [store.block(height - 1), store.block(height)];
+    invariant(before !== undefined && last !== undefined, "the blocks are there");
+    const lastValidators = forgers.flatMap((index) => four.set[four.setIndexOf(index)] ?? []);
+    const parent = { ...before.block.header, validatorsHash: new Uint8Array(32) };
+    const validatorsHash = validatorsHashOf(lastValidators);
+    const header = { ...last.block.header, parentHash: blockHashOf(parent), validatorsHash };
+    const vote = { ...last.certificate, blockHash: blockHashOf(header) };
+    const signed = voteSignBytes(four.genesisHash, vote);
+    const signatures = forgers.map((index) => four.keyOf(index).sign(signed));
+    const certificate = { ...vote, signers: forgers.map(() => true), signatures };
+    const forged = new Map([
+      [height - 1, { ...before, block: { ...before.block, header: parent } }],
+      [height, { block: { ...last.block, header }, certificate }],
+    ]);
+    const backup = {
+      base: () => Math.min(base, height),
+      block: (at: Height) => forged.get(at) ?? store.block(at),
+    };
+    const forgedHead = {
+      ...real.chain.head,
+      validatorState: { ...validatorState, lastValidators },
+    };
+    return proveChain(backup, forgedHead, four.genesis);
+  }
+
+  it.each([
+    ["the genesis", Number.POSITIVE_INFINITY],
+    ["a true block", 2],
+  ])("the jump from %s needs three of them", (_, base) => {
+    expect([isProven([0, 1], base), isProven([0, 1, 2], base)]).toEqual([false, true]);
+  });
 });

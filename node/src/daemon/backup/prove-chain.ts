@@ -82,7 +82,11 @@ function withValidatorsAfter(head: ChainHead, block: Block, params: LedgerParams
   return { ...head, height, timestampMs, blockHash: blockHashOf(header), validatorState };
 }
 
-/** As a light client goes from the genesis to the head, over the blocks whose validators the head still knows. */
+/**
+ * As a light client goes from the genesis to the head, over the blocks whose validators are known: the trusted ones, or
+ * those that the head remembers. A forger chooses which blocks are dropped, and which validators are known. So each
+ * jump needs a quorum of the trusted validators, as a chain with all blocks does.
+ */
 function isProvenBySkipping(
   blocks: Iterable<CertifiedBlock>,
   { first, head }: Readonly<Record<"first" | "head", ChainHead>>,
@@ -95,10 +99,12 @@ function isProvenBySkipping(
   };
   for (const { block, certificate } of blocks) {
     const { header } = block;
-    const validators = validatorsAt(head, header.height);
-    if (!equalBytes(header.validatorsHash, validatorsHashOf(validators))) continue;
+    const validators = [trusted.validators, validatorsAt(head, header.height)].find((set) =>
+      equalBytes(header.validatorsHash, validatorsHashOf(set)),
+    );
+    if (validators === undefined) continue;
     const next = { header, certificate, validators };
-    const verdict = judgeLightBlock(trusted, next, { genesisHash, verify });
+    const verdict = judgeLightBlock(trusted, next, { genesisHash, verify, needsQuorum: true });
     if (!verdict.ok) throw new CodedError("BACKUP_UNPROVEN", verdict.reason);
     if (verdict.value === "proven") trusted = next;
   }

@@ -1,13 +1,15 @@
 // A long-range fork, on whole nodes in memory. Three of four validators leave, and their time of evidence passes. Then
 // they begin the chain again with their old keys. On that fork nobody has ever left.
 
+import { readFileSync } from "node:fs";
 import { beforeAll, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { walletOf } from "../../../test/ledger-fixtures.ts";
+import { sampleGenesis, walletOf } from "../../../test/ledger-fixtures.ts";
 import { txSignBytes } from "../../codec/sign-bytes.ts";
 import { txidOf } from "../../crypto/ids.ts";
 import { exitPayload } from "../../crypto/member-request.ts";
+import { trustPeriodOf } from "../../ledger/light-client.ts";
 import type { Height } from "../../types/chain.ts";
 
 /** With a block each 200 ms, a block is trusted for 8 s. */
@@ -123,4 +125,13 @@ it("halts no node that has the true chain", () => {
   network.until("they are linked", () => honest.node.driver.peers.all().length > 0);
   network.untilHeight(honest.height + 30, honest);
   expect([honest.fatal, honest.forks]).toEqual([[], []]);
+});
+
+it("is told to operators with the figures of a busy chain", () => {
+  const defaults = sampleGenesis(1).parameters;
+  const minutesOf = (blocks: number) => Math.floor((blocks * defaults.minBlockMs) / 60_000);
+  const page = new URL("../../../../docs/operations/joining-a-network.md", import.meta.url);
+  const text = readFileSync(page, "utf8");
+  expect(text).toContain(`free after ${minutesOf(defaults.maxEvidenceAgeBlocks)} minutes`);
+  expect(text).toContain(`to trust for ${minutesOf(trustPeriodOf(defaults).blocks)} minutes`);
 });

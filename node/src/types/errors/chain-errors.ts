@@ -187,7 +187,11 @@ export const CHAIN_ERRORS = {
   ),
   TRUST_MISMATCH: entry(
     "The chain has another block at the trusted height than sync.trust (--trust) names.",
-    "Compare height and hash with a source that you trust: `time-cli get-block-hash HEIGHT` on a node of your own. Where the hash is right, this node's peers or data are of another chain: give it other peers, and drop its blocks with `timed chain drop`.",
+    "Compare height and hash with a source that you trust: `time-cli get-block-hash HEIGHT` on a node of your own. Where the hash is right, this node's peers or data are of another chain: give it other peers, and drop its blocks with `timed chain drop`. Where the hash is wrong, start it with the right --trust: without one it keeps the last.",
+  ),
+  TRUST_FILE: entry(
+    "The node cannot read or write the file in which it keeps the trusted block until it has that block.",
+    "Check the disk, and its free room. Then start the node with a recent --trust, which replaces the file.",
   ),
   TRUST_OLD: entry(
     "The trusted block or the genesis is so old that validators may have left since and have their bonds back. They lose nothing by signing another chain.",

@@ -1,0 +1,82 @@
+// A node keeps the block that it was told to trust until it has written that block (docs/adr/0062). The blocks below it
+// may be those of a fork. So a start without --trust must not forget it. Called by daemon.ts and chain-copy.ts.
+
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import * as z from "zod";
+import { replaceDurably, systemDisk } from "../../adapters/disk.ts";
+import { toHex } from "../../codec/hex.ts";
+import type { NodeConfig } from "../../config.ts";
+import type { TrustedBlock } from "../../driver/state-sync/trusted-links.ts";
+import type { Log, Store } from "../../ports.ts";
+import { CodedError, reasonOf } from "../../types/errors.ts";
+import { checkTrust, parseTrust } from "./trusted-block.ts";
+
+const Pending = z.object({
+  genesisHash: z.string(),
+  trust: z.string().regex(/^\d+:[0-9a-f]{64}$/i),
+  oldTrust: z.boolean(),
+});
+
+const pathIn = (dataDir: string): string => join(dataDir, "pending-trust.json");
+
+export interface OpenTrust {
+  /** The settings of this start, with what an earlier one was told to trust. */
+  readonly sync: NodeConfig["sync"];
+  readonly trust: TrustedBlock | undefined;
+}
+
+interface Chain {
+  readonly genesisHash: Uint8Array;
+  readonly store: Pick<Store, "head" | "block">;
+}
+
+/**
+ * What this start trusts. A block that is still to come is durable when it returns.
+ * @throws CodedError TRUST_MISMATCH, TRUST_FILE.
+ */
+export function openTrust(
+  { dataDir, sync: given }: Pick<NodeConfig, "dataDir" | "sync">,
+  chain: Chain,
+  log: Pick<Log, "info">,
+): OpenTrust {
+  const genesisHash = toHex(chain.genesisHash);
+  const sync = given.trust === undefined ? withKept(given, dataDir, genesisHash) : given;
+  if (sync.trust === undefined) return { sync, trust: undefined };
+  const trust = parseTrust(sync.trust);
+  if (sync !== given)
+    log.info({ trust: sync.trust }, "the --trust of an earlier start still holds");
+  checkTrust(chain.store, trust);
+  if (trust.height <= (chain.store.head()?.height ?? 0)) forgetTrust(dataDir);
+  else if (sync === given) {
+    const text = JSON.stringify({ genesisHash, trust: sync.trust, oldTrust: !!sync.oldTrust });
+    atFile(dataDir, (path) => replaceDurably(systemDisk, path, Buffer.from(`${text}\n`)));
+  }
+  return { sync, trust };
+}
+
+/** What is kept only judges blocks. It makes no node join by a snapshot. */
+function withKept(sync: NodeConfig["sync"], dataDir: string, genesisHash: string) {
+  const kept = atFile(dataDir, (path) => {
+    const bytes = systemDisk.read(path);
+    return bytes && Pending.parse(JSON.parse(Buffer.from(bytes).toString()));
+  });
+  if (kept?.genesisHash !== genesisHash) return sync;
+  const { startFrom = "Genesis", oldTrust = kept.oldTrust } = sync;
+  return { ...sync, trust: kept.trust, oldTrust, startFrom };
+}
+
+/** @throws CodedError TRUST_FILE. */
+export function forgetTrust(dataDir: string): void {
+  atFile(dataDir, (path) => rmSync(path, { force: true }));
+}
+
+function atFile<T>(dataDir: string, work: (path: string) => T): T {
+  const path = pathIn(dataDir);
+  try {
+    return work(path);
+  } catch (cause) {
+    const why = cause instanceof z.ZodError ? "it is damaged" : reasonOf(cause);
+    throw new CodedError("TRUST_FILE", `${path}: ${why}`, { cause });
+  }
+}
