@@ -92,6 +92,18 @@ describe("initSignState", () => {
     expect(signer.sign(request(13)).ok).toBe(true);
   });
 
+  it("takes the same word again, until the key has signed", () => {
+    const disk = new MemoryDisk();
+    open(disk);
+    const word = { signedUpTo: 12, seenHeight: 12 };
+    expect([init(disk, word), init(disk, word)]).toEqual(["begun", "begun"]);
+    expect(init(disk, { signedUpTo: 13 })).toBe("kept");
+    expect(init(disk, { signedUpTo: 12, seenHeight: 13 })).toBe("kept");
+    expect(open(disk, 12)).toMatchObject({ isLost: false, minHeight: 12 });
+    open(disk, 12).sign(request(13));
+    expect(init(disk, word)).toBe("kept");
+  });
+
   it("never lowers the floor of a lost state", () => {
     const disk = new MemoryDisk();
     guardKey(key, { statePath, genesisHash, seenHeight: () => 0, minHeight: 50, disk });

@@ -25,7 +25,7 @@ export interface InitOptions extends Owner {
   readonly disk?: Disk;
 }
 
-/** begun: a new state. kept: there was one. lost: there was one that knows nothing, and it stays so. */
+/** begun: a new state, or the one that was asked for. kept: there was another. lost: there was one that knows nothing, and it stays so. */
 export type InitOutcome = "begun" | "kept" | "lost";
 
 /** @throws CodedError SIGN_STATE_MISSING, SIGN_STATE_DAMAGED, SIGN_DISK. */
@@ -34,7 +34,14 @@ export function initSignState(options: InitOptions): InitOutcome {
   const own = { genesisHash, publicKey };
   const stored = readSignState(statePath, disk);
   const isOwn = stored !== undefined && sameOwner(stored, own);
-  if (isOwn && stored.last !== "unknown") return "kept";
+  // An earlier call may have ended before it could say that it was done. This one writes the same state again.
+  const isRepeat =
+    isOwn &&
+    stored.last === "none" &&
+    signedUpTo !== undefined &&
+    stored.minHeight >= signedUpTo &&
+    seenHeight <= signedUpTo;
+  if (isOwn && stored.last !== "unknown" && !isRepeat) return "kept";
   if (isOwn && signedUpTo === undefined) return "lost";
   // The key comes back to a chain that it signed for before, or was a next key. Its start takes that state up.
   const earlier = readSignState(asidePath(statePath, own), disk);
