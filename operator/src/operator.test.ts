@@ -173,6 +173,18 @@ describe("the whole operator", () => {
     for (const seed of secrets) expect(sent.join("\n")).not.toContain(seed);
   });
 
+  it("works without the right to list nodes", async () => {
+    const forbidden = { type: "status", status: 403, reason: "Forbidden" } as const;
+    fake.faults.inject({ path: /\/nodes$/, times: Number.POSITIVE_INFINITY }, forbidden);
+    const operator = operatorOf();
+    const stop = new AbortController();
+    const done = operator.run(stop.signal);
+    await bringUp();
+    expect(operator.isReady()).toBe(true);
+    stop.abort();
+    await done;
+  });
+
   it("names a CRD that is missing, and takes the Lease only once that is there", async () => {
     const missing = { type: "status", status: 404, reason: "NotFound" } as const;
     fake.faults.inject({ path: /timecointasks$/, times: Number.POSITIVE_INFINITY }, missing);

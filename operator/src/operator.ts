@@ -24,7 +24,7 @@ import { httpProbe, NodeCollector, type NodeProbe } from "./reconcile/gather/col
 import { networkReconcile } from "./reconcile/network.ts";
 import { type ReconcileOptions, reconcileOptionsOf } from "./reconcile/options.ts";
 import { standbyReconcile } from "./reconcile/standby.ts";
-import { makeReflectors, type Reflectors, sourcesOf } from "./reconcile/stores.ts";
+import { makeReflectors, neededCaches, type Reflectors, sourcesOf } from "./reconcile/stores.ts";
 import { taskReconcile, taskSources } from "./tasks/task.ts";
 
 export interface OperatorOptions {
@@ -103,7 +103,7 @@ export function buildOperator(options: OperatorOptions): Operator {
   };
   return {
     metrics,
-    isReady: () => Object.values(reflectors).every((reflector) => reflector.synced),
+    isReady: () => neededCaches(reflectors).every((reflector) => reflector.synced),
     run: (signal) => run(running, signal),
   };
 }
@@ -219,7 +219,7 @@ async function tellMissingRights(
 
 /** An operator that cannot fill its caches cannot work, so it leaves the Lease to one that can. */
 async function campaignOf({ reflectors, elector }: Running, signal: AbortSignal): Promise<void> {
-  const filled = Promise.all(Object.values(reflectors).map((each) => each.whenSynced()));
+  const filled = Promise.all(neededCaches(reflectors).map((each) => each.whenSynced()));
   await Promise.race([filled, once(signal, "abort")]);
   if (!signal.aborted) await elector.run(signal);
 }

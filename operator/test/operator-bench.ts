@@ -273,11 +273,16 @@ export class OperatorBench {
   /** Waits until the caches hold what the API server has of this operator's. */
   async #caughtUp(): Promise<void> {
     for (const kind of WATCHED) {
-      const isWatched = ({ metadata }: KubeObject): boolean =>
-        !isChildKind(kind) || metadata.labels?.[MANAGED_BY] === "timecoin-operator";
+      const isWatched = ({ metadata, spec }: KubeObject): boolean =>
+        kind === "Node"
+          ? spec?.["unschedulable"] === true
+          : !isChildKind(kind) || metadata.labels?.[MANAGED_BY] === "timecoin-operator";
       const wanted = versionsOf(this.fake.table.all(KINDS[kind]).filter(isWatched));
       const deadlineMs = performance.now() + CATCH_UP_MS;
-      while (versionsOf(this.#reflectors[kind].store.all()) !== wanted) {
+      const cache = this.#reflectors[kind];
+      const isThere = () => versionsOf(cache.store.all()) === wanted;
+      // The operator goes on while the list of nodes fails.
+      while (kind === "Node" ? !(cache.listFails || (cache.synced && isThere())) : !isThere()) {
         if (performance.now() > deadlineMs) throw new Error(`the cache of ${kind} never caught up`);
         await setImmediate();
       }

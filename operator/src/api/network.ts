@@ -23,6 +23,8 @@ export interface TimeCoinNetwork {
   readonly deleting: boolean;
   readonly spec: NetworkSpec;
   readonly status: NetworkStatus;
+  /** Not stored. By member: the image that it keeps, because its own one in the spec has not passed the check. */
+  readonly heldImages?: Readonly<Record<string, string>>;
 }
 
 /** What can be read of every network that the API server stores. */

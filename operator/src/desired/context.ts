@@ -57,7 +57,10 @@ export interface OperatorSettings {
 }
 
 export interface BuildContext {
-  readonly network: Pick<TimeCoinNetwork, "name" | "namespace" | "uid" | "spec" | "status">;
+  readonly network: Pick<
+    TimeCoinNetwork,
+    "name" | "namespace" | "uid" | "spec" | "status" | "heldImages"
+  >;
   readonly operator: OperatorSettings;
 }
 

@@ -36,9 +36,14 @@ type WithStatus = Pick<TimeCoinNetwork, "status">;
 export const pinned = ({ status: { pinnedImages = [] } }: WithStatus, image: string): string =>
   pinnedImages.find((each) => each.startsWith(`${image}@`)) ?? image;
 
-/** What stands in the member's pod. An image of its own is never pinned. */
-export const pinnedImageOf = (network: Pick<TimeCoinNetwork, "spec" | "status">, member: string) =>
-  ownImageOf(network.spec, member) ?? pinned(network, imageOf(network, member));
+/** What stands in the member's pod. An image of its own is never pinned, and stands there only once it is checked. */
+export const pinnedImageOf = (
+  network: Pick<TimeCoinNetwork, "spec" | "status" | "heldImages">,
+  member: string,
+) =>
+  network.heldImages?.[member] ??
+  ownImageOf(network.spec, member) ??
+  pinned(network, imageOf(network, member));
 
 /** The image of a member's pod as the spec names it: without a digest that the operator has added. */
 export function unpinned(network: TimeCoinNetwork, member: string, image: string): string {

@@ -211,12 +211,16 @@ export interface ReservationFacts {
   readonly isInUse: boolean;
 }
 
-/** A validator whose pod or volume is on a cordoned worker. */
+/** A validator whose pod or volume is on a cordoned worker, or whose volume is on a deleted one. */
 export interface Cordon {
   readonly member: string;
   readonly worker: string;
-  /** Move: its volume can follow its pod. Replace: it cannot. Stay: the operator leaves it where it is. */
-  readonly way: "Move" | "Replace" | "Stay";
+  /**
+   * Move: its volume can follow its pod. Replace: it cannot. Stay: the operator leaves it where it is. Stuck: it is a
+   * newcomer, and its volume keeps it from every other worker.
+   */
+  readonly way: "Move" | "Replace" | "Stay" | "Stuck";
+  readonly isDeleted?: true;
 }
 
 export interface Facts {
@@ -234,6 +238,8 @@ export interface Facts {
   readonly reservations?: ReadonlyMap<string, ReservationFacts>;
   /** The plugin and the tasks do not know them. */
   readonly cordons?: readonly Cordon[];
+  /** Why the cordons are not known. */
+  readonly cordonFault?: string;
   readonly checks: readonly CheckFacts[];
   /** Objects of an earlier network of this name, which Kubernetes is about to remove with it. */
   readonly leftovers: readonly string[];

@@ -39,7 +39,13 @@ import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle.ts";
 import { withDrain, withMovesDue } from "./members/drain.ts";
 import { withOwnImages } from "./members/own-image.ts";
 import { canEverStopOne } from "./quorum.ts";
-import { type Eviction, outdatedMembers, planRollout, type RolloutDecision } from "./rollout.ts";
+import {
+  type Eviction,
+  membersToUpdate,
+  outdatedMembers,
+  planRollout,
+  type RolloutDecision,
+} from "./rollout.ts";
 import {
   planScaling,
   type ScaleStep,
@@ -241,7 +247,7 @@ function progressingVerdict(
       (each.workload === undefined ||
         (isNew && each.pod?.ready !== true && !isStopped(facts, each))),
   );
-  const outdated = outdatedMembers(facts).length;
+  const outdated = membersToUpdate(facts).length;
   if (disruptions.length > 0 || (outdated > 0 && canRoll(facts))) {
     const [permit] = disruptions;
     const turn = permit === undefined ? "" : `; it is ${permit.member}'s turn`;

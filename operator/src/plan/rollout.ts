@@ -21,8 +21,7 @@ import {
 } from "./facts.ts";
 import { takesPart } from "./failing.ts";
 import { type Health, healthOf, signingMembers } from "./health.ts";
-import { movedForDrain, replacedForDrain } from "./members/drain.ts";
-import { awaitsOwnImage } from "./members/own-image.ts";
+import { isKeptForDrain, movedForDrain, replacedForDrain } from "./members/drain.ts";
 import { canEverStopOne, neededBeside } from "./quorum.ts";
 
 export interface Eviction {
@@ -64,6 +63,10 @@ const podOutdated = ({ pod, wanted }: MemberFacts) =>
 /** Members that do not run the current spec. What changes no pod is written at once (freeSteps). */
 export const outdatedMembers = (facts: Facts) => facts.members.filter(podOutdated);
 
+/** The outdated members that will get a new pod. One that is replaced for a drain leaves with the pod that it has. */
+export const membersToUpdate = (facts: Facts) =>
+  outdatedMembers(facts).filter((each) => !isKeptForDrain(facts, each));
+
 /**
  * The next step of the rollout. The members in `waiting` get no permit. That data is at risk is said before any
  * other reason to wait.
@@ -95,10 +98,9 @@ function nextStep(facts: Facts, quorate: Verdict, waiting: readonly string[]): R
   return withoutPermit(facts, { candidates, quorate, base });
 }
 
-/** It works, and its next pod may not start: that finds no node, or its image is not checked yet. */
+/** It works, and its next pod would find no node. */
 const mustKeepPod = (facts: Facts, subject: MemberFacts): boolean =>
-  awaitsOwnImage(facts, subject) ||
-  (subject.pod?.ready === true && replacedForDrain(facts).includes(subject.member.name));
+  subject.pod?.ready === true && replacedForDrain(facts).includes(subject.member.name);
 
 const candidatesOf = (facts: Facts) =>
   rolloutOrder(facts).filter((each) => !mustKeepPod(facts, each));

@@ -211,3 +211,8 @@ describe("validators outside of the cluster", () => {
     expect(budget).toMatchObject({ active: 4, needed: 3 });
   });
 });
+
+it("a silent validator leaves before one that signs", () => {
+  const facts = change(scaled(5, 4), "val-1", { answer: undefined });
+  expect(plan(facts).scale).toEqual({ kind: "Exit", member: "val-1" });
+});

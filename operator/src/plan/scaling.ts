@@ -11,8 +11,10 @@ import { risksOf } from "./at-risk.ts";
 import { experimentInTheWay, lacksGuest, wantedReserve, wantedValidators } from "./experiments.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts } from "./facts.ts";
 import { type Gap, gapOf, LEAVES_FIRST, whyItStays } from "./groups/gap.ts";
+import { isToLeave } from "./groups/shares.ts";
 import { type Health, signersOf } from "./health.ts";
 import { leftToAPerson } from "./keys/by-hand.ts";
+import { mayHideReplacement } from "./members/drain.ts";
 import { neededBeside } from "./quorum.ts";
 
 /** What a validator asks the chain for: `register`, `ready` or `exit`. */
@@ -153,6 +155,8 @@ function nextPlan(
     return waits(text, "RolloutOpen");
   }
   const [spare] = gap.surplus;
+  if (spare && mayHideReplacement(facts) && !isToLeave(wantedValidators(facts), spare.member))
+    return waits("no validator is chosen to leave until cordons are seen");
   if (spare !== undefined && goesAtOnce(facts, spare, input.health))
     return leave(facts, spare, input);
   if (newcomer !== undefined) return join(facts, newcomer, input);

@@ -12,9 +12,10 @@ import { faultOf, periodOf, slowdownOf } from "./canary.ts";
 import { type Facts, hasSignedAnew, isStopped, isVoter, type MemberFacts } from "./facts.ts";
 import { isFailing, takesPart } from "./failing.ts";
 import { type Health, standsStill } from "./health.ts";
+import { isKeptForDrain, lacksNode, replacedForDrain } from "./members/drain.ts";
 import { preparationOf } from "./preparation.ts";
 import { canEverStopOne } from "./quorum.ts";
-import { outdatedMembers } from "./rollout.ts";
+import { membersToUpdate } from "./rollout.ts";
 
 export interface UpgradeDecision {
   readonly status: UpgradeStatus | undefined;
@@ -48,7 +49,7 @@ export function planUpgrade(facts: Facts, health: Health, quorate: Verdict): Upg
   const before = network.status.upgrade;
   const target = imageName(network.spec.image);
   if (before === undefined) {
-    const isProven = quorate.status === "True" && outdatedMembers(facts).length === 0;
+    const isProven = quorate.status === "True" && membersToUpdate(facts).length === 0;
     return { status: isProven ? { stable: target } : undefined };
   }
   if (before.stable === target) return { status: { stable: target } };
@@ -71,9 +72,15 @@ export function upgradeOrder(facts: Facts, health: Health): readonly MemberFacts
   return facts.members
     .filter(({ standing }) => standing !== "Left" && standing !== "Ejected")
     .filter(({ member }) => ownImageOf(network.spec, member.name) === undefined)
+    .filter(({ member }) => !replacedForDrain(facts).includes(member.name))
+    .filter((each) => !isUnplacedNewcomer(each))
     .filter((each) => !isAtRisk(facts, each) && !isFenced(network.spec, each.member))
     .toSorted((a, b) => rank(a) - rank(b));
 }
+
+/** It may wait for a node for long, and starts with the image that is stable by then. */
+const isUnplacedNewcomer = (subject: MemberFacts) =>
+  (subject.standing === "New" || subject.standing === "Registered") && lacksNode(subject);
 
 /** It was given an earlier target, or has not returned from one yet. */
 function hasAbandonedImage(network: Facts["network"], subject: MemberFacts): boolean {
@@ -115,7 +122,9 @@ function rolling(scene: Scene): UpgradeDecision {
   }
   const failure = failureOf(scene);
   if (failure !== undefined) return failed(scene, failure);
-  const canaries = given.filter(isVoter).length;
+  // Where no voter gets the image, the pace of the chain says nothing of it, and full nodes are the canaries.
+  const reachesVoters = [...given, ...rest].some(isVoter);
+  const canaries = reachesVoters ? given.filter(isVoter).length : given.length;
   const mayGive = !isHeld || canaries < canary;
   const failing = rest.find((each) => isFailing(facts, health, each));
   if (failing !== undefined && mayGive) return gives(scene, failing);
@@ -129,7 +138,8 @@ function rolling(scene: Scene): UpgradeDecision {
   if (fenced !== undefined) return goesOn(scene, `it waits until ${nameOf(fenced)} is fenced`);
   const isUnmeasured =
     state.baseline === undefined || (state.canariesPassed ?? 0) < Math.min(canary, canaries);
-  if (canary > 0 && state.promoted !== true && isUnmeasured) return measuring(scene, canaries);
+  if (reachesVoters && canary > 0 && state.promoted !== true && isUnmeasured)
+    return measuring(scene, canaries);
   const [next] = rest;
   if (next === undefined) {
     if (riskVerdict(facts) === undefined) return { status: { stable: state.target } };
@@ -230,12 +240,14 @@ function stopped({ facts, state }: Scene): UpgradeDecision {
   if (state.stage === "Degraded" && spec.upgrade.onDegraded === "Hold") {
     return rests(state, "Degraded", `${why}. No further member gets it. ${next}`);
   }
-  const isOpen = outdatedMembers(facts).length > 0 || (status.disruptions ?? []).length > 0;
+  const isOpen = membersToUpdate(facts).length > 0 || (status.disruptions ?? []).length > 0;
+  const kept = facts.members.filter((each) => isKeptForDrain(facts, each));
   const isWritten = facts.members.every(
-    ({ workload, wanted }) => workload?.intent === wanted?.intent,
+    (each) => kept.includes(each) || each.workload?.intent === each.wanted?.intent,
   );
   if (state.stage === "RolledBack" || (state.stage === "RollingBack" && isWritten && !isOpen)) {
-    const message = `${why}. All members run ${state.stable} again. ${next}`;
+    const but = kept.length === 0 ? "" : ` but ${kept.map(nameOf).join(", ")}`;
+    const message = `${why}. All members${but} run ${state.stable} again. ${next}`;
     return rests({ ...state, stage: "RolledBack" }, "RolledBack", message);
   }
   const message = `${why}. The members return to ${state.stable}`;
@@ -273,6 +285,7 @@ const rests = (
 
 /** Whether its pod is as the spec wants it, with its own image or that of the spec. */
 export function isUpdated({ network }: Facts, subject: MemberFacts): boolean {
+  if (network.heldImages?.[nameOf(subject)] !== undefined) return false;
   const wanted = ownImageOf(network.spec, nameOf(subject)) ?? imageName(network.spec.image);
   return isCurrent(subject) && imageOf(network, nameOf(subject)) === wanted;
 }

@@ -15,7 +15,7 @@ import { keepCheckPods } from "./check-pods.ts";
 import { createKeys, settleGenesis } from "./custody/create-once.ts";
 import { keepOwners } from "./custody/owners.ts";
 import { followRotations } from "./custody/rotated-keys.ts";
-import { cordonsOf } from "./drain/cordons.ts";
+import { awaitsCordons, cordonsOf } from "./drain/cordons.ts";
 import { keepPodLabels } from "./drift/pod-labels.ts";
 import { evictAsDecided } from "./evict.ts";
 import { keepChaosSecret, letGo, takeDown } from "./experiments.ts";
@@ -121,11 +121,12 @@ async function judgeBy(options: ReconcileOptions, seen: Gathered): Promise<Judge
   options.collector.track(seen.key, targetsOf(seen));
   // A new operator asks before it judges: until then silence would look like an outage.
   if (!options.collector.hasAsked(seen.key)) return undefined;
+  if (awaitsCordons(options, seen.facts.network)) return undefined;
   const refusal = await options.specTrial.refusalOf(options, seen);
   const reservations = await reservationsOf(options, seen);
   const sourceFault = await sourceFaultOf(options, seen.facts);
   const cordons = await cordonsOf(options, seen);
-  const facts = { ...seen.facts, refusal, reservations, sourceFault, cordons };
+  const facts = { ...seen.facts, refusal, reservations, sourceFault, ...cordons };
   const gathered = { ...seen, facts };
   return { gathered, decision: plan(gathered.facts) };
 }

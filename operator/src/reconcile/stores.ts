@@ -87,10 +87,15 @@ export function makeReflectors(input: ReflectorInput): Reflectors {
   return Object.fromEntries(entries) as Record<WatchedKind, Reflector>;
 }
 
+/** The caches that no pass can do without. That of nodes only tells of cordons. */
+export const neededCaches = (reflectors: Reflectors): readonly Reflector[] =>
+  Object.values(reflectors).filter((each) => each !== reflectors.Node);
+
 /** Every watched object leads to the key of its network. */
 export function sourcesOf(reflectors: Reflectors): Source[] {
   return WATCHED.map((name) => ({
     reflector: reflectors[name],
+    isOptional: !neededCaches(reflectors).includes(reflectors[name]),
     keysOf: isChildKind(name)
       ? networkKey
       : {

@@ -72,7 +72,7 @@ describe("an image of one validator", () => {
   it("is checked first, reaches nobody else, and outlasts an upgrade", async () => {
     await give("missing");
     expect([bench.cluster.evicted, checks().length]).toEqual([[], 1]);
-    expect(bench.condition("Ready").message).toContain("val-0 was not stopped");
+    expect(bench.condition("Ready").message).toContain("val-0 does not get");
     await give("debug");
     expect([bench.cluster.evicted, checks()]).toEqual([["demo-val-0-0"], []]);
     await give("debug", "1.4.1");
@@ -80,6 +80,47 @@ describe("an image of one validator", () => {
     expect(status()).toMatchObject({ validators: { updated: 4 } });
     await upgradeTo("1.4.1");
     expect(tags()[0]).toBe("1.4.1");
+  });
+
+  it.each([
+    ["is not ready", () => bench.cluster.halt("demo-val-0-0", 1)],
+    ["is deleted", () => bench.remove("Pod", "demo-val-0-0")],
+    [
+      "is deleted with its StatefulSet",
+      () => {
+        bench.remove("StatefulSet", "demo-val-0");
+        bench.remove("Pod", "demo-val-0-0");
+      },
+    ],
+  ])("that has failed is not written when the pod %s", async (_, mishap) => {
+    await give("missing");
+    mishap();
+    await bench.pass();
+    await bench.converge();
+    expect(JSON.stringify(bench.object("StatefulSet", "demo-val-0"))).not.toContain(":missing");
+    expect(tags()[0]).toBe("1.4.0");
+    expect(status()).toMatchObject({ validators: { updated: 3 } });
+    await give("debug");
+    expect([tags()[0], checks()]).toEqual(["debug", []]);
+  });
+
+  it("that has failed leaves the one before in place, and holds up no other change", async () => {
+    await give("debug");
+    bench.applyNetwork({ spec: { ...specWith("missing"), logLevel: "debug" } });
+    await bench.settle();
+    await bench.converge();
+    expect(bench.cluster.evicted.filter((name) => name === "demo-val-0-0")).toHaveLength(2);
+    expect(tags()[0]).toBe("debug");
+  });
+
+  it("for each validator lets an upgrade end without a canary", async () => {
+    const members = [0, 1, 2, 3].map((i) => ({
+      name: `val-${i}`,
+      image: "registry.example/timed:1.4.0",
+    }));
+    bench.applyNetwork({ spec: { image: imageOf("1.4.1"), validators: { replicas: 4, members } } });
+    await bench.settle("demo", 20);
+    expect(status()?.["upgrade"]).toEqual({ stable: "registry.example/timed:1.4.1" });
   });
 
   it("is checked also where the validator has its permit already", async () => {

@@ -29,7 +29,7 @@ import { type Gathered, gather } from "../reconcile/gather/gather.ts";
 import { GenesisReader } from "../reconcile/gather/genesis-reader.ts";
 import type { ReconcileOptions } from "../reconcile/options.ts";
 import { readIfThere } from "../reconcile/read-if-there.ts";
-import type { Reflectors } from "../reconcile/stores.ts";
+import { neededCaches, type Reflectors } from "../reconcile/stores.ts";
 import { perform } from "./acts.ts";
 import { type Findings, findingsOf } from "./findings.ts";
 import { proposalOf } from "./proposal.ts";
@@ -42,9 +42,9 @@ const UNBEGUN_MS = 3_000;
 /** Somebody who has mended what a step was refused for does not wait longer than this. */
 const RETRY_MS = 20_000;
 
-/** No pass before every cache is filled: a member would seem to have no pod. */
+/** No pass before the caches are filled: a member would seem to have no pod. */
 export const taskSources = (reflectors: Reflectors): Source[] =>
-  Object.values(reflectors).map((reflector) => ({
+  neededCaches(reflectors).map((reflector) => ({
     reflector,
     keysOf: (object) => (reflector === reflectors.TimeCoinTask ? [keyOf(object)] : []),
   }));

@@ -23,6 +23,8 @@ export interface Source {
   readonly reflector: Pick<Reflector, "onChange" | "store" | "whenSynced">;
   /** The keys that this object concerns; both sides of an update are asked. */
   readonly keysOf: (object: KubeObject) => readonly string[];
+  /** The workers start without its first list. */
+  readonly isOptional?: boolean;
 }
 
 export interface ReconcileContext {
@@ -99,7 +101,7 @@ export class Controller {
     if (!this.#queue.add(key)) this.#options.logger.debug({ key }, "key refused by the queue");
   }
 
-  /** Works from the first sync of all sources until `signal` aborts and the workers have finished. */
+  /** Works from the first sync of all sources that are not optional until `signal` aborts and the workers have finished. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, drainMs = 10_000, sources, workers = 2 } = this.#options;
     this.#end = signal;
@@ -107,7 +109,8 @@ export class Controller {
     const stop = () => aborted.resolve();
     if (signal.aborted) return;
     signal.addEventListener("abort", stop, { once: true });
-    const synced = Promise.all(sources.map((source) => source.reflector.whenSynced()));
+    const needed = sources.filter(({ isOptional }) => isOptional !== true);
+    const synced = Promise.all(needed.map((source) => source.reflector.whenSynced()));
     await Promise.race([synced, aborted.promise]);
     if (signal.aborted) return;
     // First what is there, then the workers: what the initial list announced is not done twice.

@@ -20,7 +20,7 @@ export interface Gap {
 /** Those without a vote that they could lose leave first. */
 export const LEAVES_FIRST: readonly Standing[] = ["Ejected", "New", "Registered"];
 
-/** Then those that the spec names, the silent ones first. Then the highest number of the fullest group. */
+/** Then the silent ones. Among equals, those that the spec names; then the highest number of the fullest group. */
 export function gapOf(facts: Facts, validators: readonly MemberFacts[], { signing }: Health): Gap {
   const spec = wantedValidators(facts);
   const excess = excessOf(
@@ -30,7 +30,9 @@ export function gapOf(facts: Facts, validators: readonly MemberFacts[], { signin
   const over = ({ member }: MemberFacts) => excess.get(member.group) ?? 0;
   const rank = ({ standing, member }: MemberFacts) => {
     if (LEAVES_FIRST.includes(standing)) return LEAVES_FIRST.indexOf(standing);
-    return LEAVES_FIRST.length + (isToLeave(spec, member) ? Number(signing.has(member.name)) : 2);
+    return (
+      LEAVES_FIRST.length + (signing.has(member.name) ? 2 : 0) + (isToLeave(spec, member) ? 0 : 1)
+    );
   };
   const surplus = validators
     .filter((each) => isToLeave(spec, each.member) || over(each) > 0)

@@ -20,6 +20,18 @@ function namesWith(facts: Facts, way: Cordon["way"]): readonly string[] {
 /** The validators that leave the chain, because their volumes cannot leave a cordoned worker. */
 export const replacedForDrain = (facts: Facts): readonly string[] => namesWith(facts, "Replace");
 
+export const lacksNode = ({ pod }: MemberFacts) => pod?.waiting === "Unschedulable";
+
+/** It does not run the current spec, and keeps its pod: the next one would find no node. */
+export const isKeptForDrain = (facts: Facts, { member, pod, wanted }: MemberFacts): boolean =>
+  pod?.ready === true &&
+  pod.templateHash !== wanted?.templateHash &&
+  replacedForDrain(facts).includes(member.name);
+
+/** A validator too many may be one that replaces another, and nothing tells which. */
+export const mayHideReplacement = (facts: Facts): boolean =>
+  isReplacing(facts) && facts.cordonFault !== undefined;
+
 /** The validators whose pods go to another worker. An experiment would take such a pod for a change of the spec. */
 export const movedForDrain = (facts: Facts): readonly string[] =>
   facts.network.status.experiment === undefined ? namesWith(facts, "Move") : [];
@@ -39,8 +51,8 @@ export function withMovesDue(facts: Facts): Facts {
 /** What cordoned workers, and `onDrain: Replace`, change of a decision. */
 export function withDrain(facts: Facts, decision: Decision): Decision {
   const held = isReplacing(facts) ? withBudgetHeld(decision) : decision;
-  const { cordons = [] } = facts;
-  if (cordons.length === 0) return held;
+  const { cordons = [], cordonFault } = facts;
+  if (cordons.length === 0 && cordonFault === undefined) return held;
   const { DisruptionBlocked, Progressing } = held.verdicts;
   const why = isReplacing(facts) ? whyNotReplaced(facts, held) : whyNotEvicted(facts, held);
   const blocked: Verdict =
@@ -48,7 +60,11 @@ export function withDrain(facts: Facts, decision: Decision): Decision {
       ? DisruptionBlocked
       : { status: "True", reason: "DrainWaits", message: `${why}: ${GUIDE}` };
   const told = isReplacing(facts) ? cordons.slice(0, MAX_NAMED).map(wayText) : [];
-  const progress = { ...Progressing, message: [...told, Progressing.message].join("; ") };
+  const unseen = cordonFault === undefined ? [] : [unseenText(cordonFault)];
+  const progress = {
+    ...Progressing,
+    message: [...unseen, ...told, Progressing.message].join("; "),
+  };
   return {
     ...held,
     verdicts: { ...held.verdicts, DisruptionBlocked: blocked, Progressing: progress },
@@ -72,23 +88,40 @@ const WAYS: Readonly<Record<Cordon["way"], string>> = {
   Move: "moves to another one",
   Replace: "is replaced, because its volume cannot move",
   Stay: "stays",
+  Stuck: "cannot start, because its volume is there",
 };
 
-const wayText = ({ member, worker, way }: Cordon) =>
-  `worker ${worker} is cordoned, and ${member} ${WAYS[way]}`;
+const wayText = ({ member, worker, way, isDeleted }: Cordon) =>
+  `worker ${worker} is ${isDeleted ? "deleted" : "cordoned"}, and ${member} ${WAYS[way]}`;
 
-const lacksNode = ({ pod }: MemberFacts) => pod !== undefined && pod.waiting === "Unschedulable";
+const unseenText = (fault: string) => `cordons are not seen, because ${fault}`;
 
 /** Other reasons are told by the rollout and by scaling. */
 function whyNotReplaced(facts: Facts, { verdicts }: Decision): string | undefined {
-  const stays = facts.cordons?.find(({ way }) => way === "Stay");
+  const { cordons = [], cordonFault, members } = facts;
+  if (cordonFault !== undefined)
+    return `${unseenText(cordonFault)}. Give the operator the rights of its chart, or set spec.disruption.onDrain to Wait`;
+  const stays = cordons.find(({ way }) => way === "Stay");
   if (stays !== undefined)
     return `${stays.member} tolerates the cordon of worker ${stays.worker}, so its next pod could come back there. Take that toleration away`;
-  const stranded = facts.members
-    .filter((each) => isVoter(each) && lacksNode(each))
-    .find(({ member }) => replacedForDrain(facts).includes(member.name));
-  if (stranded === undefined || verdicts.ScaleRefused.reason !== "QuorumReserve") return undefined;
-  return `${stranded.member.name} has lost its pod, and without its vote no other validator can join. Uncordon its worker until it signs again`;
+  const stuck = cordons.find(({ way }) => way === "Stuck");
+  if (stuck !== undefined)
+    return `${wayText(stuck)}. Use a StorageClass with volumeBindingMode WaitForFirstConsumer. To try another newcomer, give ${stuck.member} state Leave in spec.validators.members`;
+  const away = members.filter((each) => isVoter(each) && lacksNode(each));
+  const stranded = cordons.find(
+    ({ member, way }) => way === "Replace" && away.some((each) => each.member.name === member),
+  );
+  if (stranded !== undefined && verdicts.ScaleRefused.reason === "QuorumReserve") {
+    const next = stranded.isDeleted
+      ? "Restore it on a new claim"
+      : "Uncordon its worker until it signs again";
+    return `${stranded.member} has lost its pod, and without its vote no other validator can join. ${next}`;
+  }
+  const kept = members.find((each) => isKeptForDrain(facts, each));
+  return (
+    kept &&
+    `${kept.member.name} does not run the current spec, and keeps its pod until another validator has replaced it. Progressing says how far that is`
+  );
 }
 
 function whyNotEvicted(facts: Facts, { budget }: Decision): string | undefined {

@@ -1,55 +1,95 @@
 /**
  * Which validators a cordoned worker has, and how each can leave it (docs/adr/0059). The store of nodes holds only
- * the cordoned ones. A volume is read only with `onDrain: Replace`, and only while a worker is cordoned. Called by
- * network.ts.
+ * the cordoned ones. A volume is read only with `onDrain: Replace`, and only while a worker is cordoned or may have
+ * been deleted. What cannot be read is told, and the rest of the pass goes on. Called by network.ts.
  */
 import { isFenced } from "../../api/lifecycle-spec.ts";
+import type { TimeCoinNetwork } from "../../api/network.ts";
 import { claimName } from "../../desired/names.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";
-import { type Cordon, isValidator, type MemberFacts } from "../../plan/facts.ts";
+import { type Cordon, type Facts, isValidator, type MemberFacts } from "../../plan/facts.ts";
+import { lacksNode } from "../../plan/members/drain.ts";
+import { isRefusal } from "../failures/attempts.ts";
 import type { Gathered } from "../gather/gather.ts";
-import { listIn, objectIn, textIn } from "../gather/read.ts";
+import { listIn, textIn } from "../gather/read.ts";
 import type { ReconcileOptions } from "../options.ts";
 import { readIfThere } from "../read-if-there.ts";
+import { deletedWorkerOf, isWorker, termsOf } from "./deleted-workers.ts";
+
+/** Before the first list of nodes has ended, a replacement would look like a validator too many. */
+export const awaitsCordons = ({ reflectors }: ReconcileOptions, { spec }: TimeCoinNetwork) =>
+  spec.disruption.onDrain === "Replace" && !reflectors.Node.synced && !reflectors.Node.listFails;
 
 export async function cordonsOf(
   options: ReconcileOptions,
   gathered: Gathered,
-): Promise<readonly Cordon[]> {
-  if (options.reflectors.Node.store.size === 0) return [];
+): Promise<Pick<Facts, "cordons" | "cordonFault">> {
+  if (options.reflectors.Node.listFails) return { cordonFault: "the list of nodes fails" };
   const { members, network } = gathered.facts;
   const subjects = members.filter(
     (each) => isValidator(each) && !isFenced(network.spec, each.member),
   );
-  const found = await Promise.all(subjects.map((each) => cordonOf(options, gathered, each)));
-  return found.filter((each) => each !== undefined);
+  try {
+    const found = await Promise.all(subjects.map((each) => cordonOf(options, gathered, each)));
+    return { cordons: found.filter((each) => each !== undefined) };
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+    return { cordonFault: "the API server refuses to show a node or a PersistentVolume" };
+  }
 }
 
 async function cordonOf(
-  { http, reflectors }: ReconcileOptions,
-  { facts: { network }, live }: Gathered,
-  { member: { name: member }, pod }: MemberFacts,
+  options: ReconcileOptions,
+  gathered: Gathered,
+  subject: MemberFacts,
 ): Promise<Cordon | undefined> {
-  const workers = reflectors.Node.store;
-  const own = workers.get(pod?.nodeName ?? "");
-  if (network.spec.disruption.onDrain !== "Replace")
-    return own && { member, worker: nameOf(own), way: "Stay" };
-  // A validator without a worker may have a volume that keeps it from every other one.
-  if (own === undefined && (pod?.nodeName ?? "") !== "") return undefined;
-  if (own !== undefined && toleratesCordon(live.pods.get(pod?.name ?? "")))
-    return { member, worker: nameOf(own), way: "Stay" };
-  const name = textIn(live.claims.get(claimName(network.name, member))?.spec, "volumeName");
-  const volume =
-    name === "" ? undefined : await readIfThere(http, { kind: KINDS.PersistentVolume, name });
-  if (own === undefined) {
-    const home = workers.all().find((worker) => isPinnedTo(volume, worker));
-    return home && { member, worker: nameOf(home), way: "Replace" };
-  }
+  const { member, pod } = subject;
+  const own = options.reflectors.Node.store.get(pod?.nodeName ?? "");
+  const isReplacing = gathered.facts.network.spec.disruption.onDrain === "Replace";
+  if (own === undefined) return isReplacing ? strandedOf(options, gathered, subject) : undefined;
+  const place = { member: member.name, worker: nameOf(own) };
+  if (!isReplacing || toleratesCordon(gathered.live.pods.get(pod?.name ?? "")))
+    return { ...place, way: "Stay" };
+  const volume = await volumeOf(options, gathered, subject);
   // A host path without an affinity would be an empty folder on the next worker.
   const staysThere = volume === undefined || "hostPath" in (volume.spec ?? {});
-  const way = staysThere || isPinnedTo(volume, own) ? "Replace" : "Move";
-  return { member, worker: nameOf(own), way };
+  return { ...place, way: staysThere || isPinnedTo(volume, own) ? "Replace" : "Move" };
+}
+
+/** A validator without a worker may have a volume that keeps it from every other one. */
+async function strandedOf(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  subject: MemberFacts,
+): Promise<Cordon | undefined> {
+  const { member, pod, standing } = subject;
+  const { members, network } = gathered.facts;
+  const cordoned = options.reflectors.Node.store.all();
+  // A pod outlives its Node by a minute. That matters only while a replacement has made one validator too many.
+  const hasSpare = members.filter(isValidator).length === network.spec.validators.replicas + 1;
+  const mayBeDeleted = hasSpare || lacksNode(subject);
+  const worker = pod?.nodeName ?? "";
+  if (!mayBeDeleted && (worker !== "" || cordoned.length === 0)) return undefined;
+  if (worker !== "" && (await isWorker(options.http, worker))) return undefined;
+  const volume = await volumeOf(options, gathered, subject);
+  // The volume of the next newcomer would be made in the same place.
+  const way = standing === "New" ? "Stuck" : "Replace";
+  const home = cordoned.find((each) => isPinnedTo(volume, each));
+  if (home !== undefined) return { member: member.name, worker: nameOf(home), way };
+  const deleted = mayBeDeleted ? await deletedWorkerOf(options.http, volume) : undefined;
+  return deleted === undefined
+    ? undefined
+    : { member: member.name, worker: deleted, way, isDeleted: true };
+}
+
+async function volumeOf(
+  { http }: ReconcileOptions,
+  { facts: { network }, live }: Gathered,
+  { member }: MemberFacts,
+): Promise<KubeObject | undefined> {
+  const name = textIn(live.claims.get(claimName(network.name, member.name))?.spec, "volumeName");
+  return name === "" ? undefined : await readIfThere(http, { kind: KINDS.PersistentVolume, name });
 }
 
 const nameOf = ({ metadata }: KubeObject) => metadata.name ?? "";
@@ -61,11 +101,8 @@ function isPinnedTo(volume: KubeObject | undefined, worker: KubeObject): boolean
     operator === "In" &&
     Array.isArray(values) &&
     values.every((value) => names.includes(String(value)));
-  const required = objectIn(objectIn(volume?.spec, "nodeAffinity"), "required");
-  const terms = listIn(required, "nodeSelectorTerms");
-  const isPinned = (term: JsonObject) =>
-    [...listIn(term, "matchExpressions"), ...listIn(term, "matchFields")].some(isOnlyThere);
-  return terms.length > 0 && terms.every(isPinned);
+  const terms = termsOf(volume);
+  return terms.length > 0 && terms.every((term) => term.some(isOnlyThere));
 }
 
 const CORDON_TAINT = "node.kubernetes.io/unschedulable";

@@ -26,6 +26,8 @@ beforeEach(async () => {
 afterEach(() => bench.close());
 
 const worker = () => bench.fake.table.row(KINDS.Node, undefined, "old");
+const isOpen = () => worker()?.object.spec?.["unschedulable"] === false;
+const deleteWorker = () => bench.fake.table.remove(worker() ?? expect.unreachable());
 
 function put(kind: "Node" | "PersistentVolume", name: string, spec: JsonObject): void {
   const object = { apiVersion: "v1", kind, metadata: { name, uid: name }, spec };
@@ -35,26 +37,33 @@ function put(kind: "Node" | "PersistentVolume", name: string, spec: JsonObject):
 const cordon = () => put("Node", "old", { unschedulable: true });
 
 function uncordon(): void {
-  bench.fake.table.remove(worker() ?? expect.unreachable());
+  put("Node", "old", { unschedulable: false });
   for (const name of ON_OLD)
     if (bench.object("Pod", name)?.spec?.["nodeName"] === "") bench.remove("Pod", name);
 }
 
-async function start(volume: JsonObject, spec: Partial<NetworkSpecInput> = REPLACE) {
+function bind(member: string, volume: JsonObject): void {
+  put("PersistentVolume", member, volume);
+  bench.change("PersistentVolumeClaim", `demo-${member}-data`, (claim) => ({
+    ...claim,
+    spec: { ...claim.spec, volumeName: member },
+  }));
+}
+
+async function start(
+  volume: JsonObject,
+  spec: Partial<NetworkSpecInput> = REPLACE,
+  onOld = ON_OLD,
+) {
+  put("Node", "old", { unschedulable: false });
   bench.cluster.schedule = (pod) => {
-    if (!ON_OLD.includes(pod)) return pod;
-    if (worker() === undefined) return "old";
+    if (!onOld.includes(pod)) return pod;
+    if (isOpen()) return "old";
     return volume === ZONAL ? pod : "";
   };
   bench.applyNetwork({ spec });
   await bench.converge();
-  for (const member of ["val-0", "val-1"]) {
-    put("PersistentVolume", member, volume);
-    bench.change("PersistentVolumeClaim", `demo-${member}-data`, (claim) => ({
-      ...claim,
-      spec: { ...claim.spec, volumeName: member },
-    }));
-  }
+  for (const pod of onOld) bind(pod.slice("demo-".length, -2), volume);
   bench.cluster.stalls.length = 0;
 }
 
@@ -204,5 +213,125 @@ describe("Replace", () => {
     await drain(5);
     expect([numbers(), bench.cluster.evicted]).toEqual([[0, 1, 2, 3], []]);
     expect(bench.condition("DisruptionBlocked").message).toContain("tolerates the cordon");
+  });
+});
+
+const FIRST = "demo-val-0-0";
+
+async function beats(count: number): Promise<void> {
+  for (let i = 0; i < count; i++) {
+    bench.cluster.turn();
+    await bench.pass();
+  }
+}
+
+/** Only val-0 is on the worker. It ends when val-4 has joined, before anybody is asked to leave. */
+async function untilFiveVote(): Promise<void> {
+  await start(LOCAL, REPLACE, [FIRST]);
+  cordon();
+  for (let i = 0; i < 40 && chain().voters.length < 5; i++) {
+    await bench.pass();
+    bench.cluster.turn();
+  }
+  expect([chain().voters.length, chain().requests.length]).toEqual([5, 2]);
+}
+
+describe("a worker whose Node is deleted", () => {
+  it.each(["is still there", "is gone"])("loses its validator, whose pod %s", async (pod) => {
+    await untilFiveVote();
+    deleteWorker();
+    if (pod === "is gone") bench.remove("Pod", FIRST);
+    await beats(1);
+    expect(bench.condition("Progressing").message).toContain("old is deleted, and val-0 is repl");
+    await settled(bench);
+    expect([numbers(), bench.cluster.stalls]).toEqual([[1, 2, 3, 4], []]);
+  });
+
+  it.each([
+    ["a zone without workers", ZONAL],
+    ["a worker of another name that has the label", LOCAL],
+  ])("is not mistaken for %s", async (_, volume) => {
+    await start(volume, REPLACE, [FIRST]);
+    deleteWorker();
+    const metadata = { name: "old.example", uid: "1", labels: { "disks.example/node": "old" } };
+    const object = { apiVersion: "v1", kind: "Node", metadata };
+    bench.fake.table.put({ kind: KINDS.Node, object, ownership: new Map() });
+    bench.cluster.schedule = () => "";
+    bench.remove("Pod", FIRST);
+    await beats(5);
+    expect(numbers()).toEqual([0, 1, 2, 3]);
+  });
+});
+
+describe("where cordons cannot be read", () => {
+  it("Wait goes on, and says so", async () => {
+    bench.forbid("list", /\/nodes$/);
+    bench.restart();
+    await start(LOCAL, {});
+    expect(bench.condition("Progressing").message).toContain("cordons are not seen");
+    expect(["Ready", "DisruptionBlocked"].map((type) => bench.condition(type).status)).toEqual([
+      "True",
+      "False",
+    ]);
+  });
+
+  it.each([
+    ["list", /\/nodes$/],
+    ["get", /\/persistentvolumes\//],
+  ] as const)("Replace keeps the newcomer, and says so: no %s of %s", async (verb, path) => {
+    await untilFiveVote();
+    bench.forbid(verb, path);
+    bench.restart();
+    await beats(8);
+    expect(chain().requests).toHaveLength(2);
+    expect(bench.condition("DisruptionBlocked").message).toContain("cordons are not seen");
+  });
+});
+
+describe("a newcomer that finds no node", () => {
+  async function getStuck(spec: Partial<NetworkSpecInput> = REPLACE): Promise<void> {
+    await start(LOCAL, spec, [FIRST]);
+    bench.cluster.schedule = (pod) => (pod === FIRST || pod === "demo-val-4-0" ? "" : pod);
+    await drain(6);
+  }
+
+  const image = (tag: string) => ({ repository: "registry.example/timed", tag });
+
+  it("is not replaced where its volume is on the cordoned worker", async () => {
+    await getStuck();
+    bind("val-4", LOCAL);
+    await beats(8);
+    expect(numbers()).toEqual([0, 1, 2, 3, 4]);
+    expect(bench.condition("DisruptionBlocked")).toMatchObject({
+      reason: "DrainWaits",
+      message: expect.stringContaining("val-4 cannot start, because its volume is there"),
+    });
+  });
+
+  it("holds up no upgrade, and the validator that keeps its pod is named", async () => {
+    await getStuck();
+    bench.applyNetwork({ spec: { ...REPLACE, image: image("1.4.1"), upgrade: { canary: 0 } } });
+    await beats(45);
+    expect(bench.object("TimeCoinNetwork", "demo")?.status?.["upgrade"]).toEqual({
+      stable: "registry.example/timed:1.4.1",
+    });
+    expect(bench.cluster.evicted).not.toContain(FIRST);
+    expect(bench.condition("Progressing").message).toContain("val-4 is not ready yet");
+    expect(bench.condition("DisruptionBlocked")).toMatchObject({
+      reason: "DrainWaits",
+      message: expect.stringContaining("val-0 does not run the current spec"),
+    });
+  });
+
+  it("holds up no rollback", async () => {
+    await getStuck();
+    bench.cluster.crashingTags.add("crashing");
+    const spec = { ...REPLACE, image: image("crashing"), upgrade: { canary: 0 } };
+    bench.applyNetwork({ spec: { ...spec, logLevel: "debug" } });
+    await beats(55);
+    expect(bench.condition("Ready")).toMatchObject({
+      reason: "RolledBack",
+      message: expect.stringContaining("All members but val-0 run"),
+    });
   });
 });

@@ -1,6 +1,7 @@
 /**
  * A cache whose list fails shows the past, and nothing else in a pass would notice. So the pass asks for that list
- * itself, and its failure is told like that of any act. Called by network.ts.
+ * itself, and its failure is told like that of any act. A network can do without the cache of nodes, and
+ * drain/cordons.ts tells of that one. Called by network.ts.
  */
 import { NETWORK_LABEL } from "../../desired/labels.ts";
 import { KINDS } from "../../kube/kinds.ts";

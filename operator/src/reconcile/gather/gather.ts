@@ -48,6 +48,7 @@ import { chainFactsOf, standingsOf } from "./chain-facts.ts";
 import type { CollectorTarget, NodeCollector } from "./collector.ts";
 import { foundRoster, membersNow } from "./found-members.ts";
 import type { GenesisReader } from "./genesis-reader.ts";
+import { withHeldImages } from "./held-images.ts";
 import { withKeptFences } from "./kept-fences.ts";
 import { workloadBuilder } from "./kept-workloads.ts";
 import { maxKeyAgeMs } from "./key-age.ts";
@@ -118,11 +119,10 @@ export async function gather(
       : await identitiesOf(options, network, { members, pods: live.pods });
   const leftovers = leftoversOf(options.reflectors, network);
   const key = `${network.namespace}/${network.name}`;
-  const runs = {
-    experiments: experimentsOn(options.reflectors, key),
-    tasks: tasksOn(options.reflectors, key),
-  };
-  const found = { network, genesis, live, identities, leftovers, ...runs };
+  const experiments = experimentsOn(options.reflectors, key);
+  const tasks = tasksOn(options.reflectors, key);
+  const held = withHeldImages(network, members, live);
+  const found = { network: held, genesis, live, identities, leftovers, experiments, tasks };
   return { genesisObject, ...factsFrom(options, found) };
 }
 

@@ -21,8 +21,8 @@ export function workloadBuilder(
 ): (input: Omit<PodInput, "genesis">) => Workload {
   const { observedAt: _at, chain: _chain, conditions: _conditions, ...lasting } = network.status;
   const { quorum: _quorum, validators: _validators, groups: _groups, ...status } = lasting;
-  const { name, namespace, uid, spec } = network;
-  const context = { operator, network: { name, namespace, uid, spec, status } };
+  const { name, namespace, uid, spec, heldImages = {} } = network;
+  const context = { operator, network: { name, namespace, uid, spec, status, heldImages } };
   const shared = sha256Of(JSON.stringify([context, genesis]));
   return (input) => {
     const place = `${uid}/${input.member.name}`;
