@@ -228,6 +228,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/src/chaos/plan",
     "operator/src/api",
     "operator/src/desired",
+    "node/src/codec/hex.ts",
     "node/src/crypto/address.ts",
     GENESIS,
   ],

@@ -1,7 +1,10 @@
 // What deletion leaves, and what it never takes: keys, treasury, genesis and claims stay; applied again the chain
 // goes on; without the claims it is a new chain of the same members.
 
+import { toHex } from "@timecoin/node/codec/hex";
+import { publicKeyOf } from "@timecoin/node/keys";
 import { describe, expect, it } from "vitest";
+import { followGuide } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
@@ -107,5 +110,31 @@ describe("deleting a network", () => {
     expect(await doomed.lives()).toEqual(lives);
     await doomed.delete();
     expect(await parts()).toEqual(before);
+  });
+
+  it("guards the treasury that the spec names, and the guides find its key", async () => {
+    const { kube, product } = fixture();
+    const follow = (page: string, heading: string, variables = {}) =>
+      followGuide(kube, heading, { page, member: "val-0", variables, timeoutMs: WAIT_MS });
+    const refusalOf = async (name: string) =>
+      (await kube.run(["delete", "secret", name, "--dry-run=server"], { allowFailure: true }))
+        .stderr;
+    await follow("scaling", "Who pays");
+    await kube.run(["create", "secret", "generic", "unrelated"]);
+    const membership = { treasurySecretRef: { name: "bank" } };
+    const validators = { replicas: 1, allowNoFaultTolerance: true, membership };
+    await kube.apply(smallNetwork("demo", product, { validators }));
+    await waitFor("the genesis is made", WAIT_MS, async () =>
+      (await kube.find("configmap", "demo-genesis")) ? { done: undefined } : { waiting: "none" },
+    );
+    expect(await refusalOf("bank")).toContain("bank is in use by TimeCoinNetwork demo");
+    expect(await refusalOf("demo-val-0-keys")).toContain("is in use");
+    expect(await refusalOf("unrelated")).toBe("");
+    await follow("backup", "Genesis and treasury");
+    const keyOf = (byte: number) => toHex(publicKeyOf(new Uint8Array(32).fill(byte)));
+    const keys = { VALIDATOR_KEY: keyOf(1), NODE_KEY: keyOf(2) };
+    expect(await follow("scaling", "Who may join", keys)).toMatch(/^[0-9a-f]{128}$/m);
+    await kube.run(["annotate", "secret/bank", "timecoin.dev/confirm-deletion=true"]);
+    expect(await refusalOf("bank")).toBe("");
   });
 });

@@ -82,7 +82,7 @@ describe("a network of four validators", () => {
       return found === null ? { waiting: table } : { done: found };
     });
 
-  it("says what a newcomer waits for, where the treasury is not the one of the genesis", async () => {
+  it("says what a newcomer waits for, where the treasury is not the one of the genesis, and that one is lost", async () => {
     const patch = (validators: object) =>
       fixture().kube.run([
         "patch",
@@ -91,12 +91,22 @@ describe("a network of four validators", () => {
         "-p",
         JSON.stringify({ spec: { validators } }),
       ]);
+    const { kube } = fixture();
+    const first = await kube.find("secret", "demo-treasury");
+    await kube.run(["annotate", "secret/demo-treasury", "timecoin.dev/confirm-deletion=true"]);
+    await kube.run(["delete", "secret/demo-treasury"]);
     await follow("Who pays");
     await patch({ replicas: 5, membership: { treasurySecretRef: { name: "bank" } } });
     const [, VALIDATOR_KEY, NODE_KEY] = await shown(/Scaling .*val-4 needs .* admit (\w+) (\w+)/);
+    await kube.apply({
+      apiVersion: "v1",
+      kind: "Secret",
+      ...first,
+      metadata: { name: "demo-treasury" },
+    });
+    await shown(/Scaling .*4 of 5 validators vote; the treasury cannot pay/);
     const ADMISSION = (await follow("Who may join", { VALIDATOR_KEY, NODE_KEY })).trim();
     await follow("Admit a member", { ADMISSION });
-    await shown(/Scaling .*4 of 5 validators vote; the treasury cannot pay/);
     await patch({ membership: { treasurySecretRef: null, admissions: null } });
   });
 

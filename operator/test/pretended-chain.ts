@@ -17,7 +17,7 @@ import { methodNamed } from "../../node/src/rpc/method-table.ts";
 import type { NodeFacts } from "../../node/src/rpc/node-facts.ts";
 import { PRECOMMIT, type Transaction } from "../../node/src/types/chain.ts";
 import { fail, ok, type Result } from "../../node/src/types/errors.ts";
-import type { ChainHead } from "../../node/src/types/ledger.ts";
+import type { ChainHead, Utxo } from "../../node/src/types/ledger.ts";
 import { FakeNode } from "../../node/test/fake-node-facts.ts";
 import { MemoryStore } from "../../node/test/memory/memory-store.ts";
 import { ListSchema } from "../src/reconcile/gather/validator-list.ts";
@@ -40,7 +40,8 @@ export class PretendedChain {
   /** Keys that the nodes show as ejected. The ledger knows nothing of it. */
   readonly ejected = new Set<string>();
 
-  constructor(genesisText: string) {
+  /** @param coins besides those of the genesis, as a long life would have left them. */
+  constructor(genesisText: string, coins: readonly Utxo[] = []) {
     const parsed = parseGenesis(genesisText);
     if (!parsed.ok) throw new Error(parsed.reason);
     const genesis: Genesis = parsed.value;
@@ -51,7 +52,7 @@ export class PretendedChain {
     const { params } = this.#rules;
     this.#waiting = new WaitingRequests({ mempool: this.#mempool, store: this.#store, params });
     const { utxos, head } = genesisState(genesis, hash);
-    this.#store.initialise(hash, utxos, head, atOnce);
+    this.#store.initialise(hash, [...utxos, ...coins], head, atOnce);
     this.#facts = {
       ...new FakeNode().facts,
       genesis,

@@ -366,8 +366,8 @@ spec:
                                         message: must be 128 lowercase hex digits
                                     description: Proof that it has the node key
                                   owner:
-                                    description: "Address that owns its bond. Without it: that of its validator key; on a Devnet it then
-                                      has no bond"
+                                    description: "Address that owns its bond. Without it: that of its validator key; a Bronze one of a
+                                      Devnet then has no bond"
                                     type: string
                                     maxLength: 38
                                   tier:
@@ -1534,7 +1534,8 @@ spec:
                         deletionPolicy:
                           default: Retain
                           description: What happens to the key Secrets when the network is deleted. Keys that it has taken
-                            over from an earlier network always stay
+                            over from an earlier network always stay. So does the treasury of a
+                            chain with external validators
                           type: string
                           enum:
                             - Retain

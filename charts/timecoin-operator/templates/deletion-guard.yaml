@@ -18,14 +18,17 @@ spec:
         operations: [DELETE]
         resources: [secrets, persistentvolumeclaims]
   matchConditions:
-    - name: of-a-validator-or-the-treasury
-      expression: "oldObject.metadata.name.matches('-(val-[0-9]+-(keys(-[0-9]+)?|data)|treasury)$')"
     - name: not-confirmed
       expression: "oldObject.metadata.?annotations[?'timecoin.dev/confirm-deletion'].orValue('') != 'true'"
   variables:
+    - name: isNamedTreasury
+      expression: >-
+        request.kind.kind == 'Secret' &&
+        oldObject.metadata.name == params.spec.?validators.?membership.?treasurySecretRef.?name.orValue('')
     - name: isOfThisNetwork
       expression: >-
-        oldObject.metadata.name.matches('^' + params.metadata.name + '-(val-[0-9]+-(keys(-[0-9]+)?|data)|treasury)$') &&
+        (oldObject.metadata.name.matches('^' + params.metadata.name + '-(val-[0-9]+-(keys(-[0-9]+)?|data)|treasury)$') ||
+        variables.isNamedTreasury) &&
         oldObject.metadata.?ownerReferences.orValue([]).all(o,
         o.kind != 'TimeCoinNetwork' || o.name != params.metadata.name || o.uid == params.metadata.uid)
     - name: isGoing

@@ -47,9 +47,6 @@ const Unspent = boundedArray(
   MAX_UNSPENT,
 );
 
-/** The node gives the largest. */
-const UNSEEN = ` (only the largest ${MAX_UNSPENT} of its outputs are looked at: gather small ones first by payments to it)`;
-
 /** What a transaction asks for besides paying, and what it locks for that. */
 export interface Asking {
   readonly locked: Satoshi;
@@ -79,6 +76,8 @@ export interface SendRequest {
   /** Pins the network, and the worth of genesis outputs. */
   readonly genesis: Genesis | undefined;
   readonly asking?: Asking;
+  /** Only so many of the largest coins may be spent; 10,000 without it. */
+  readonly mostCoins?: number;
   /** Of coins whose transactions the node has dropped. */
   readonly isNodeTrusted: boolean;
 }
@@ -99,9 +98,9 @@ export interface PreparedTransfer {
 /** What the address can spend, and what to say besides where it has more outputs than that. */
 async function coinsOf(
   address: string,
-  client: RpcClient,
+  { client, mostCoins: limit = MAX_UNSPENT }: SendRequest,
 ): Promise<{ coins: readonly Coin[]; unseen: string }> {
-  const unspent = await ask(client, "listunspent", { address, limit: MAX_UNSPENT }, Unspent);
+  const unspent = await ask(client, "listunspent", { address, limit }, Unspent);
   const coins = unspent
     .filter(({ spentByPending }) => !spentByPending)
     .map(({ txid, vout, satoshi: value, height }) => ({
@@ -109,7 +108,8 @@ async function coinsOf(
       value,
       height,
     }));
-  return { coins, unseen: unspent.length < MAX_UNSPENT ? "" : UNSEEN };
+  const unseen = ` (only the largest ${limit} of its outputs are looked at: gather small ones first by payments to it)`;
+  return { coins, unseen: unspent.length < limit ? "" : unseen };
 }
 
 /** Builds and signs; nothing is submitted yet. */
@@ -133,7 +133,7 @@ export async function prepareTransfer(request: SendRequest): Promise<PreparedTra
   const to = orThrow(decodeAddress(request.to, network), `address ${request.to} `);
   const from = addressOf(key.publicKey, network);
   const mempool = await ask(client, "getmempoolinfo", {}, MempoolInfo);
-  const { coins, unseen } = await coinsOf(from, client);
+  const { coins, unseen } = await coinsOf(from, request);
   const built = buildTransfer({
     coins,
     to,

@@ -187,7 +187,7 @@ const ValidatorsSchema = z
           .enum(["Retain", "Delete"])
           .default("Retain")
           .describe(
-            "What happens to the key Secrets when the network is deleted. Keys that it has taken over from an earlier network always stay",
+            "What happens to the key Secrets when the network is deleted. Keys that it has taken over from an earlier network always stay. So does the treasury of a chain with external validators",
           ),
       })
       .prefault({})

@@ -9,8 +9,7 @@ const policy = readFileSync(
 
 it("the chart's deletion guard knows keys, claims and the treasury by name, and needs no label", () => {
   expect(policy).not.toMatch(/objectSelector|metadata\.\??labels/);
-  const [anyNetwork, ofNetwork] = [...policy.matchAll(/'(-\(.*?\$)'/g)].map(([, end]) => end);
-  expect(ofNetwork).toBe(anyNetwork);
+  const [, ofNetwork] = /'(-\(.*?\$)'/.exec(policy) ?? [];
   const isGuarded = (name: string) => new RegExp(`^demo${ofNetwork}`).test(name);
   const guarded = [
     keysName("demo", { name: "val-0" }),

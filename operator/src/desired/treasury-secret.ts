@@ -1,6 +1,6 @@
 /**
- * The key of the treasury as a Secret. It holds money, so it is posted once and never applied over, and it stays
- * where the members' keys do.
+ * The key of the treasury as a Secret. It holds money and admits validators, so it is posted once and never applied
+ * over. It goes with the network only where the keys do, and the chain ends with them (docs/adr/0064).
  */
 import type { Manifest } from "../api/manifest.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";
@@ -9,10 +9,15 @@ import { treasuryName } from "./names.ts";
 
 export const TREASURY_KEY_FILE = "treasury.json";
 
-/** @param file text of the key file (ASCII), as time-cli reads it. */
-export function treasurySecret(context: BuildContext, file: string): Manifest {
+/**
+ * @param file text of the key file (ASCII), as time-cli reads it.
+ * @param isShared whether others run validators of this chain.
+ */
+export function treasurySecret(context: BuildContext, file: string, isShared: boolean): Manifest {
   const { network } = context;
-  const retained = network.spec.validators.keys.deletionPolicy === "Retain";
+  const { validators, template } = network.spec;
+  const policies = [validators.keys.deletionPolicy, template.storage.deletionPolicy];
+  const retained = isShared || policies.includes("Retain");
   return {
     apiVersion: "v1",
     kind: "Secret",

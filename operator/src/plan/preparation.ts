@@ -85,7 +85,7 @@ function digestOf(facts: Facts): string | undefined {
 
 /**
  * `status.pinnedImages` beside the next `status.upgrade`. An image gets its pin before any member has it, and keeps
- * it while it is named. So a pin never restarts a member.
+ * it while it is named or a member runs it. So a pin never restarts a member.
  */
 export function pinnedImagesOf(facts: Facts, next: UpgradeStatus | undefined): string[] {
   const { network } = facts;
@@ -93,7 +93,8 @@ export function pinnedImagesOf(facts: Facts, next: UpgradeStatus | undefined): s
   const target = imageName(network.spec.image);
   const isNew = upgrade !== undefined && !imagesIn(upgrade).includes(target);
   const digest = isNew && pinned(network, target) === target ? digestOf(facts) : undefined;
-  const kept = [...new Set([target, ...imagesIn(next)])]
+  const running = facts.members.flatMap(({ pod }) => pod?.image ?? []);
+  const kept = [...new Set([target, ...imagesIn(next), ...running])]
     .filter((image) => pinned(network, image) !== image)
     .map((image) => pinned(network, image));
   return digest === undefined ? kept : [`${target}@${digest}`, ...kept];

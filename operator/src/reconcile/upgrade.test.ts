@@ -160,6 +160,51 @@ describe("what the check pods resolve", () => {
     expect(bench.cluster.evicted).toHaveLength(6);
   });
 
+  describe("stays pinned", () => {
+    const PIN = `${REPOSITORY}:1.4.1@${ONE}`;
+    const apply = (tag: string, more: object = {}) =>
+      bench.applyNetwork({ spec: { image: { repository: REPOSITORY, tag }, ...more } });
+
+    async function loseStatus(): Promise<void> {
+      bench.change("TimeCoinNetwork", "demo", (network) => ({ ...network, status: {} }));
+      bench.restart();
+      for (let i = 0; i < 3; i++) await bench.pass();
+    }
+
+    beforeEach(async () => {
+      bench.cluster.imageIdOn = () => `${REPOSITORY}@${ONE}`;
+      await upgradeTo("1.4.1");
+      bench.cluster.imageIdOn = () => `${REPOSITORY}@${OTHER}`;
+    });
+
+    it("where the status is lost during an upgrade at a height", async () => {
+      apply("2.0.0", { upgrade: { atHeight: 5_000 } });
+      await bench.converge();
+      await loseStatus();
+      expect(status()).toMatchObject({ upgrade: { stable: `${REPOSITORY}:1.4.1` } });
+      expect(status()?.["pinnedImages"]).toContain(PIN);
+    });
+
+    it("where the status is lost during a suspension", async () => {
+      apply("1.4.1", { suspend: true });
+      await bench.converge();
+      expect(images()).toEqual([]);
+      await loseStatus();
+      apply("1.4.1");
+      await bench.converge();
+      expect(images()).toEqual([PIN]);
+    });
+
+    it("while members run it and no upgrade names it", async () => {
+      apply("2.0.0", { paused: true });
+      await loseStatus();
+      expect(status()).not.toHaveProperty("upgrade");
+      apply("1.4.1");
+      await bench.converge();
+      expect([images(), bench.cluster.evicted.length]).toEqual([[PIN], 4]);
+    });
+  });
+
   it("is what they run after an upgrade at a height", async () => {
     bench.cluster.imageIdOn = () => `${REPOSITORY}@${ONE}`;
     await upgradeTo("2.0.0", { atHeight: 60 });

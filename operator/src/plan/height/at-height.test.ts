@@ -113,6 +113,22 @@ it("gives the old image back only where no block of the new one is there or may 
   expect(plan(setBack(passed, crashed, {})).upgrade.status).toEqual({ stable: target });
 });
 
+const [ONE, OTHER] = [`sha256:${"1".repeat(64)}`, `sha256:${"2".repeat(64)}`];
+
+it.each([
+  ["without its digest", `${stable}@${ONE}`, { tag: "1.4.0" }, "ImageWithheld"],
+  ["with its pin", stable, { tag: "1.4.0", digest: ONE }, "ImageWithheld"],
+  ["by another tag", stable, { tag: "old", digest: ONE }, "ImageWithheld"],
+  ["not by its tag with another digest", stable, { tag: "1.4.0", digest: OTHER }, "Preparing"],
+])("knows the old image after the switch %s", (_, old, named, reason) => {
+  const upgrade = { ...switched(ALL), stable: old };
+  const running = atHeight(upgrade, () => ({ pod: { image: target, createdAtMs: NOW_MS } }));
+  const pinnedImages = old === stable ? [`${stable}@${ONE}`] : [];
+  const facts = withStatus(running, { upgrade, pinnedImages });
+  const { verdicts } = plan(withSpec(facts, { image: { ...facts.network.spec.image, ...named } }));
+  expect(verdicts.Progressing.reason).toBe(reason);
+});
+
 it("tells in a pause how many are set to stop", () => {
   const facts = atHeight(AWAITING, (i) => ({
     pod: { stopHeight: HEIGHT + i },

@@ -5,7 +5,7 @@
  */
 import type { Verdict } from "../../api/condition.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
-import { imageName, switchedIn } from "../../desired/member-image.ts";
+import { imageName, pinned, switchedIn } from "../../desired/member-image.ts";
 import { type Facts, hasStoppedAtHeight, type MemberFacts } from "../facts.ts";
 import { takesPart } from "../failing.ts";
 import { credibleHeight, type Health, standsStill } from "../health.ts";
@@ -73,6 +73,15 @@ const calledOff = (stable: string): UpgradeDecision => ({
   ),
 });
 
+/** One image has several names. Two digests tell for sure; else the tags must. */
+function mayBeSame({ network }: Facts, one: string, other: string): boolean {
+  const [tag, digest] = pinned(network, one).split("@");
+  const [otherTag, otherDigest] = pinned(network, other).split("@");
+  return digest === undefined || otherDigest === undefined
+    ? tag === otherTag
+    : digest === otherDigest;
+}
+
 /** Some members have been given `image`. Another one in the spec reaches them only where the chain stands. */
 function afterSwitch(scene: Scene, { image, members: names }: Switched): UpgradeDecision {
   const { facts, health, before, target, stopHeight, members } = scene;
@@ -82,8 +91,8 @@ function afterSwitch(scene: Scene, { image, members: names }: Switched): Upgrade
   const isPassed = before.wasDeciding === true || highest > stopHeight;
   const mayPass =
     before.failure === undefined && members.some(({ pod }) => pod?.running && pod.image === image);
-  const isBack = target === before.stable;
-  if (isBack && !isPassed && !mayPass) return calledOff(target);
+  const isBack = target !== image && mayBeSame(facts, target, before.stable);
+  if (isBack && !isPassed && !mayPass) return calledOff(before.stable);
   if (spec.upgrade.atHeight === undefined) return calledOff(image);
   if (target === image) return switching(scene, names);
   if (!isBack && (!isPassed || standsStill(facts, health)))

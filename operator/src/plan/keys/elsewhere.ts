@@ -2,7 +2,9 @@
  * A chain that has validators outside of the network. They count for every quorum, and nothing is ever done to them
  * (docs/adr/0053).
  */
-import { parseGenesis } from "@timecoin/node/genesis";
+import { addressOf } from "@timecoin/node/address";
+import { fromHex } from "@timecoin/node/codec/hex";
+import { addressNetworkOf, type GenesisFile, parseGenesis } from "@timecoin/node/genesis";
 import type { Verdict } from "../../api/condition.ts";
 import { durationMs } from "../../api/quantity.ts";
 import { genesisPlanOf } from "../../desired/genesis-config-map.ts";
@@ -30,9 +32,22 @@ export function emptyBlockMsOf({ genesis, network }: Facts): number {
   return ofGenesis ?? durationMs(network.spec.chain.genesis.create.emptyBlockInterval);
 }
 
+/**
+ * The external validators as a new genesis has them. The bond of one that names no owner belongs to the address that
+ * gets its rewards anyway. Only Bronze ones of a Devnet then have no bond.
+ */
+export function externalsOf({ spec }: Pick<Facts["network"], "spec">): GenesisFile["validators"] {
+  const { profile, genesis } = spec.chain;
+  return (genesis.create.externalValidators ?? []).map((entry) => {
+    const { owner, publicKey, tier = "Bronze" } = entry;
+    if (owner !== undefined || (profile === "Devnet" && tier === "Bronze")) return entry;
+    return { ...entry, owner: addressOf(fromHex(publicKey, 32), addressNetworkOf(profile)) };
+  });
+}
+
 /** Why no genesis can be made with the external validators of the spec; undefined where one can. */
 export function externalsFault({ network, members }: Facts): string | undefined {
-  const { externalValidators: validators = [] } = network.spec.chain.genesis.create;
+  const validators = externalsOf(network);
   if (validators.length === 0) return undefined;
   for (const { member, identity } of members.filter(isValidator)) {
     const ownKey = identity.state === "Present" ? identity.identity.publicKey : undefined;

@@ -3,10 +3,8 @@
  * server itself before it acts, because a cache may be behind and these acts cannot be taken back.
  */
 
-import { addressOf } from "@timecoin/node/address";
-import { fromHex, toHex } from "@timecoin/node/codec/hex";
+import { toHex } from "@timecoin/node/codec/hex";
 import {
-  addressNetworkOf,
   type GenesisFile,
   genesisHashOf,
   genesisValidatorOf,
@@ -21,7 +19,7 @@ import { TerminalError } from "../../kube/controller/controller.ts";
 import { isAlreadyExists, isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { type Facts, isValidator } from "../../plan/facts.ts";
-import { isShared } from "../../plan/keys/elsewhere.ts";
+import { externalsOf, isShared } from "../../plan/keys/elsewhere.ts";
 import type { Decision } from "../../plan/plan.ts";
 import { eachLimited } from "../each-limited.ts";
 import { loadAddress } from "../experiments.ts";
@@ -82,7 +80,7 @@ async function createGenesis(
   object: NetworkObject,
 ): Promise<void> {
   const context = contextOf(options, gathered);
-  const { from, create } = context.network.spec.chain.genesis;
+  const { from } = context.network.spec.chain.genesis;
   if (from !== undefined) return copyGenesis(options, gathered, { from, object });
   const members = await newestKeys(options, gathered);
   const own = await genesisValidators(options, gathered, members);
@@ -90,7 +88,7 @@ async function createGenesis(
   const treasury = await treasuryOfGenesis(options, context);
   const validators = [
     ...own.map((entry) => withBond(gathered.facts, entry, treasury.address)),
-    ...(create.externalValidators ?? []).map((entry) => withOwnBond(gathered.facts, entry)),
+    ...externalsOf(context.network),
   ];
   const file = genesisFileOf(context, {
     nonce: toHex(options.randomBytes(32)),
@@ -138,13 +136,6 @@ function withBond({ network, members }: Facts, entry: Entry, owner: string): Ent
   const tier = tierOfGroup(network.spec.validators, group);
   if (tier !== "Bronze") return { ...entry, tier, owner };
   return network.spec.chain.profile === "Devnet" ? entry : { ...entry, owner };
-}
-
-/** The bond of an external validator that names no owner belongs to the address that gets its rewards anyway. */
-function withOwnBond({ network }: Facts, entry: Entry): Entry {
-  const { profile } = network.spec.chain;
-  if (entry.owner !== undefined || profile === "Devnet") return entry;
-  return { ...entry, owner: addressOf(fromHex(entry.publicKey, 32), addressNetworkOf(profile)) };
 }
 
 /** The claims that the validators have now, before any of them has run: their first ones. */

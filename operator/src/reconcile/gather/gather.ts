@@ -52,7 +52,7 @@ import { withHeldImages } from "./held-images.ts";
 import { withKeptFences } from "./kept-fences.ts";
 import { workloadBuilder } from "./kept-workloads.ts";
 import { maxKeyAgeMs } from "./key-age.ts";
-import { withKeptPin, withoutPin } from "./pins.ts";
+import { withKeptPins, withoutPin } from "./pins.ts";
 import {
   checkFactsOf,
   claimFactsOf,
@@ -155,7 +155,7 @@ type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
 /** What follows from the objects that were read. The plugin calls it, too. */
 export function factsFrom(options: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
   const { genesis, live, identities, leftovers, experiments = [], tasks = [] } = found;
-  const network = withKeptFences(withKeptPin(found.network, live.pods), live.statefulSets);
+  const network = withKeptFences(withKeptPins(found.network, live), live.statefulSets);
   const key = `${network.namespace}/${network.name}`;
   const members = membersNow(network, genesis, live);
   const workloads = wantedWorkloads(

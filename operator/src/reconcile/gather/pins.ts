@@ -1,23 +1,37 @@
-/** The digests that the operator has added to images, as the pods show them (docs/adr/0064). Called by gather.ts. */
+/** The digests that the operator has added to images, as workloads and pods show them (docs/adr/0064). Called by gather.ts. */
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { imageName, unpinned } from "../../desired/member-image.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import type { MemberFacts } from "../../plan/facts.ts";
-import { podFactsOf } from "./read.ts";
+import { nodeContainerIn, objectIn, textIn } from "./read.ts";
 
-/** A network whose status is lost takes the pin of its image from its pods. Else they would all be replaced. */
-export function withKeptPin(
+type Children = ReadonlyMap<string, KubeObject>;
+
+const tagged = (image: string) => image.replace(/@.*/, "");
+
+/**
+ * A network whose status is lost takes its pins from its workloads and pods; a suspended one has only workloads. A pin
+ * is every digest that the spec does not name, also that of an image which an upgrade is about to replace.
+ */
+export function withKeptPins(
   network: TimeCoinNetwork,
-  pods: ReadonlyMap<string, KubeObject>,
+  { statefulSets, pods }: { readonly statefulSets: Children; readonly pods: Children },
 ): TimeCoinNetwork {
   const { spec, status } = network;
   if (status.observedAt !== undefined) return network;
-  const images = [...pods.values()].map((pod) => podFactsOf(pod).image);
-  const own = new Set(spec.validators.members.map(({ image }) => image));
-  const pin = images.find(
-    (image) => !own.has(image) && image.startsWith(`${imageName(spec.image)}@`),
+  const templates = [...statefulSets.values()].map((each) => objectIn(each.spec, "template"));
+  const named = [imageName(spec.image), ...spec.validators.members.map(({ image }) => image)];
+  const found = [
+    ...templates.map((each) => objectIn(each, "spec")),
+    ...[...pods.values()].map((pod) => pod.spec),
+  ]
+    .map((podSpec) => textIn(nodeContainerIn(podSpec), "image"))
+    .filter((image) => image.includes("@") && !named.includes(image));
+  // A tag has one pin: the first.
+  const pinnedImages = found.filter(
+    (image, i) => found.findIndex((each) => tagged(each) === tagged(image)) === i,
   );
-  return pin === undefined ? network : { ...network, status: { ...status, pinnedImages: [pin] } };
+  return found.length === 0 ? network : { ...network, status: { ...status, pinnedImages } };
 }
 
 /** The plan knows images by the names that the spec gives them. */

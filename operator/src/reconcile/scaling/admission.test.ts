@@ -1,5 +1,6 @@
 // Who may join a chain that the operator has begun, and what its first validators have at stake. The ledger is real.
 
+import { addressOf } from "@timecoin/node/address";
 import { fromHex, toHex } from "@timecoin/node/codec/hex";
 import { formatSeed } from "@timecoin/node/key-file";
 import { keyHashOf, publicKeyOf, signWithSeed } from "@timecoin/node/keys";
@@ -43,12 +44,58 @@ it("waits for the treasury that the spec names, whose key then admits", async ()
   apply({}, { membership: BANK });
   await bench.converge();
   expect(bench.condition("Ready").message).toContain("kubectl create secret generic bank");
+  expect(bench.condition("Ready").message).toContain("within about four minutes");
   expect(bench.names("Secret")).not.toContain("demo-treasury");
   await giveBank();
-  await bench.pauses.advance(300_000);
+  await bench.pauses.advance(240_000);
   await bench.converge();
   expect(parameters()).toMatchObject({ admissionKey: toHex(HOLDER.publicKey) });
 });
+
+it("admits with the key of the genesis where another treasury is named later", async () => {
+  const create = {
+    allocations: [{ address: addressOf(HOLDER.publicKey, "testnet"), amount: "1010" }],
+  };
+  apply(create);
+  await bench.converge();
+  await giveBank();
+  apply(create, { replicas: 5, membership: BANK });
+  await bench.settle();
+  expect(chain()?.voters).toHaveLength(5);
+});
+
+it.each([
+  ["goes with a chain that ends", "Delete", [], true],
+  ["stays with the claims", "Retain", [], false],
+  ["stays where others run validators", "Delete", [entryOf(0)], false],
+] as const)("has an admission key that %s", async (_, deletionPolicy, others, isOwned) => {
+  const genesis = { create: { externalValidators: [...others] } };
+  bench.applyNetwork({
+    spec: {
+      chain: { id: "demo-1", profile: "Testnet", genesis },
+      validators: { replicas: 4, keys: { deletionPolicy: "Delete" } },
+      template: { storage: { deletionPolicy } },
+    },
+  });
+  await bench.converge();
+  const { metadata = { ownerReferences: "no Secret" } } =
+    bench.object("Secret", "demo-treasury") ?? {};
+  expect(metadata.ownerReferences?.length).toBe(isOwned ? 1 : undefined);
+});
+
+it.each(["Devnet", "Testnet"] as const)(
+  "lets an external Silver validator of a %s own its bond",
+  async (profile) => {
+    const outsider = entryOf(0);
+    apply({ externalValidators: [{ ...outsider, tier: "Silver" }] }, {}, profile);
+    await bench.converge();
+    const owner = keyHashOf(fromHex(outsider.publicKey, 32));
+    const own = chain()?.head.validatorState.members.find(
+      (each) => toHex(each.owner) === toHex(owner),
+    );
+    expect(own?.bond).toBe(10n * BOND);
+  },
+);
 
 it("takes anybody only where the spec says so, and passes on the limit of silence", async () => {
   apply({ openToAll: true, maxSilentBlocks: 500 });

@@ -4,7 +4,7 @@
  * whether an earlier payment of the treasury still waits. The chain itself takes no request of a key twice.
  */
 import { fromHex, toHex } from "@timecoin/node/codec/hex";
-import { keyHashOf, publicKeyOf, signWithSeed } from "@timecoin/node/keys";
+import { type KeyPair, keyHashOf, publicKeyOf, signWithSeed } from "@timecoin/node/keys";
 import {
   admissionOf,
   exitPayload,
@@ -12,11 +12,11 @@ import {
   registerPayload,
   rotatePayload,
 } from "@timecoin/node/member-request";
-import { ask, boundedArray, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
+import { ask, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
 import { type Asking, backOf, prepareTransfer } from "@timecoin/node/send-transfer";
 import { CodedError, type ErrorCode } from "@timecoin/node/types/errors";
 import { bondOfTier, type Tier } from "@timecoin/node/types/tiers";
-import { z } from "zod";
+import type { z } from "zod";
 import type { GenesisFacts } from "../../desired/context.ts";
 import type { Standing } from "../../plan/facts.ts";
 import { standingOf } from "../../plan/membership.ts";
@@ -25,10 +25,7 @@ import type { MemberSeeds } from "../custody/key-custody.ts";
 import { ListSchema } from "../gather/validator-list.ts";
 import { ScaleRefusal } from "./scale-refusal.ts";
 import type { Treasury } from "./treasury.ts";
-
-const MAX_COINS = 1_000;
-
-const Coins = boundedArray(z.object({ spentByPending: z.boolean() }), MAX_COINS);
+import { coinsOf, SPENDABLE_COINS } from "./treasury-coins.ts";
 
 export interface MemberRequest {
   readonly kind: RequestKind | "Rotate";
@@ -38,6 +35,8 @@ export interface MemberRequest {
   readonly publicKey: string;
   readonly seeds: MemberSeeds & { readonly validatorSeed: Uint8Array };
   readonly treasury: Treasury;
+  /** For `register`: the key of an earlier treasury, which may be the admission key. */
+  readonly firstTreasury?: KeyPair | undefined;
   /** For `register`. Without it: Bronze. */
   readonly tier?: Tier;
   /** For `register`: the member's name, and the admission that the spec has for it, as 128 hex digits. */
@@ -93,12 +92,8 @@ export async function isWithoutVote(
   const list = await ask(client, "getvalidators", { publicKey }, ListSchema);
   const standing = standingOf(list, publicKey, genesis);
   if (!GONE.has(standing)) return false;
-  return standing !== "New" || treasury === undefined || !(await hasPending(client, treasury));
-}
-
-async function hasPending(client: RpcClient, address: string): Promise<boolean> {
-  const coins = await ask(client, "listunspent", { address, limit: MAX_COINS }, Coins);
-  return coins.some(({ spentByPending }) => spentByPending);
+  if (standing !== "New" || treasury === undefined) return true;
+  return !(await coinsOf(client, treasury)).hasPending;
 }
 
 async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<string | undefined> {
@@ -111,7 +106,8 @@ async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<str
   if (kind === "Rotate" && list.members.some(({ formerKey }) => formerKey === publicKey))
     return undefined;
   const { address, key } = treasury;
-  if (await hasPending(client, address)) return undefined;
+  const { hasPending, maxFeeFor } = await coinsOf(client, address);
+  if (hasPending) return undefined;
   const asking = askingFor(request, list);
   const { hex, txid } = await prepareTransfer({
     client,
@@ -119,7 +115,8 @@ async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<str
     to: address,
     amount: backOf(asking),
     leastFee: 0n,
-    maxFee: undefined,
+    maxFee: maxFeeFor(asking.locked),
+    mostCoins: SPENDABLE_COINS,
     salt: 0n,
     genesis: undefined,
     asking,
@@ -132,10 +129,10 @@ async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<str
 
 /**
  * 64 bytes; undefined where the chain is open to all.
- * @throws ScaleRefusal where the key is not the treasury's, and the spec has no admission.
+ * @throws ScaleRefusal where the key is no treasury's, and the spec has no admission.
  */
 function admissionFor(
-  { seeds, treasury, genesis, newcomer }: MemberRequest,
+  { seeds, treasury, firstTreasury, genesis, newcomer }: MemberRequest,
   admissionKey: string | undefined,
 ): Uint8Array | undefined {
   if (admissionKey === undefined) return undefined;
@@ -143,8 +140,10 @@ function admissionFor(
     publicKey: publicKeyOf(seeds.validatorSeed),
     nodeKey: publicKeyOf(seeds.nodeSeed),
   };
-  if (admissionKey === toHex(treasury.key.publicKey))
-    return admissionOf(signerOf(treasury.key.seed), fromHex(genesis.hash, 32), keys);
+  const own = [treasury.key, firstTreasury].find(
+    (key) => key !== undefined && toHex(key.publicKey) === admissionKey,
+  );
+  if (own !== undefined) return admissionOf(signerOf(own.seed), fromHex(genesis.hash, 32), keys);
   if (newcomer?.admission !== undefined) return fromHex(newcomer.admission, 64);
   const command = `time-cli validator admit ${toHex(keys.publicKey)} ${toHex(keys.nodeKey)} --admission-key FILE --genesis FILE`;
   const words = `${newcomer?.name} needs an admission. Put into validators.membership.admissions what the holder of the admission key gets from: ${command}`;

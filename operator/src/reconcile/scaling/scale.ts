@@ -2,6 +2,7 @@
  * Takes the step that the plan has chosen (plan/scaling.ts). The network is read afresh first: what was decided on
  * an older spec, or before a member was stopped, is not done.
  */
+import type { KeyPair } from "@timecoin/node/keys";
 import { tierOfGroup } from "../../api/groups/group-spec.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import { KINDS } from "../../kube/kinds.ts";
@@ -16,7 +17,7 @@ import type { NetworkObject, ReconcileOptions } from "../options.ts";
 import { readIfThere } from "../read-if-there.ts";
 import { isWithoutVote, sendRequest } from "./member-requests.ts";
 import { addValidator, removeValidator } from "./roster-steps.ts";
-import { findTreasury, openTreasury } from "./treasury.ts";
+import { findTreasury, openFirstTreasury, openTreasury } from "./treasury.ts";
 
 interface Work {
   readonly decision: Decision;
@@ -103,9 +104,12 @@ async function request(
   if (client === undefined || subject === undefined || entry === undefined) return undefined;
   const seeds = await options.custody.seedsOf(network, subject.member);
   if (seeds?.validatorSeed === undefined) return undefined;
-  const treasury = await openTreasury(options, contextOf(options, gathered));
+  const context = contextOf(options, gathered);
+  const treasury = await openTreasury(options, context);
+  let firstTreasury: KeyPair | undefined;
   try {
-    if (kind !== "Register") refuseOldRuling(options, gathered, name);
+    if (kind === "Register") firstTreasury = await openFirstTreasury(options, context);
+    else refuseOldRuling(options, gathered, name);
     const { validatorSeed, nodeSeed } = seeds;
     const { publicKey } = entry;
     const { admissions = [] } = network.spec.validators.membership;
@@ -114,6 +118,7 @@ async function request(
       publicKey,
       seeds: { validatorSeed, nodeSeed },
       treasury,
+      firstTreasury,
       tier: tierOfGroup(network.spec.validators, subject.member.group),
       newcomer: { name, admission: admissions.find((each) => each.name === name)?.signature },
       genesis,
@@ -122,5 +127,6 @@ async function request(
   } finally {
     wipe(seeds);
     treasury.key.seed.fill(0);
+    firstTreasury?.seed.fill(0);
   }
 }

@@ -14,6 +14,7 @@ import { TREASURY_KEY_FILE, treasurySecret } from "../../desired/treasury-secret
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { isAlreadyExists } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
+import { isShared } from "../../plan/keys/elsewhere.ts";
 import { fileIn } from "../custody/key-custody.ts";
 import { isLeftover } from "../gather/read.ts";
 import type { ReconcileOptions } from "../options.ts";
@@ -45,6 +46,24 @@ export async function openTreasury(
 }
 
 /**
+ * The key that the operator made with the genesis, where the spec has named another treasury since. It still admits.
+ * The caller wipes the seed.
+ */
+export async function openFirstTreasury(
+  options: TreasuryOptions,
+  context: BuildContext,
+): Promise<KeyPair | undefined> {
+  const name = treasuryName(context.network.name);
+  if (name === secretNameOf(context)) return undefined;
+  const found = await readTreasury(options, context, name);
+  return found.ok ? found.key : undefined;
+}
+
+/** No watch tells of a new Secret. To look more often would cost more requests than a refused network may. */
+const NEXT_LOOK =
+  "The operator looks again within about four minutes, and at once when the spec changes";
+
+/**
  * What a new genesis says of the treasury. Its key is made here, unless the spec names one.
  * @throws TerminalError where its Secret is missing, or holds no key.
  */
@@ -54,14 +73,14 @@ export async function treasuryOfGenesis(
 ): Promise<GenesisTreasury> {
   await makeTreasury(options, context);
   const found = await readTreasury(options, context);
-  if (!found.ok) throw new TerminalError(missingText(context, found.reason));
+  if (!found.ok) throw new TerminalError(missingText(context, `${found.reason}. ${NEXT_LOOK}`));
   found.key.seed.fill(0);
   return { address: found.address, publicKey: toHex(found.key.publicKey) };
 }
 
 function missingText(context: BuildContext, reason: string): string {
   const name = secretNameOf(context);
-  return `Secret ${name} ${reason}. It must hold the key of the treasury: kubectl create secret generic ${name} --from-file=${TREASURY_KEY_FILE}`;
+  return `Secret ${name} ${reason}. The Secret must hold the key of the treasury: kubectl create secret generic ${name} --from-file=${TREASURY_KEY_FILE}`;
 }
 
 /** Its address; undefined where there is no key. */
@@ -83,9 +102,10 @@ type Found = (Treasury & { readonly ok: true }) | { readonly ok: false; readonly
 async function readTreasury(
   { http }: Pick<TreasuryOptions, "http">,
   context: BuildContext,
+  name = secretNameOf(context),
 ): Promise<Found> {
   const { network } = context;
-  const ref = { kind: KINDS.Secret, namespace: network.namespace, name: secretNameOf(context) };
+  const ref = { kind: KINDS.Secret, namespace: network.namespace, name };
   const secret = await readIfThere(http, ref);
   if (secret === undefined) return { ok: false, reason: "is not there" };
   if (secret.metadata.deletionTimestamp !== undefined || isLeftover(secret, network))
@@ -103,7 +123,8 @@ async function makeTreasury(options: TreasuryOptions, context: BuildContext): Pr
   if ((await findTreasury(options, context)) !== undefined) return;
   const seed = options.randomBytes(32);
   try {
-    await options.http.create(KINDS.Secret, treasurySecret(context, formatSeed(seed)));
+    const secret = treasurySecret(context, formatSeed(seed), isShared(network));
+    await options.http.create(KINDS.Secret, secret);
   } catch (error) {
     if (isAlreadyExists(error)) return; // another leader was first
     throw error;

@@ -1,0 +1,60 @@
+// A treasury that has got a reward every ten minutes for a year. The ledger, the mempool and the RPC methods are real.
+
+import { addressOf } from "@timecoin/node/address";
+import { keyHashOf, publicKeyOf } from "@timecoin/node/keys";
+import type { RpcClient } from "@timecoin/node/rpc-client";
+import { expect, it } from "vitest";
+import { payoutsAt } from "../../../../node/src/ledger/rewards.ts";
+import { entryOf, seedsOf } from "../../../test/key-holder.ts";
+import { PretendedChain } from "../../../test/pretended-chain.ts";
+import { isWithoutVote, sendRequest } from "./member-requests.ts";
+
+const TIME = 100_000_000n;
+const seed = new Uint8Array(32).fill(9);
+const key = { seed, publicKey: publicKeyOf(seed) };
+const treasury = { key, address: addressOf(key.publicKey, "testnet") };
+const GENESIS = JSON.stringify({
+  chainId: "demo-1",
+  profile: "Testnet",
+  nonce: "11".repeat(32),
+  timeMs: 1,
+  validators: [0, 1, 2, 3].map(entryOf),
+  allocations: [
+    { address: addressOf(publicKeyOf(new Uint8Array(32)), "testnet"), amount: "10000" },
+  ],
+});
+
+// 150 TIME: a reward with many fees in it. From such a coin `ready` costs more than the usual limit.
+it.each([25n, 150n])(
+  "lets a validator join from 50,000 coins of %i TIME, and sees each request wait",
+  async (worth) => {
+    const address = keyHashOf(key.publicKey);
+    // The fees in them differ.
+    const coins = Array.from({ length: 50_000 }, (_, i) =>
+      payoutsAt(i + 1, [{ value: worth * TIME + BigInt(i), address }]),
+    ).flat();
+    const chain = new PretendedChain(GENESIS, coins);
+    const sent: string[] = [];
+    const client: RpcClient = {
+      url: "pretended",
+      call(method, params) {
+        if (method === "sendrawtransaction") sent.push(method);
+        return chain.client().call(method, params);
+      },
+    };
+    const roster = { nextNumber: 0, validators: [] };
+    const hash = chain.genesisHash;
+    const genesis = { uid: "", hash, chainId: "demo-1", validators: [], roster, firstClaims: {} };
+    const { publicKey } = entryOf(4);
+    for (const kind of ["Register", "Begin"] as const) {
+      const request = { kind, publicKey, seeds: seedsOf(4), treasury, genesis };
+      expect(await sendRequest(client, request)).toBeDefined();
+      expect(await sendRequest(client, request)).toBeUndefined();
+      expect(await isWithoutVote(client, { ...request, treasury: treasury.address })).toBe(false);
+      chain.grow();
+    }
+    chain.grow();
+    expect(sent).toHaveLength(2);
+    expect(chain.voters).toContain(publicKey);
+  },
+);

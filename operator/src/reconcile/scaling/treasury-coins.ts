@@ -1,0 +1,36 @@
+/**
+ * Which coins of the treasury the operator spends, and whether one of its payments waits for a block. Each reward is
+ * one more coin, so the operator never reads them all. It spends only among the largest, and watches twice as many.
+ * So a waiting payment is seen until 500 larger coins have come in, however many the treasury has. Called by
+ * member-requests.ts.
+ */
+import { ask, boundedArray, type RpcClient } from "@timecoin/node/rpc-client";
+import { z } from "zod";
+
+/** A transaction holds fewer inputs than this. So smaller coins could not pay what these cannot. */
+export const SPENDABLE_COINS = 500;
+const WATCHED_COINS = 2 * SPENDABLE_COINS;
+/** 0.1 TIME, which a payment may always cost. */
+const SMALL_FEE = 10_000_000n;
+
+const Coins = boundedArray(
+  z.object({ satoshi: z.string().regex(/^\d{1,20}$/), spentByPending: z.boolean() }),
+  WATCHED_COINS,
+);
+
+interface TreasuryCoins {
+  readonly hasPending: boolean;
+  /** In satoshi, for a request that locks so much; undefined for the usual limit. */
+  readonly maxFeeFor: (locked: bigint) => bigint | undefined;
+}
+
+export async function coinsOf(client: RpcClient, address: string): Promise<TreasuryCoins> {
+  const coins = await ask(client, "listunspent", { address, limit: WATCHED_COINS }, Coins);
+  const smallest = coins[SPENDABLE_COINS - 1]?.satoshi;
+  return {
+    hasPending: coins.some(({ spentByPending }) => spentByPending),
+    // The fee is a share of the change, too. Where the small coins are out of reach, the smallest in reach must do.
+    maxFeeFor: (locked) =>
+      smallest === undefined ? undefined : SMALL_FEE + (locked + BigInt(smallest)) / 100n,
+  };
+}
