@@ -213,7 +213,7 @@ export class Machine {
     const { store } = this;
     const lastBlocks = config.consensus.doubleSignCheckHeight;
     const { wal, signer, nextSigner } = this.disks.open(gate, (log, publicKey) =>
-      seenSigning({ publicKey, store, wal: log, lastBlocks }),
+      seenSigning({ publicKey, genesisHash, store, wal: log, lastBlocks }),
     );
     const links = this.options.openLinks?.() ?? newTransport(this.options);
     const ports: NodePorts = {

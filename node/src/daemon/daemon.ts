@@ -180,7 +180,7 @@ async function join(
   lifecycle: Lifecycle,
   { stopAsked }: DaemonOptions,
 ): Promise<(Opened & Pick<NodeOptions, "signedElsewhere">) | undefined> {
-  const { config, held, trust, signer, nextSigner, wal } = opened;
+  const { config, held, trust, signer, nextSigner } = opened;
   if (trust === undefined || !joinsBySnapshot(opened)) return undefined;
   const store = await joinBySnapshot({
     ...opened,
@@ -201,7 +201,7 @@ async function join(
   const joined = { ...opened, store };
   const own = [signer, nextSigner].filter((one) => one !== undefined);
   const lastBlocks = config.consensus.doubleSignCheckHeight;
-  const seenOf = own.map(({ publicKey }) => seenSigning({ publicKey, store, wal, lastBlocks }));
+  const seenOf = own.map(({ publicKey }) => seenSigning({ ...joined, publicKey, lastBlocks }));
   const seen = Math.max(0, ...seenOf);
   const known = Math.max(
     0,

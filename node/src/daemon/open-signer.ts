@@ -97,7 +97,8 @@ export function initKey(
   return init(publicKey, path) === "begun" ? "begun" : ofNext;
 }
 
-function seenBy({ consensus }: NodeConfig, { store, wal }: OpenChain) {
+function seenBy({ consensus }: NodeConfig, { genesisHash, store, wal }: OpenChain) {
   const lastBlocks = consensus.doubleSignCheckHeight;
-  return (publicKey: Uint8Array): Height => seenSigning({ publicKey, store, wal, lastBlocks });
+  return (publicKey: Uint8Array): Height =>
+    seenSigning({ publicKey, genesisHash, store, wal, lastBlocks });
 }

@@ -2,6 +2,8 @@ import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../test/driver-network.ts";
 import { doubleSigned } from "../../test/ledger-fixtures.ts";
 import { MemoryWal } from "../../test/memory/memory-wal.ts";
+import { voteSignBytes } from "../codec/sign-bytes.ts";
+import { openSigningKey } from "../crypto/keys.ts";
 import { encodeWalRecord } from "../driver/core/wal-record.ts";
 import { PREVOTE } from "../types/chain.ts";
 import { seenSigning } from "./seen-signing.ts";
@@ -18,9 +20,10 @@ function network(): {
   world.untilHeight(8, world.at(0), world.at(1), world.at(2));
   for (const node of world.nodes) node.crash();
   const { store } = world.at(0);
+  const { genesisHash } = world;
   const wal = new MemoryWal();
   const seen = (index: number, lastBlocks: number): number =>
-    seenSigning({ publicKey: world.keyOf(index).publicKey, store, wal, lastBlocks });
+    seenSigning({ publicKey: world.keyOf(index).publicKey, genesisHash, store, wal, lastBlocks });
   return { network: world, seen };
 }
 
@@ -59,10 +62,27 @@ describe("seenSigning", () => {
     const body = { type: PREVOTE, height: 7, round: 0, blockHash: new Uint8Array(32) } as const;
     const input = { type: "vote", vote: world.voteOf(1, body) } as const;
     wal.append(encodeWalRecord({ nowMs: 0, input }) ?? new Uint8Array(0));
-    const parts = { store: world.at(0).store, wal, lastBlocks: 10 };
+    const parts = { genesisHash: world.genesisHash, store: world.at(0).store, wal, lastBlocks: 10 };
     expect(seenSigning({ ...parts, publicKey: world.keyOf(1).publicKey })).toBe(7);
     expect(seenSigning({ ...parts, publicKey: world.keyOf(2).publicKey })).toBe(0);
     expect(seenSigning({ ...parts, publicKey: new Uint8Array(32) })).toBe(0);
+  });
+
+  it("goes by the signature where the log is ahead of the store: the place may be a newer key's", () => {
+    const world = new DriverNetwork();
+    const { genesisHash } = world;
+    const next = openSigningKey(new Uint8Array(32).fill(99));
+    const wal = new MemoryWal();
+    wal.reset(3);
+    const body = { type: PREVOTE, height: 3, round: 0, blockHash: new Uint8Array(32) } as const;
+    const signature = next.sign(voteSignBytes(genesisHash, body));
+    const input = { type: "vote", vote: { ...world.voteOf(1, body), signature } } as const;
+    wal.append(encodeWalRecord({ nowMs: 0, input }) ?? new Uint8Array(0));
+    const parts = { genesisHash, store: world.at(0).store, wal, lastBlocks: 10 };
+    const seen = [world.keyOf(1), next].map(({ publicKey }) =>
+      seenSigning({ ...parts, publicKey }),
+    );
+    expect(seen).toEqual([0, 3]);
   });
 
   it("takes each height's own set: after an ejection the places in it are others", () => {
@@ -88,7 +108,7 @@ describe("seenSigning", () => {
     const record = encodeWalRecord({ nowMs: 0, input: { type: "vote", vote } });
     wal.append(record ?? new Uint8Array(0));
     const seen = (publicKey: Uint8Array = new Uint8Array(32)): number =>
-      seenSigning({ publicKey, store, wal, lastBlocks: 0 });
+      seenSigning({ publicKey, genesisHash: world.genesisHash, store, wal, lastBlocks: 0 });
     expect(seen(first?.publicKey)).toBe(height);
     expect(seen(second?.publicKey)).toBe(0);
     // It had this place before.

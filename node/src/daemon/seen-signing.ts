@@ -3,7 +3,9 @@
 // where it does not, it was lost or is an older copy, or the key is in use elsewhere. Called at start.
 
 import { equalBytes } from "../codec/bytes.ts";
+import { proposalSignBytes, voteSignBytes } from "../codec/sign-bytes.ts";
 import type { Input } from "../consensus/api.ts";
+import { verifySignature } from "../crypto/verify/verify.ts";
 import { decodeWalRecord } from "../driver/core/wal-record.ts";
 import { validatorsAt } from "../ledger/validator-state.ts";
 import type { Store, Wal } from "../ports.ts";
@@ -13,6 +15,8 @@ import { CodedError, invariant } from "../types/errors.ts";
 export interface SeenSigningOptions {
   /** 32 bytes. */
   readonly publicKey: Uint8Array;
+  /** 32 bytes. */
+  readonly genesisHash: Uint8Array;
   readonly store: Pick<Store, "base" | "head" | "block">;
   readonly wal: Pick<Wal, "height" | "replay">;
   /** Blocks looked at, from the head down: with 1, the head's certificate. */
@@ -50,12 +54,21 @@ const lost = (height: Height): CodedError =>
   );
 
 function seenInLog(options: SeenSigningOptions): Height {
-  const { wal } = options;
+  const { wal, store } = options;
+  const inputs = wal.replay(wal.height).map((record) => decodeWalRecord(record).input);
+  // After a restore the log is ahead of the store. Its places are those of a set that the store does not know.
+  if (wal.height > (store.head()?.height ?? 0) + 2)
+    return inputs.some((input) => isSignedBy(input, options)) ? wal.height : 0;
   const self = placeAt(wal.height, options);
-  const isOwn = wal
-    .replay(wal.height)
-    .some((record) => signerOf(decodeWalRecord(record).input) === self);
-  return isOwn && self !== -1 ? wal.height : 0;
+  return self !== -1 && inputs.some((input) => signerOf(input) === self) ? wal.height : 0;
+}
+
+function isSignedBy(input: Input, { genesisHash, publicKey }: SeenSigningOptions): boolean {
+  if (input.type === "vote")
+    return verifySignature(input.vote.signature, voteSignBytes(genesisHash, input.vote), publicKey);
+  if (input.type !== "proposal") return false;
+  const { proposal } = input.message;
+  return verifySignature(proposal.signature, proposalSignBytes(genesisHash, proposal), publicKey);
 }
 
 /** The key's place in the set of a height, up to two above the store's head; -1 where it is not in it. */

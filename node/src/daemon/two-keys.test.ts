@@ -1,6 +1,6 @@
 // Two file signers on one disk in memory. The chain changes the key at height 10.
 
-import { beforeEach, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
 import { MemoryDisk } from "../../test/memory/memory-disk.ts";
 import { guardKey, type SignStateOptions } from "../adapters/signer/file-signer.ts";
 import { initSignState } from "../adapters/signer/init-sign-state.ts";
@@ -99,4 +99,40 @@ it("takes the word of `timed init` for a lost next key that is to be the only on
   const word = { ...options(), publicKey: NEXT.publicKey, seenHeight: 0, signedUpTo: 12 };
   expect(initSignState(word)).toBe("begun");
   expect(guardKey(NEXT, options())).toMatchObject({ isLost: false, minHeight: 12 });
+});
+
+describe("a next key that has not signed here, and starts alone", () => {
+  const formerKey = () => OLD.publicKey;
+  beforeEach(() => void sign(open().both, 5));
+
+  it("is new where the blocks here have the change, and the old key's state is whole", () => {
+    expect(guardKey(NEXT, { ...options(), formerKey }).isLost).toBe(false);
+  });
+
+  it("is lost in a copy from before the change, also at the start after that", () => {
+    expect(guardKey(NEXT, options()).isLost).toBe(true);
+    expect(guardKey(NEXT, { ...options(), formerKey }).isLost).toBe(true);
+  });
+
+  it.each([
+    ["has forgotten", () => open().first.forget(11)],
+    ["has no state any more", () => disk.remove(statePath)],
+  ])("is lost where the old key %s", (_, lose) => {
+    lose();
+    expect(guardKey(NEXT, { ...options(), formerKey }).isLost).toBe(true);
+  });
+
+  it("takes the word of `timed init`", () => {
+    const word = { ...options(), publicKey: NEXT.publicKey, seenHeight: 0, signedUpTo: 12 };
+    expect(initSignState(word)).toBe("begun");
+    expect(guardKey(NEXT, options())).toMatchObject({ isLost: false, minHeight: 12 });
+    expect(open().first.last?.height).toBe(5);
+  });
+});
+
+it("takes no word of `timed init` for a next key that has signed", () => {
+  sign(open().both, 10);
+  const word = { ...options(), publicKey: NEXT.publicKey, seenHeight: 0, signedUpTo: 9 };
+  expect(initSignState(word)).toBe("kept");
+  expect(guardKey(NEXT, options()).last?.height).toBe(10);
 });

@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { DriverNetwork, type DriverNetworkOptions, nodeSeed } from "../../test/driver-network.ts";
 import type { TestNode } from "../../test/driver-node.ts";
 import { doubleSigned, walletOf } from "../../test/ledger-fixtures.ts";
+import { MemorySigner } from "../../test/memory/memory-signer.ts";
 import { txSignBytes, voteSignBytes } from "../codec/sign-bytes.ts";
 import { blockHashOf, txidOf } from "../crypto/ids.ts";
 import { openSigningKey, type SigningKey } from "../crypto/keys.ts";
@@ -239,6 +240,26 @@ describe("a validator that joins", () => {
     // Both keys have had their time.
     expect(register(world)).toMatchObject({ ok: false, code: "TX_MEMBERSHIP" });
     network.checkSafety();
+  });
+});
+
+describe("a node with both keys, at the new key's first height", () => {
+  it.each([
+    ["signs where its disk is its own", false],
+    ["waits where its disk is an older copy, in which the next key is new", true],
+  ])("%s", (_case, isRestored) => {
+    const { network, next, from } = rotated();
+    network.at(3).crash();
+    network.untilHeight(from - 1, network.at(0), network.at(1), network.at(2));
+    const node = network.at(0);
+    node.crash();
+    if (isRestored) node.wipe("new");
+    const sign = (message: Uint8Array) => next.sign(message);
+    const nextSigner = new MemorySigner({ publicKey: next.publicKey, sign, isLost: false });
+    node.around = (ports) => ({ ...ports, nextSigner });
+    node.start();
+    network.run(5_000);
+    expect([nextSigner.isLost, nextSigner.last === undefined]).toEqual([isRestored, isRestored]);
   });
 });
 

@@ -224,6 +224,13 @@ describe("file signer", () => {
     expect(open(disk).isLost).toBe(true);
   });
 
+  it("begins as lost there also where the blocks that the other key has followed show its signatures", () => {
+    const disk = diskWithKey();
+    open(disk);
+    disk.place(keyPath, new TextEncoder().encode(formatSeed(new Uint8Array(32).fill(8))));
+    expect(open(disk, { seenHeight: () => 40 })).toMatchObject({ isLost: true, minHeight: 40 });
+  });
+
   it("begins a new state for the key that the chain has put in the place of the old one", () => {
     const disk = diskWithKey();
     open(disk).sign(request(9, 0, 2));

@@ -6,7 +6,8 @@
 // A state is made together with the key (init-sign-state.ts). Where there is none, it was lost, and a state
 // begins here that knows nothing of the past: SignHold says when it may sign. A key that meets no state of
 // its own, or an older one, beside chain data that shows its signatures signs only above a floor that its
-// operator gives (minHeight): something here was lost, or the key is in use elsewhere.
+// operator gives (minHeight): something here was lost, or the key is in use elsewhere. Where the directory
+// has the state of another key that never signed, nothing here was lost: the key begins as a lost one.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import { openSigningKey, type SigningKey } from "../../crypto/keys.ts";
@@ -164,17 +165,24 @@ function openState(options: SignStateOptions, publicKey: Uint8Array, disk: Disk)
   // Nor is that of a key which has never signed here.
   const hasPast = (one: SignState): boolean => placeOf(one) !== undefined || one.minHeight > 0;
   const ofOtherKey = isOfChain && !isFormer(stored) && hasPast(stored);
-  if (!isBack && (ofOtherKey || seenHeight > 0)) {
+  // A node with such a key has only followed the chain. The signatures in its blocks were made elsewhere.
+  const hasOnlyFollowed = isOfChain && !hasPast(stored);
+  if (!isBack && !hasOnlyFollowed && (ofOtherKey || seenHeight > 0)) {
     if (minHeight === 0 || minHeight < seenHeight) {
       throw signStateMissing(statePath, ofOtherKey, seenHeight);
     }
   }
   if (stored !== undefined) keepAside(statePath, stored, disk);
-  if (isBack) return begin({ ...earlier, minHeight: Math.max(minHeight, earlier.minHeight) });
   // The whole state of the key before it is still here. So the new key has not signed in this directory.
   const isNext = isOfChain && isFormer(stored) && stored.last !== "unknown";
+  if (isBack) {
+    // A next key is new in every copy from before its first vote. Only the state of the key before it can vouch for it.
+    const isInDoubt = earlier.last === "none" && !isNext && (isOfChain || stored === undefined);
+    const last = isInDoubt ? "unknown" : earlier.last;
+    return begin({ ...own, minHeight: Math.max(minHeight, earlier.minHeight), last });
+  }
   if (isNext && seenHeight === 0) return begin({ ...own, minHeight, last: "none" });
-  return begin({ ...own, minHeight, last: "unknown" });
+  return begin({ ...own, minHeight: Math.max(minHeight, seenHeight), last: "unknown" });
 
   /** Each start writes the file anew: from there on both copies in it are whole. */
   function begin(state: SignState): SignState {

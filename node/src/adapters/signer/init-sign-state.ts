@@ -45,15 +45,18 @@ export function initSignState(options: InitOptions): InitOutcome {
   if (isOwn && signedUpTo === undefined) return "lost";
   // The key comes back to a chain that it signed for before, or was a next key. Its start takes that state up.
   const earlier = readSignState(asidePath(statePath, own), disk);
-  if (!isOwn && earlier !== undefined && sameOwner(earlier, own))
-    return initSignState({ ...options, statePath: asidePath(statePath, own) });
+  const aside = !isOwn && earlier !== undefined && sameOwner(earlier, own) ? earlier : undefined;
+  if (aside !== undefined && aside.last !== "none" && aside.last !== "unknown") return "kept";
+  if (aside !== undefined && signedUpTo === undefined)
+    return aside.last === "none" ? "kept" : "lost";
+  // The word goes into the file itself: a start may doubt a new state that lies aside (file-signer.ts).
   const ofOtherKey = !isOwn && stored !== undefined && equalBytes(stored.genesisHash, genesisHash);
   const floor = signedUpTo ?? 0;
   if (seenHeight > floor || (ofOtherKey && signedUpTo === undefined)) {
     throw signStateMissing(statePath, ofOtherKey, seenHeight);
   }
   if (stored !== undefined && !isOwn) keepAside(statePath, stored, disk);
-  const minHeight = Math.max(floor, isOwn ? stored.minHeight : 0);
+  const minHeight = Math.max(floor, isOwn ? stored.minHeight : (aside?.minHeight ?? 0));
   writeSignState(statePath, { ...own, minHeight, last: "none" }, disk);
   return "begun";
 }

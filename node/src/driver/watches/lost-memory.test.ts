@@ -44,7 +44,8 @@ function openSigner({ network, node, disk }: World): LastingSigner {
   return guardKey(network.keyOf(3), {
     statePath: STATE,
     genesisHash: network.genesisHash,
-    seenHeight: (publicKey) => seenSigning({ publicKey, store, wal, lastBlocks: HOLD }),
+    seenHeight: (publicKey) =>
+      seenSigning({ publicKey, genesisHash: network.genesisHash, store, wal, lastBlocks: HOLD }),
     disk,
   });
 }
@@ -226,7 +227,7 @@ describe("an honest crash", () => {
     expect(node.isRunning).toBe(false);
     const { store, wal, signer } = node;
     const [{ publicKey } = { publicKey: new Uint8Array(32) }] = network.set;
-    const parts = { publicKey, store, wal, validatorsAt: () => network.set, lastBlocks: HOLD };
+    const parts = { publicKey, genesisHash: network.genesisHash, store, wal, lastBlocks: HOLD };
     expect(seenSigning(parts)).toBeLessThanOrEqual(signer?.last?.height ?? 0);
     node.start();
     expect(node.node.driver.signing).toMatchObject({ fromHeight: 1, refusal: undefined });
