@@ -20,6 +20,8 @@ export const TASK_LABEL = "timecoin.dev/task";
 export const BACKUP_LABEL = "timecoin.dev/backup-of";
 /** The key hash (40 hex digits) of the key that identifies the member. */
 export const KEY_LABEL = "timecoin.dev/public-key";
+/** On the pod of a validator during a rotation: the key hash of the key that it holds beside its own. */
+export const NEXT_KEY_LABEL = "timecoin.dev/next-public-key";
 /** On what an experiment owns: its name. */
 export const EXPERIMENT_LABEL = "timecoin.dev/experiment";
 /** On a run that a schedule has made: the name of the schedule. */

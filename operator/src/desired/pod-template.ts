@@ -23,6 +23,7 @@ import {
   KEY_NUMBER_ANNOTATION,
   memberLabels,
   NEXT_KEY_ANNOTATION,
+  NEXT_KEY_LABEL,
   TEMPLATE_ANNOTATION,
 } from "./labels.ts";
 import { configTextOf } from "./member-config.ts";
@@ -84,6 +85,8 @@ export const withoutTrust = (args: unknown): unknown =>
 export interface PodInput {
   readonly member: Member;
   readonly identity: Identity;
+  /** Of the key that it holds beside its own during a rotation; undefined where that is not known. */
+  readonly nextKeyHash?: string | undefined;
   readonly genesis: GenesisFacts;
   /** Its key has signed nothing, and its claim is the first: the node begins its sign state. */
   readonly isFirstStart: boolean;
@@ -107,7 +110,7 @@ export interface PodTemplate {
  */
 export function podTemplate(context: BuildContext, input: PodInput): PodTemplate {
   const { network } = context;
-  const { member, identity, genesis, restarts, trust } = input;
+  const { member, identity, genesis, restarts, trust, nextKeyHash } = input;
   const config = configTextOf(context, member, genesis);
   const template = templateOf(network.spec, member);
   const nextKey = nextKeyNumberOf(network, member);
@@ -123,6 +126,9 @@ export function podTemplate(context: BuildContext, input: PodInput): PodTemplate
     ...template.metadata.labels,
     ...memberLabels(network.name, member),
     [KEY_LABEL]: identity.keyHash,
+    ...(nextKey === undefined || nextKeyHash === undefined
+      ? {}
+      : { [NEXT_KEY_LABEL]: nextKeyHash }),
   };
   const spec = podSpec(context, input, [
     ...(input.isFirstStart ? ["--init"] : []),

@@ -7,6 +7,7 @@
 import type { Verdict } from "../api/condition.ts";
 import { claimName, genesisName, keysName, workloadName } from "../desired/names.ts";
 import { type Facts, isVoter, type MemberFacts } from "./facts.ts";
+import { nextKeyRisk } from "./keys/next-key.ts";
 
 /** One sentence for each object that the member's next pod would lack; empty where it may stop. */
 export function risksOf(facts: Facts, subject: MemberFacts): readonly string[] {
@@ -18,12 +19,14 @@ export function risksOf(facts: Facts, subject: MemberFacts): readonly string[] {
   const nodeText = `TimeCoinNode ${workloadName(name, member.name)}`;
   const ofNode =
     node?.deleting === true ? [`${nodeText} is being deleted, and a finalizer holds it`] : [];
+  const ofNextKey = nextKeyRisk(facts, subject);
   // A full node can do with a new key, but not with one that is half gone.
-  if (!isVoter(subject)) return [...ofNode, ...leavingMounts(facts, subject)];
+  if (!isVoter(subject)) return [...ofNode, ...leavingMounts(facts, subject), ...ofNextKey];
   return [
     ...ofNode,
     ...(claim === undefined ? [`${claimText} is gone`] : []),
     ...keyRisk(facts, subject),
+    ...ofNextKey,
     ...genesisRisk(facts),
   ];
 }

@@ -63,8 +63,10 @@ export interface PodFacts {
   readonly image: string;
   /** Its node signs and takes no block above this height. */
   readonly stopHeight?: number;
-  /** The number of the newest validator key that it was started with; absent for the first. */
+  /** The number of the validator key that it was started with; absent for the first. */
   readonly keyNumber?: number;
+  /** The key that it holds beside that one. An older operator did not label the pod with its hash. */
+  readonly nextKey?: { readonly number: number; readonly keyHash: string | undefined };
   /** How often the node's container has ended and was started again; 0 where it last ended to ask what to trust. */
   readonly restarts: number;
   readonly createdAtMs: number;
@@ -167,7 +169,11 @@ export interface ChainFacts {
 export interface MemberFacts {
   readonly member: Member;
   readonly standing: Standing;
+  /** The chain has the roster's key, and no successor of it. Undefined while nobody has told. */
+  readonly isKeyCurrent?: boolean | undefined;
   readonly identity: IdentityFacts;
+  /** The Secret of its next key. It is read only while the pod or the task's permit has that key. */
+  readonly nextIdentity?: IdentityFacts | undefined;
   readonly claim: ClaimFacts | undefined;
   readonly workload: WorkloadFacts | undefined;
   /** What the workload should be; undefined until genesis and identity are known. */
@@ -275,9 +281,14 @@ export const isStopped = ({ network }: Facts, { member, pod, wanted }: MemberFac
 export const hasStoppedAtHeight = ({ pod, answer }: MemberFacts) =>
   pod?.stopHeight !== undefined && answer !== undefined && answer.height >= pod.stopHeight;
 
-/** The chain has a newer key than this pod. So its stop takes no vote away, and its next start brings one back. */
-export const runsRetiredKey = ({ member, pod }: MemberFacts) =>
-  pod !== undefined && (pod.keyNumber ?? 1) < (member.keyNumber ?? 1);
+/** The chain has a key that this pod lacks. So its stop takes no vote away, and its next start brings one back. */
+export function runsRetiredKey({ member, pod, isKeyCurrent }: MemberFacts): boolean {
+  if (pod === undefined) return false;
+  const [wanted, own] = [member.keyNumber ?? 1, pod.keyNumber ?? 1];
+  if (wanted === own || wanted === pod.nextKey?.number) return false;
+  // A roster with an earlier key may be an old copy. Then the pod has the key that votes.
+  return own < wanted || isKeyCurrent === true;
+}
 
 /** Whether the pod that it has now has signed. A node also reports the signatures of its earlier pod. */
 export const hasSignedAnew = ({ answer }: MemberFacts) =>

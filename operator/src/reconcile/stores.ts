@@ -13,6 +13,7 @@ import {
   MANAGED_BY,
   MANAGED_BY_LABEL,
   NETWORK_LABEL,
+  NEXT_KEY_LABEL,
   RUNNER_LABEL,
 } from "../desired/labels.ts";
 import type { Clock, Random } from "../kube/clock.ts";
@@ -79,7 +80,7 @@ export function makeReflectors(input: ReflectorInput): Reflectors {
     };
     const keepsOwners = isChildKind(name);
     const store = new ObjectStore({
-      labels: [NETWORK_LABEL, RUNNER_LABEL, KEY_LABEL],
+      labels: [NETWORK_LABEL, RUNNER_LABEL, KEY_LABEL, NEXT_KEY_LABEL],
       keepsOwners,
     });
     return [name, new Reflector({ ...rest, scope, store })] as const;

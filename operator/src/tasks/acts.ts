@@ -8,6 +8,7 @@ import { TerminalError } from "../kube/controller/controller.ts";
 import { isAlreadyExists, isConflict, isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { MemberFacts } from "../plan/facts.ts";
+import { nextKeyFault } from "../plan/keys/next-key.ts";
 import { wipe } from "../reconcile/custody/key-custody.ts";
 import { FIELD_MANAGER } from "../reconcile/drift/drift.ts";
 import { refuseOldRuling } from "../reconcile/evict.ts";
@@ -97,8 +98,9 @@ async function noteHash({ http }: ReconcileOptions, task: TimeCoinTask, hash: st
 async function rotate(
   options: ReconcileOptions,
   gathered: Gathered,
-  { member, identity }: MemberFacts,
+  subject: MemberFacts,
 ): Promise<string | undefined> {
+  const { member, identity } = subject;
   const { custody, collector } = options;
   const { network, genesis } = gathered.facts;
   const context = contextOf(options, gathered);
@@ -118,6 +120,10 @@ async function rotate(
   try {
     const [old, fresh] = seeds;
     if (old?.validatorSeed === undefined || fresh?.validatorSeed === undefined) return undefined;
+    // The reads above take time. What has become of the Secret meanwhile, the next pass says.
+    const now = await custody.identityOf(network, next, 0);
+    const isSame = now.state === "Present" && now.identity.keyHash === key.fingerprint;
+    if (!isSame || nextKeyFault(gathered.facts, subject, now) !== undefined) return undefined;
     const txid = await sendRequest(client, {
       kind: "Rotate",
       publicKey,

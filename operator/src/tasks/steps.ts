@@ -20,6 +20,7 @@ import {
   toldQuorate,
   validAnswer,
 } from "../plan/health.ts";
+import { nextKeyFault } from "../plan/keys/next-key.ts";
 import { isGoingDown, isMeantDown, subjectsOf, whyNotStop } from "../plan/tasks/task-permit.ts";
 import { backupFault, type Findings } from "./findings.ts";
 import { givenUp, refused, running, type TaskState } from "./states.ts";
@@ -60,9 +61,12 @@ export function nextStep(scene: Scene): Step {
   if (subject === undefined || subjects.length < plan.members.length)
     return ended(scene, refused(`${plan.members.join(", ")}: a member was removed`));
   if (task.status.step === "Rotating") return rotating(scene, subject);
-  if (task.status.step === "Starting") return starting(scene, subjects);
   if (task.status.step === "Preparing")
     return (task.spec.action === "RotateKey" ? makingKey : preparing)(scene, subject);
+  // No pod starts without a Secret that it mounts. The end of the task lets the member run with its old key.
+  const fault = nextKeyFault(facts, subject, scene.findings.nextKey);
+  if (fault !== undefined) return refused(`${fault}. The chain was not told. Make a new task`);
+  if (task.status.step === "Starting") return starting(scene, subjects);
   const hopeless = task.spec.action === "Snapshot" ? whyNoBackup(scene, subject) : undefined;
   if (hopeless !== undefined) return givenUp(hopeless);
   const { height = 0 } = healthOf(facts);
@@ -130,13 +134,9 @@ function makingKey({ facts, plan, findings }: Scene, subject: MemberFacts): Step
     return running(`the key of ${member.name} is not known`);
   if (nextKey.state === "Missing")
     return { ...running(`Secret ${secret} is made`), act: { kind: "MakeKey", subject } };
-  const isUsable =
-    nextKey.state === "Present" &&
-    nextKey.deleting !== true &&
-    nextKey.identity.nodeID === identity.identity.nodeID;
-  if (isUsable) return running(`${member.name} stops`, { step: "Stopping" });
-  const message = `Secret ${secret} is damaged, is being deleted, or has another node key. Delete it`;
-  return { reason: "Failed", message };
+  const fault = nextKeyFault(facts, subject, nextKey);
+  if (fault === undefined) return running(`${member.name} stops`, { step: "Stopping" });
+  return { reason: "Failed", message: `${fault}. Delete it` };
 }
 
 /** The chain is told only of a key that is both in its Secret and in the running node (docs/adr/0061). */
@@ -154,12 +154,17 @@ function rotating({ facts, task, plan, findings }: Scene, subject: MemberFacts):
     const told = `the chain has key ${listed.publicKey} for ${name}`;
     if (saved !== listed.publicKey && nextKey.state !== "Unknown")
       return refused(
-        `${told}, and Secret ${secret} does not hold it. If that Secret was lost, put it back. Else somebody who knew the old key has changed it, and has the vote of ${name} now`,
+        `${told}, and Secret ${secret} does not hold it. If that Secret was lost, put it back: the pod of ${name} may have the last copy (docs/operations/recovery.md). Else somebody who knew the old key has changed it, and has the vote of ${name} now`,
       );
     return running(
       `${told}. It waits until ${name} has that block. If ${name} has lost its data, delete task ${task.name} and restore ${name}: it gets the new key all the same`,
     );
   }
+  const fault = nextKeyFault(facts, subject, nextKey);
+  if (fault !== undefined)
+    return refused(
+      `${fault}. The change may be on its way to the chain, so save the key from the pod of ${name} (docs/operations/recovery.md)`,
+    );
   if (subject.pod?.ready !== true || own === undefined)
     return running(`the change of the key waits: ${name} is not ready, or does not answer`);
   if (saved === undefined || own.nextKey !== saved)

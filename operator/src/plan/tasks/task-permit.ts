@@ -13,6 +13,7 @@ import { risksOf } from "../at-risk.ts";
 import { experimentInTheWay } from "../experiments.ts";
 import { type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
 import { healthOf, quorateVerdict, toldQuorate, validAnswer } from "../health.ts";
+import { nextKeyFault } from "../keys/next-key.ts";
 import { frozenUpgrade } from "../lifecycle.ts";
 import type { Decision } from "../plan.ts";
 import { NOT_BLOCKED, outdatedMembers, patchPending } from "../rollout.ts";
@@ -192,6 +193,8 @@ export function whyNotStop(
   // A pod that waits for a lost claim has no copy of it.
   const [risk] = claim === undefined && !isRunning ? [] : risksOf(facts, subject);
   if (risk !== undefined) return `${member.name} is left alone: ${risk}`;
+  const fault = nextKeyFault(facts, subject, subject.nextIdentity);
+  if (spec.action === "RotateKey" && fault !== undefined) return fault;
   const { isEmpty = false, keepsOldChain = false } = status.plan ?? {};
   const losesData = spec.action === "Restore" && claim !== undefined && !isEmpty && !keepsOldChain;
   if (losesData && quorate.status !== "True")

@@ -25,6 +25,17 @@ export function standingsOf(
   );
 }
 
+/** The names of the validators whose key in the roster is their newest on the chain; undefined while that is not known. */
+export function currentKeysOf(
+  state: GenesisState,
+  list: KnownList | undefined,
+): ReadonlySet<string> | undefined {
+  if (state.state !== "Present" || list?.genesisHash !== state.genesis.hash) return undefined;
+  const keys = new Set(list.members.map(({ publicKey }) => publicKey));
+  const current = state.genesis.roster.validators.filter(({ publicKey }) => keys.has(publicKey));
+  return new Set(current.map(({ name }) => name));
+}
+
 /** `signedRecently`: by member, the validators in the last certificates, by answers up to an age. */
 export function chainFactsOf(
   state: GenesisState,

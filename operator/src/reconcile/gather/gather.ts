@@ -39,19 +39,18 @@ import type {
 import { trustFor } from "../../plan/tasks/trusted-block.ts";
 import type { KeyCustody } from "../custody/key-custody.ts";
 import { additionsTo, driftOf, hasEditedImage, isStray } from "../drift/drift.ts";
-import { eachLimited } from "../each-limited.ts";
 import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors, tasksOn } from "../stores.ts";
 import { answerFactsOf } from "./answer-facts.ts";
 import { lacksTrust, vouchedIfAsked } from "./asked-trust.ts";
 import { claimsOf, genesisObjectOf } from "./by-name.ts";
-import { chainFactsOf, standingsOf } from "./chain-facts.ts";
+import { chainFactsOf, currentKeysOf, standingsOf } from "./chain-facts.ts";
 import type { CollectorTarget, NodeCollector } from "./collector.ts";
 import { foundRoster, membersNow } from "./found-members.ts";
 import type { GenesisReader } from "./genesis-reader.ts";
 import { withHeldImages } from "./held-images.ts";
+import { type Identities, identitiesOf, nextKeyHashOf } from "./identities.ts";
 import { withKeptFences } from "./kept-fences.ts";
 import { workloadBuilder } from "./kept-workloads.ts";
-import { maxKeyAgeMs } from "./key-age.ts";
 import { withKeptPins, withoutPin } from "./pins.ts";
 import {
   checkFactsOf,
@@ -63,8 +62,6 @@ import {
   workerFactsOf,
   workloadFactsOf,
 } from "./read.ts";
-
-const PARALLEL_READS = 8;
 
 export interface GatherOptions {
   readonly http: KubeHttp;
@@ -113,16 +110,16 @@ export async function gather(
   const members = membersNow(network, genesis, stored);
   const claims = await claimsOf(options.http, network, { members, known: stored.claims });
   const live = { ...stored, claims };
-  const identities =
+  const keys =
     from === "Stores"
-      ? new Map<string, IdentityFacts>()
-      : await identitiesOf(options, network, { members, pods: live.pods });
+      ? { identities: new Map<string, IdentityFacts>() }
+      : await identitiesOf(options, network, members, live.pods);
   const leftovers = leftoversOf(options.reflectors, network);
   const key = `${network.namespace}/${network.name}`;
   const experiments = experimentsOn(options.reflectors, key);
   const tasks = tasksOn(options.reflectors, key);
   const held = withHeldImages(network, members, live);
-  const found = { network: held, genesis, live, identities, leftovers, experiments, tasks };
+  const found = { network: held, genesis, live, ...keys, leftovers, experiments, tasks };
   return { genesisObject, ...factsFrom(options, found) };
 }
 
@@ -150,24 +147,22 @@ interface FactSources extends Pick<GatherOptions, "clock" | "operator"> {
 
 type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
   Partial<Pick<Facts, "experiments" | "tasks">> &
-  Pick<ReadContext, "live" | "identities">;
+  Pick<ReadContext, "live" | keyof Identities>;
 
 /** What follows from the objects that were read. The plugin calls it, too. */
 export function factsFrom(options: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
-  const { genesis, live, identities, leftovers, experiments = [], tasks = [] } = found;
+  const { genesis, live, leftovers, experiments = [], tasks = [] } = found;
   const network = withKeptFences(withKeptPins(found.network, live), live.statefulSets);
   const key = `${network.namespace}/${network.name}`;
   const members = membersNow(network, genesis, live);
-  const workloads = wantedWorkloads(
-    { network, operator: options.operator },
-    { members, identities, genesis, live },
-  );
+  const workloads = wantedWorkloads({ network, operator: options.operator }, { ...found, members });
   for (const [name, wanted] of workloads)
     if (heldDown(network).includes(name) || isHeldByTask(network, name))
       workloads.set(name, withoutPod(wanted));
   const list = options.collector.listOf(key);
   const standings = standingsOf(genesis, list);
-  const read = { options, network, key, live, identities, workloads, standings };
+  const current = currentKeysOf(genesis, list);
+  const read = { ...found, options, network, key, workloads, standings, current };
   const facts: Facts = {
     nowMs: options.clock.epochMs(),
     network,
@@ -192,21 +187,6 @@ function leftoversOf(reflectors: Reflectors, network: TimeCoinNetwork): readonly
   );
 }
 
-async function identitiesOf(
-  { custody, clock }: GatherOptions,
-  network: TimeCoinNetwork,
-  { members, pods }: { readonly members: readonly Member[]; readonly pods: Children },
-): Promise<ReadonlyMap<string, IdentityFacts>> {
-  const identities = new Map<string, IdentityFacts>();
-  await eachLimited([...members.entries()], PARALLEL_READS, async ([place, member]) => {
-    const pod = pods.get(podName(network.name, member.name));
-    const subject = { network, members: members.length, place, pod: pod && podFactsOf(pod) };
-    const maxAgeMs = maxKeyAgeMs({ ...subject, member, nowMs: clock.epochMs() });
-    identities.set(member.name, await custody.identityOf(network, member, maxAgeMs));
-  });
-  return identities;
-}
-
 /** What the builders of desired/ build from. */
 export const contextOf = (
   { operator }: Pick<GatherOptions, "operator">,
@@ -227,9 +207,8 @@ function liveObjects(reflectors: Reflectors, network: TimeCoinNetwork): LiveObje
 /** The workloads of all members whose identity is known and, for validators, is that of the roster. */
 function wantedWorkloads(
   context: BuildContext,
-  input: {
+  input: Identities & {
     readonly members: readonly Member[];
-    readonly identities: ReadonlyMap<string, IdentityFacts>;
     readonly genesis: GenesisState;
     readonly live: LiveObjects;
   },
@@ -248,9 +227,17 @@ function wantedWorkloads(
     const { network } = context;
     const statefulSet = input.live.statefulSets.get(workloadName(network.name, member.name));
     const restarts = restartsOf(statefulSet);
+    const nextKeyHash = nextKeyHashOf(input.nextIdentities?.get(member.name), statefulSet);
     const wanted = vouchedIfAsked(network.name, member.name, input.live, (asksForTrust) => {
       const trust = trustFor(network, member, { genesis, claim, asksForTrust });
-      return build({ member, identity: known.identity, isFirstStart, trust, restarts });
+      return build({
+        member,
+        identity: known.identity,
+        nextKeyHash,
+        isFirstStart,
+        trust,
+        restarts,
+      });
     });
     workloads.set(member.name, wanted);
   }
@@ -277,14 +264,14 @@ export function targetsOf({ facts: { network, members }, live }: Gathered): Coll
   });
 }
 
-interface ReadContext {
+interface ReadContext extends Identities {
   readonly options: FactSources;
   readonly network: TimeCoinNetwork;
   readonly key: string;
   readonly live: LiveObjects;
-  readonly identities: ReadonlyMap<string, IdentityFacts>;
   readonly workloads: ReadonlyMap<string, Workload>;
   readonly standings: ReadonlyMap<string, Standing>;
+  readonly current: ReadonlySet<string> | undefined;
 }
 
 function memberFacts(read: ReadContext, member: Member): MemberFacts {
@@ -301,7 +288,9 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
   return {
     member,
     standing: read.standings.get(member.name) ?? "Unknown",
+    isKeyCurrent: read.current?.has(member.name),
     identity,
+    nextIdentity: read.nextIdentities?.get(member.name),
     claim: claimOf(network, member, live),
     workload: statefulSet === undefined ? undefined : workload(statefulSet, wanted),
     wanted:

@@ -9,6 +9,7 @@ import {
   CHECK_LABEL,
   KEY_NUMBER_ANNOTATION,
   NEXT_KEY_ANNOTATION,
+  NEXT_KEY_LABEL,
   SIGNS_FOR_ANNOTATION,
   TASK_LABEL,
   TEMPLATE_ANNOTATION,
@@ -47,8 +48,9 @@ export function podFactsOf(pod: KubeObject): PodFacts {
   const readiness = conditions.find((each) => textIn(each, "type") === "Ready");
   const turnedAtMs = Date.parse(textIn(readiness, "lastTransitionTime"));
   const own = withoutSidecars(containers);
-  const { annotations = {} } = pod.metadata;
-  const keyNumber = annotations[NEXT_KEY_ANNOTATION] ?? annotations[KEY_NUMBER_ANNOTATION];
+  const { annotations = {}, labels = {} } = pod.metadata;
+  const keyNumber = annotations[KEY_NUMBER_ANNOTATION];
+  const next = annotations[NEXT_KEY_ANNOTATION];
   return {
     name: pod.metadata.name ?? "",
     uid: pod.metadata.uid ?? "",
@@ -64,6 +66,9 @@ export function podFactsOf(pod: KubeObject): PodFacts {
     image: textIn(nodeContainerIn(pod.spec), "image"),
     ...stopHeightIn(nodeContainerIn(pod.spec)),
     ...(keyNumber === undefined ? {} : { keyNumber: Number(keyNumber) }),
+    ...(next === undefined
+      ? {}
+      : { nextKey: { number: Number(next), keyHash: labels[NEXT_KEY_LABEL] } }),
     restarts: crashesOf(nodeContainerOf(pod)),
     createdAtMs: Date.parse(pod.metadata.creationTimestamp ?? ""),
   };

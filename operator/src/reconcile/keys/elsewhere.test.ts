@@ -114,25 +114,29 @@ describe("a genesis from elsewhere", () => {
     expect(quorum()).toMatchObject({ total: 4, signing: 4 });
   });
 
-  it("goes back from a key that was prepared, and of which the chain never heard", async () => {
-    outside(true, 0, 1, 2);
-    apply();
-    await importAs(bench, "val-0", seedsOf(3));
-    await importAs(bench, "val-9", { ...seedsOf(3), validatorSeed: seedsOf(8).validatorSeed });
-    const { data = {} } = bench.object("Secret", "demo-val-9-keys") ?? {};
-    const metadata = { name: "demo-val-0-keys-2", namespace: "chain" };
-    await bench.createForeign("Secret", { apiVersion: "v1", kind: "Secret", metadata, data });
-    const mounts = () => JSON.stringify(bench.object("Pod", "demo-val-0-0")?.spec);
-    // A node that is behind may not have the block with the change yet.
-    bench.cluster.behind.set("demo-val-0-0", 0);
-    await give();
-    await beats(12);
-    expect(mounts()).toContain(metadata.name);
-    bench.cluster.behind.clear();
-    await beats(16);
-    expect(mounts()).toContain('"demo-val-0-keys"');
-    expect(quorum()).toMatchObject({ total: 4, signing: 4 });
-  });
+  it.each([true, false])(
+    "goes back from a prepared key of which the chain never heard; all others sign: %s",
+    async (signs) => {
+      outside(true, 0, 1, 2);
+      apply();
+      await importAs(bench, "val-0", seedsOf(3));
+      await importAs(bench, "val-9", { ...seedsOf(3), validatorSeed: seedsOf(8).validatorSeed });
+      const { data = {} } = bench.object("Secret", "demo-val-9-keys") ?? {};
+      const metadata = { name: "demo-val-0-keys-2", namespace: "chain" };
+      await bench.createForeign("Secret", { apiVersion: "v1", kind: "Secret", metadata, data });
+      const mounts = () => JSON.stringify(bench.object("Pod", "demo-val-0-0")?.spec);
+      // A node that is behind may not have the block with the change yet.
+      bench.cluster.behind.set("demo-val-0-0", 0);
+      await give();
+      await beats(12);
+      expect(mounts()).toContain(metadata.name);
+      outside(signs, 2);
+      bench.cluster.behind.clear();
+      await beats(16);
+      expect(mounts()).toContain('"demo-val-0-keys"');
+      expect(quorum()).toMatchObject({ total: 4, signing: signs ? 4 : 3 });
+    },
+  );
 
   it("refuses two validators with one node key before it copies anything", async () => {
     await give();

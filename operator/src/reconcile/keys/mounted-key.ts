@@ -1,15 +1,25 @@
-/** Which validator key a pod has on which chain, as the labels and annotations of the pod or its template say. */
+/** Which validator keys a pod has on which chain, as the labels and annotations of the pod or its template say. */
 import { type ChainKey, reservationName } from "../../api/keys/reservation.ts";
-import { GENESIS_HASH_ANNOTATION, KEY_LABEL, ROLE_LABEL } from "../../desired/labels.ts";
+import {
+  GENESIS_HASH_ANNOTATION,
+  KEY_LABEL,
+  NEXT_KEY_ANNOTATION,
+  NEXT_KEY_LABEL,
+  ROLE_LABEL,
+} from "../../desired/labels.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { objectIn, textIn } from "../gather/read.ts";
 
-/** Of a pod, or of the pods that a StatefulSet makes. Undefined for a full node, and where it does not say. */
-export function keyOf(object: KubeObject | undefined): ChainKey | undefined {
+function podMetadataOf(object: KubeObject | undefined) {
   const pod = object?.spec?.["template"] === undefined ? object : objectIn(object.spec, "template");
-  const metadata = objectIn(pod, "metadata");
+  return objectIn(pod, "metadata");
+}
+
+/** Of a pod, or of the pods that a StatefulSet makes. Undefined for a full node, and where it does not say. */
+export function keyOf(object: KubeObject | undefined, label = KEY_LABEL): ChainKey | undefined {
+  const metadata = podMetadataOf(object);
   const labels = objectIn(metadata, "labels");
-  const fingerprint = textIn(labels, KEY_LABEL);
+  const fingerprint = textIn(labels, label);
   const genesisHash = textIn(objectIn(metadata, "annotations"), GENESIS_HASH_ANNOTATION);
   const isKnown = labels[ROLE_LABEL] === "Validator" && fingerprint !== "" && genesisHash !== "";
   return isKnown ? { genesisHash, fingerprint } : undefined;
@@ -17,6 +27,8 @@ export function keyOf(object: KubeObject | undefined): ChainKey | undefined {
 
 /** Whether the pod or StatefulSet is there and may have the key of this reservation. One that does not say may. */
 export function mayHave(object: KubeObject | undefined, reservation: string): boolean {
-  const key = keyOf(object);
-  return object !== undefined && (key === undefined || reservationName(key) === reservation);
+  if (object === undefined) return false;
+  const hasTwo = NEXT_KEY_ANNOTATION in objectIn(podMetadataOf(object), "annotations");
+  const keys = [keyOf(object), ...(hasTwo ? [keyOf(object, NEXT_KEY_LABEL)] : [])];
+  return keys.some((key) => key === undefined || reservationName(key) === reservation);
 }

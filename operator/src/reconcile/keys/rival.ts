@@ -8,6 +8,8 @@ import {
   KEY_NUMBER_ANNOTATION,
   MEMBER_LABEL,
   NETWORK_LABEL,
+  NEXT_KEY_ANNOTATION,
+  NEXT_KEY_LABEL,
 } from "../../desired/labels.ts";
 import { validatorNamed } from "../../desired/names.ts";
 import type { KubeObject } from "../../kube/types.ts";
@@ -17,18 +19,27 @@ import { keyOf } from "./mounted-key.ts";
 /** Each pod with false labels costs a request in each pass. */
 const MAX_PODS = 4;
 
+/** The two places in which a pod may have a key: the label with its hash, and the annotation with its Secret's number. */
+const PLACES = [
+  [KEY_LABEL, KEY_NUMBER_ANNOTATION],
+  [NEXT_KEY_LABEL, NEXT_KEY_ANNOTATION],
+] as const;
+
 /** In all namespaces that this operator serves. Undefined where no other member than `self` has a pod with the key. */
 export async function rivalOf(
   options: ReconcileOptions,
   key: ChainKey,
   self: Holder,
 ): Promise<Holder | undefined> {
-  const pods = options.reflectors.Pod.store
-    .byLabel(KEY_LABEL, key.fingerprint)
-    .filter((pod) => keyOf(pod)?.genesisHash === key.genesisHash)
-    .filter((pod) => !isSameHolder(memberOfPod(pod), self));
-  for (const pod of pods.slice(0, MAX_PODS))
-    if ((await fingerprintOf(options, pod)) === key.fingerprint) return memberOfPod(pod);
+  for (const [label, annotation] of PLACES) {
+    const pods = options.reflectors.Pod.store
+      .byLabel(label, key.fingerprint)
+      .filter((pod) => keyOf(pod, label)?.genesisHash === key.genesisHash)
+      .filter((pod) => !isSameHolder(memberOfPod(pod), self));
+    for (const pod of pods.slice(0, MAX_PODS))
+      if ((await fingerprintOf(options, pod, annotation)) === key.fingerprint)
+        return memberOfPod(pod);
+  }
   return undefined;
 }
 
@@ -39,10 +50,10 @@ const memberOfPod = ({ metadata: { namespace = "", labels = {} } }: KubeObject):
 });
 
 /** Of the key in the member's Secret. It is remembered by the pod's UID: a pod keeps a key whose Secret is deleted. */
-async function fingerprintOf({ custody }: ReconcileOptions, pod: KubeObject) {
+async function fingerprintOf({ custody }: ReconcileOptions, pod: KubeObject, annotation: string) {
   const { namespace, network: name, member } = memberOfPod(pod);
   const { uid = "", annotations = {} } = pod.metadata;
-  const number = annotations[KEY_NUMBER_ANNOTATION];
+  const number = annotations[annotation];
   const known = await custody.identityOf(
     { namespace, name, uid },
     { ...validatorNamed(member), ...(number === undefined ? {} : { keyNumber: Number(number) }) },

@@ -1,0 +1,46 @@
+import { expect, it } from "vitest";
+import { healthyFacts, podOf, withMembers } from "../../../test/facts-fixture.ts";
+import { isAtRisk } from "../at-risk.ts";
+import { type MemberFacts, type PodFacts, runsRetiredKey } from "../facts.ts";
+
+const healthy = healthyFacts();
+const standing = withMembers(healthy, (each) => ({ ...each, answer: undefined }));
+const nextKey = { number: 2, keyHash: undefined };
+
+function subject(pod: Partial<PodFacts>, fields: Partial<MemberFacts>): MemberFacts {
+  const [first] = healthy.members;
+  if (first === undefined) throw new Error("no member");
+  return { ...first, pod: { ...podOf("demo", first.member.name), ...pod }, ...fields };
+}
+
+it.each([
+  ["the chain decides blocks and has no successor", healthy, {}, { isKeyCurrent: true }, false],
+  ["nobody tells what the chain has", healthy, {}, {}, true],
+  [
+    "the chain has forgotten the old key",
+    healthy,
+    {},
+    { isKeyCurrent: false, standing: "Left" },
+    true,
+  ],
+  ["the chain stands", standing, {}, { isKeyCurrent: true }, true],
+  [
+    "the chain stands and the pod never ran",
+    standing,
+    { running: false },
+    { isKeyCurrent: true },
+    false,
+  ],
+] as const)("a next key without its Secret, where %s", (...row) => {
+  const [, facts, pod, fields, expected] = row;
+  const member = subject({ ...pod, nextKey }, { ...fields, nextIdentity: { state: "Missing" } });
+  expect(isAtRisk(facts, member)).toBe(expected);
+});
+
+it("a pod with a later key than the roster is retired only once the chain has the roster's key", () => {
+  const retired = [undefined, false, true].map((isKeyCurrent) =>
+    runsRetiredKey(subject({ keyNumber: 2 }, { isKeyCurrent })),
+  );
+  expect(retired).toEqual([false, false, true]);
+  expect(runsRetiredKey(subject({ nextKey }, { isKeyCurrent: true }))).toBe(false);
+});

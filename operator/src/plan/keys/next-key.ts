@@ -1,0 +1,41 @@
+/** The Secret of a validator's next key (docs/adr/0061). Called by at-risk.ts, task-permit.ts and the task RotateKey. */
+import { keysName, withNextKey } from "../../desired/names.ts";
+import type { Facts, IdentityFacts, MemberFacts } from "../facts.ts";
+import { healthOf, quorateVerdict } from "../health.ts";
+
+/** Why no pod should start with this Secret, and the chain must not hear of its key. Undefined where nothing is against it. */
+export function nextKeyFault(
+  { network }: Facts,
+  { member, identity }: MemberFacts,
+  next: IdentityFacts | undefined,
+): string | undefined {
+  const text = `Secret ${keysName(network.name, withNextKey(member))}`;
+  if (next?.state === "Missing") return `${text} is gone`;
+  if (next?.state === "Damaged") return `${text} ${next.reason}`;
+  if (next?.state !== "Present") return undefined;
+  if (next.deleting === true) return `${text} is being deleted`;
+  const isOther = identity.state === "Present" && identity.identity.nodeID !== next.identity.nodeID;
+  return isOther ? `${text} has another node key` : undefined;
+}
+
+/** One sentence where the pod may have the last copy of a next key that votes, or may yet vote. */
+export function nextKeyRisk(facts: Facts, subject: MemberFacts): readonly string[] {
+  const { member, pod, nextIdentity } = subject;
+  const next = withNextKey(member);
+  if (pod?.nextKey?.number !== next.keyNumber) return [];
+  const saved = nextIdentity?.state === "Present" ? nextIdentity.identity.keyHash : undefined;
+  const isOther = saved !== undefined && saved !== (pod.nextKey.keyHash ?? saved);
+  const fault = isOther
+    ? `Secret ${keysName(facts.network.name, next)} holds another key than before`
+    : nextKeyFault(facts, subject, nextIdentity);
+  return fault !== undefined && mayHaveSuccessor(facts, subject) ? [fault] : [];
+}
+
+function mayHaveSuccessor(facts: Facts, { member, pod, isKeyCurrent }: MemberFacts): boolean {
+  const { task } = facts.network.status;
+  if (isKeyCurrent !== true) return true;
+  if (task?.isRotating === true && task.members.includes(member.name)) return true;
+  // While no block is decided, the transaction may wait in a mempool. None is sent for a pod that has never run.
+  const hasRun = pod !== undefined && (pod.running || pod.restarts > 0);
+  return hasRun && quorateVerdict(facts, healthOf(facts)).status !== "True";
+}
