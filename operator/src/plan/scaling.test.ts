@@ -100,6 +100,14 @@ describe("fewer validators", () => {
     expect(left.applyClaims).not.toContain("val-6");
   });
 
+  it("let one that has left start again, where a task waits for that", () => {
+    const workload = { intent: "without a replica", observed: true };
+    const left = change(scaled(5, 4), "val-4", { standing: "Left", workload, pod: undefined });
+    const task = { name: "a", uid: "a", action: "Snapshot" as const, members: ["val-4"], held: [] };
+    const { applyWorkloads, scale } = plan(withStatus(left, { task }));
+    expect([applyWorkloads, scale]).toEqual([["val-4"], undefined]);
+  });
+
   it("lose those first who have no vote", () => {
     const one = standing(scaled(7, 6), "val-2", "Ejected");
     expect(plan(one).scale).toEqual({ kind: "Remove", member: "val-2" });

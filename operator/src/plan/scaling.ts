@@ -139,7 +139,9 @@ function nextPlan(
   if (chain === undefined) return waits("too few members tell who votes", "ProbeUnanswered");
   const wanted = wantedValidators(facts).replicas;
   const gone = validators.find(({ standing }) => standing === "Left");
-  if (gone !== undefined) return removal(gone);
+  // A task may wait for that member to start again, and nothing is started that is being removed.
+  const task = taskInTheWay(network);
+  if (gone !== undefined) return task === undefined ? removal(gone) : waits(task, "TaskRunning");
   const leaving = validators.find(({ standing }) => standing === "Leaving");
   if (leaving !== undefined) return waits(`${leaving.member.name} votes for the last time`);
   const isNew = ({ standing }: MemberFacts) => standing === "New" || standing === "Registered";
@@ -147,7 +149,6 @@ function nextPlan(
   if (isClosed(gap) && newcomer === undefined) return undefined;
   const experiment = experimentInTheWay(facts, "Join", "Leave");
   if (experiment !== undefined) return waits(experiment, "ExperimentRunning");
-  const task = taskInTheWay(network);
   if (task !== undefined) return waits(task, "TaskRunning");
   const [open] = network.status.disruptions ?? [];
   if (open !== undefined) {

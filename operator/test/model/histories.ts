@@ -138,6 +138,11 @@ function settle(world: World): void {
         each.pod?.isSick === true || /:(missing|crash|mute|fenced)/.test(each.pod?.template ?? ""),
     );
     if (isStuck && isBroken) world.holders.task = undefined;
+    // No running member of a chain that stands is stopped. So its owner suspends it (docs/operations/upgrading.md).
+    const isStanding = world.cluster.nowMs - world.chain.blockAtMs > 200_000;
+    const isMute = world.tags.some((tag) => tag.startsWith("mute"));
+    const suspend = isStanding && isMute;
+    if (suspend !== world.operator.network.spec.suspend) world.change({ suspend });
   }
   const said = ["Progressing", "DisruptionBlocked"].map((type) => world.condition(type)?.message);
   throw new Error(`${openIn(world)} does not end: ${world.tags.join()}; ${said.join("; ")}`);
@@ -149,8 +154,9 @@ export type Counts = World["operator"]["counts"] & { drains: number };
 /** Throws with the seed and the history that fails. */
 export function checkHistories(
   parameters: Pick<fc.Parameters, "numRuns" | "seed" | "endOnFailure">,
-  counts: Counts = { states: 0, stops: 0, drains: 0, joins: 0, exits: 0, tasks: 0, experiments: 0 },
+  before: Counts = { states: 0, stops: 0, drains: 0, joins: 0, exits: 0, tasks: 0, experiments: 0 },
 ): Counts {
+  const counts = { ...before };
   const property = fc.property(history, ({ replicas, reserve, onDrain, events }) => {
     const world = new World(replicas, reserve, onDrain);
     world.change({ upgrade: { observe: "3s" } });
