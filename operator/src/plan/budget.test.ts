@@ -85,6 +85,19 @@ describe("a drain", () => {
     expect(evictable(drained)).toEqual([]);
   });
 
+  it("counts on that join beside an old permit, until blocks have followed the permit", () => {
+    const joining = change(healthy(5), "val-4", () => ({ standing: "Registered" }));
+    const times = { since: "2026-11-22T09:59:30Z", deadline: "2026-11-22T10:09:30Z" };
+    const permit = { id: "", kind: "Rollout", member: "val-0", podUID: "", ...times } as const;
+    const facts = withStatus(joining, { disruptions: [permit] });
+    const standing = withMembers(facts, ({ answer, ...each }) => ({
+      ...each,
+      answer: answer && { ...answer, commitAgeMs: 30_000 },
+    }));
+    expect(plan(facts).budget.withoutVote).toEqual(["val-4"]);
+    expect(plan(standing).budget.withoutVote).toEqual([]);
+  });
+
   it("takes nobody whom the operator cannot ask, and nobody while no block is decided", () => {
     const silent = change(healthy(4), "val-1", () => ({ answer: undefined }));
     expect(evictable(silent)).toEqual([]);

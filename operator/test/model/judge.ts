@@ -132,7 +132,8 @@ export class Judge {
 
   /** It is ready, the plan has not stopped it, and it has signed above that height or had no vote up to it. */
   #counts(seat: Seat, aboveHeight: number): boolean {
-    const isStopped = seat.awayFor !== undefined && seat.written.endsWith(NO_REPLICAS);
+    const isHeld = seat.awayFor === "Task" || seat.awayFor === "Experiment";
+    const isStopped = isHeld && seat.written.endsWith(NO_REPLICAS);
     const lastHeight = Math.max(seat.signedHeight, seat.from);
     return this.#cluster.isUp(seat) && !isStopped && lastHeight > aboveHeight;
   }

@@ -68,13 +68,17 @@ export function whyItStays(
   return { reason: "BelowReserve", message };
 }
 
-/** A request is in a block long before this, or it is lost. */
+/** While blocks are decided, a request is in one long before this, or it is lost. */
 const REQUEST_MS = 10_000;
 
-/** No request is sent while a rollout or a task has a permit. So beside an old permit none is on its way. */
-function mayHaveSent({ network: { spec, status }, tasks, nowMs }: Facts): boolean {
+/** No request is sent while a rollout or a task has a permit. So none is on its way once blocks have followed that permit. */
+function mayHaveSent({ network: { spec, status }, tasks, members, nowMs }: Facts): boolean {
   const times = [status.disruptions?.[0]?.since, ...tasks.map((task) => task.status.startTime)];
-  const isOld = (time?: string) => time !== undefined && nowMs - Date.parse(time) > REQUEST_MS;
+  const blockAgesMs = members.map(({ answer }) =>
+    answer?.commitAgeMs === undefined ? nowMs : answer.ageMs + answer.commitAgeMs,
+  );
+  const blockAtMs = nowMs - Math.min(...blockAgesMs);
+  const isOld = (time?: string) => time !== undefined && blockAtMs - Date.parse(time) > REQUEST_MS;
   return spec.validators.membership.mode !== "Manual" && !times.some(isOld);
 }
 
