@@ -1,6 +1,7 @@
 /** Random histories of the model in world.ts. Each must be safe, and all that it has asked for must end. */
 import * as fc from "fast-check";
 import { MIN_VALIDATORS } from "./chain.ts";
+import type { Seat } from "./cluster.ts";
 import { keptIn } from "./judge.ts";
 import { WRITES } from "./operator.ts";
 import { World } from "./world.ts";
@@ -123,6 +124,23 @@ function openIn(world: World): string {
   return world.condition("Progressing")?.reason === "Complete" ? "" : "the status";
 }
 
+const isBroken = ({ pod }: Seat) =>
+  pod !== undefined && (pod.isSick || /:(missing|crash|mute|fenced)/.test(pod.template));
+
+/** What the owner does where a request is not safe, because a validator is broken. */
+function stepIn(world: World): void {
+  const { spec, status } = world.operator.network;
+  const broken = world.cluster.seats.filter(isBroken);
+  // The task waits for that validator, and the fix waits for the task.
+  if (status.task !== undefined && broken.length > 0) world.holders.task = undefined;
+  // Its successor cannot join without its vote, and on a cordoned worker it gets no new pod.
+  if (world.condition("ScaleRefused")?.reason === "QuorumReserve")
+    for (const seat of broken) delete seat.isBound;
+  // No running member of a chain that stands is stopped, except by a suspension.
+  const suspend = broken.length > 0 && world.cluster.nowMs - world.chain.blockAtMs > 200_000;
+  if (suspend !== spec.suspend) world.change({ suspend });
+}
+
 /** Nothing fails any more, and the owner names a good image. */
 function settle(world: World): void {
   world.change({ upgrade: { observe: "3s" }, suspend: false });
@@ -131,18 +149,7 @@ function settle(world: World): void {
   for (let i = 0; i < 100 && (i === 0 || world.condition("Ready")?.reason !== "RolledBack"); i++) {
     world.run(10);
     if (openIn(world) === "") return;
-    // A task may wait for a validator that only the fix brings back, and the fix waits for the task. Its owner gives up.
-    const isStuck = i % 6 === 5 && world.operator.network.status.task !== undefined;
-    const isBroken = world.cluster.seats.some(
-      (each) =>
-        each.pod?.isSick === true || /:(missing|crash|mute|fenced)/.test(each.pod?.template ?? ""),
-    );
-    if (isStuck && isBroken) world.holders.task = undefined;
-    // No running member of a chain that stands is stopped. So its owner suspends it (docs/operations/upgrading.md).
-    const isStanding = world.cluster.nowMs - world.chain.blockAtMs > 200_000;
-    const isMute = world.tags.some((tag) => tag.startsWith("mute"));
-    const suspend = isStanding && isMute;
-    if (suspend !== world.operator.network.spec.suspend) world.change({ suspend });
+    if (i % 6 === 5) stepIn(world);
   }
   const said = ["Progressing", "DisruptionBlocked"].map((type) => world.condition(type)?.message);
   throw new Error(`${openIn(world)} does not end: ${world.tags.join()}; ${said.join("; ")}`);
