@@ -141,11 +141,16 @@ function stepIn(world: World): void {
   if (suspend !== spec.suspend) world.change({ suspend });
 }
 
-/** Nothing fails any more, and the owner names a good image. */
-function settle(world: World): void {
+/** Nothing fails any more, and the owner names a good image. With `grows` a slow join runs beside that upgrade. */
+function settle(world: World, grows: boolean): void {
   world.change({ upgrade: { observe: "3s" }, suspend: false });
   world.fence();
   world.setTag("fix");
+  if (grows) world.scale(world.cluster.seats.length + 1);
+  for (let left = grows ? 60 : 0; left > 0; left--) {
+    world.run(1);
+    if (world.chain.request?.kind === "Begin") world.chain.request = undefined;
+  }
   for (let i = 0; i < 100 && (i === 0 || world.condition("Ready")?.reason !== "RolledBack"); i++) {
     world.run(10);
     if (openIn(world) === "") return;
@@ -168,7 +173,7 @@ export function checkHistories(
     const world = new World(replicas, reserve, onDrain);
     world.change({ upgrade: { observe: "3s" } });
     for (const [name, dice, member] of events) ALL[name](world, dice, member);
-    settle(world);
+    settle(world, events.length % 5 === 0);
     const own = { ...world.operator.counts, drains: world.drains };
     for (const name of namesOf(own)) counts[name] += own[name];
   });
