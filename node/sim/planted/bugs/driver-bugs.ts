@@ -107,8 +107,8 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
     ),
     edit(
       "adapters/signer/file-signer.ts",
-      '...own, minHeight, last: "unknown" });',
-      '...own, minHeight, last: "none" });',
+      'seenHeight), last: "unknown" });',
+      'seenHeight), last: "none" });',
     ),
   ),
   bug(
@@ -193,8 +193,8 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
     "a lost sign state is taken for a new one",
     edit(
       "adapters/signer/file-signer.ts",
-      '...own, minHeight, last: "unknown" });',
-      '...own, minHeight, last: "none" });',
+      'seenHeight), last: "unknown" });',
+      'seenHeight), last: "none" });',
     ),
   ),
   bug(
