@@ -56,16 +56,23 @@ describe("four daemons", () => {
     }
   });
 
-  it("lose no payment that a node took just before it was told to stop", async () => {
+  it("lose no payment where one is told to stop, nor where all are without a quorum", async () => {
     const coins = new SpreadCoins(network);
-    const payments = (await coins.split(coins.coin(0), 10)).map((coin) => coins.spread(coin, 1));
-    for (const { tx } of payments) await coins.send(tx);
+    const payments = (await coins.split(coins.coin(0), 20)).map((coin) => coins.spread(coin, 1).tx);
+    const [first, second] = [payments.slice(0, 10), payments.slice(10)];
+    const final = (tx: (typeof payments)[number]) =>
+      network.node(1).rpc("waitfortransaction", [toHex(txidOf(tx.body)), 30_000]);
+    for (const tx of first) await coins.send(tx);
     await network.node(0).end("SIGTERM");
-    for (const { tx } of payments) {
-      await network.node(1).rpc("waitfortransaction", [toHex(txidOf(tx.body)), 10_000]);
-    }
-    network.node(0).start();
-    await waitUntilSigning(0, await topHeight());
+    for (const tx of first) await final(tx);
+
+    await network.node(3).end("SIGTERM");
+    for (const tx of second) await coins.send(tx, 1);
+    const before = await topHeight();
+    await Promise.all([1, 2].map((index) => network.node(index).end("SIGTERM")));
+    network.startAll();
+    await Promise.all([0, 1, 2, 3].map((index) => waitUntilSigning(index, before + 1)));
+    for (const tx of second) await final(tx);
   });
 
   it("say that a payment was made where its txid cannot be shown, and never that it failed", () => {

@@ -302,7 +302,12 @@ const RawNodeConfigSchema = z.strictObject({
     .describe(
       "Threads that verify the signatures of payments while many come; 0: none. If absent: up to 2, where the CPU limit and the load of the machine leave cores free",
     ),
-  shutdownTimeoutMs: durationMs(60_000, 8000, "Time to drain and flush before the process ends"),
+  shutdownTimeoutMs: z
+    .int()
+    .min(100)
+    .max(60_000)
+    .default(8000)
+    .describe("Time to drain and flush before the process ends"),
 });
 
 /** What may be written: everything with a default is optional. */

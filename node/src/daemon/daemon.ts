@@ -39,7 +39,7 @@ import { buildVersion } from "./build-version.ts";
 import { ChainUpkeep } from "./chain-upkeep.ts";
 import { buildNode, type ConsensusNode, type NodeOptions } from "./consensus-node.ts";
 import { openControl } from "./control.ts";
-import { HAND_OVER_MS, handOver } from "./hand-over.ts";
+import { handOver, takeOver } from "./hand-over.ts";
 import { openOps, openRpc } from "./listeners.ts";
 import { harmDiskAsOrdered, loadFaults } from "./load-faults.ts";
 import { finished, type OpenChain, openChain, sayWhatIsDamaged } from "./open-chain.ts";
@@ -154,10 +154,9 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   steps.add("consensus", () => finished((done) => node.driver.stop(done)));
   if (joinsBySnapshot(opened))
     steps.add("wait for blocks", waitForBlocks(opened.held.store, systemClock, options.onNoBlocks));
-  const timeoutMs = Math.min(HAND_OVER_MS, config.shutdownTimeoutMs / 2);
-  steps.add("waiting transactions", () =>
-    handOver({ ...node, facts, clock: systemClock, log, timeoutMs }),
-  );
+  const waiting = { ...node, config, facts, clock: systemClock, log };
+  takeOver(waiting);
+  steps.add("waiting transactions", () => handOver(waiting));
   const rpc = config.rpc.enabled ? await openRpc(rpcOptions) : undefined;
   if (rpc !== undefined) steps.add("RPC listener", () => rpc.close(1_000));
   lifecycle.started = true;

@@ -1,28 +1,48 @@
-import { describe, expect, it, vi } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import type { MempoolEntry } from "../mempool/rate-order.ts";
-import { handOver } from "./hand-over.ts";
+import type { Transaction } from "../types/chain.ts";
+import { ok } from "../types/errors.ts";
+import { type HandOverOptions, handOver, takeOver } from "./hand-over.ts";
 import { CommitListeners } from "./status/rpc-facts.ts";
 
+/** Its payload is its name. */
+const named = (name: string): Transaction => ({
+  body: { version: 1, inputs: [], outputs: [], payload: new TextEncoder().encode(name) },
+  witnesses: [],
+});
+
 function stopping(...ids: string[]) {
+  const dataDir = mkdtempSync(join(tmpdir(), "timecoin-stop-"));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
   const pool = new Set(ids);
   const commits = new CommitListeners();
   const clock = new VirtualClock();
   const warn = vi.fn();
-  let isOver = false;
-  void handOver({
+  const submitted: string[] = [];
+  const options: HandOverOptions = {
+    config: { dataDir, shutdownTimeoutMs: 8_000 },
     mempool: {
       entries: () => [...pool].map((id) => ({ id }) as MempoolEntry).values(),
       has: (id) => pool.has(id),
+      get: (id) => (pool.has(id) ? ({ tx: named(id) } as MempoolEntry) : undefined),
+    },
+    driver: {
+      submit({ body }) {
+        submitted.push(new TextDecoder().decode(body.payload));
+        return ok(new Uint8Array());
+      },
     },
     facts: { onCommit: (listener) => commits.add(listener) },
     clock,
-    log: { warn },
-    timeoutMs: 3_000,
-  }).then(() => {
-    isOver = true;
-  });
+    log: { info: () => undefined, warn },
+  };
+  const stopped = handOver(options).then(() => true);
   return {
+    dataDir,
     pool,
     clock,
     warn,
@@ -30,7 +50,12 @@ function stopping(...ids: string[]) {
       pool.delete(id);
       commits.tell(1);
     },
-    isOver: () => Promise.resolve().then(() => isOver),
+    isOver: () => Promise.race([stopped, new Promise((done) => setImmediate(done, false))]),
+    /** What a start submits. */
+    start(): string[] {
+      takeOver(options);
+      return submitted.splice(0);
+    },
   };
 }
 
@@ -46,15 +71,23 @@ describe("a node that is told to stop", () => {
     expect(await node.isOver()).toBe(false);
     node.block("b");
     expect(await node.isOver()).toBe(true);
-    node.clock.advance(3_000);
-    expect(node.warn).not.toHaveBeenCalled();
+    expect(node.start()).toEqual([]);
   });
 
-  it("gives up after its time, and says how many are left", async () => {
-    const node = stopping("a", "b");
+  it("keeps what is not final after its time, in order and for one start", async () => {
+    const node = stopping("a", "b", "c");
     node.block("a");
     node.clock.advance(3_000);
     expect(await node.isOver()).toBe(true);
-    expect(node.warn).toHaveBeenCalledWith({ transactions: 1 }, expect.any(String));
+    expect(node.start()).toEqual(["b", "c"]);
+    expect(node.start()).toEqual([]);
+    expect(node.warn).not.toHaveBeenCalled();
+  });
+
+  it("starts again beside a damaged file, and warns", () => {
+    const node = stopping();
+    writeFileSync(join(node.dataDir, "waiting-transactions"), "00ff\n");
+    expect(node.start()).toEqual([]);
+    expect(node.warn).toHaveBeenCalledOnce();
   });
 });

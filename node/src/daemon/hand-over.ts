@@ -1,42 +1,82 @@
-// A client that was told "taken" does not send its transaction again. The pool is in memory only, so a node that is told
-// to stop first goes on until the transactions that wait in it are final. Called by daemon.ts, once the RPC is closed.
+// A client that was told "taken" does not send its transaction again, and the pool is in memory only. So a node that is
+// told to stop first goes on until the transactions that wait in it are final. Those that are left go into a file, and
+// the next start takes them up: all nodes may stop at once. Called by daemon.ts.
 
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { replaceDurably, systemDisk } from "../adapters/disk.ts";
+import { decodeTransaction, encodeTransaction } from "../codec/chain.ts";
+import type { Driver } from "../driver/driver.ts";
 import type { Mempool } from "../mempool/mempool.ts";
 import type { Clock, Log } from "../ports.ts";
 import type { NodeFacts } from "../rpc/node-facts.ts";
+import type { HashHex, Transaction } from "../types/chain.ts";
+import { reasonOf } from "../types/errors.ts";
 
-/** Longer than any gossip takes to pass them on. Where no block comes in this time, peers have them all the same. */
-export const HAND_OVER_MS = 3_000;
+/** Longer than gossip takes to pass a transaction on. */
+const HAND_OVER_MS = 3_000;
 
 export interface HandOverOptions {
-  readonly mempool: Pick<Mempool, "entries" | "has">;
+  readonly config: { readonly dataDir: string; readonly shutdownTimeoutMs: number };
+  readonly mempool: Pick<Mempool, "entries" | "has" | "get">;
+  readonly driver: Pick<Driver, "submit">;
   readonly facts: Pick<NodeFacts, "onCommit">;
   readonly clock: Pick<Clock, "startTimer">;
-  readonly log: Pick<Log, "warn">;
-  readonly timeoutMs: number;
+  readonly log: Pick<Log, "info" | "warn">;
 }
 
-/** Resolves when all that waits now has left the pool, or after `timeoutMs`. What peers bring meanwhile is theirs. */
-export function handOver(options: HandOverOptions): Promise<void> {
-  const { mempool, facts, clock, log, timeoutMs } = options;
-  let waiting = Array.from(mempool.entries(), ({ id }) => id);
-  if (waiting.length === 0) return Promise.resolve();
+/** One transaction a line, as hex, parents before their children. */
+const fileOf = ({ config }: HandOverOptions): string =>
+  join(config.dataDir, "waiting-transactions");
+
+/** Call it once no client can bring more. What peers bring meanwhile is theirs to keep. */
+export async function handOver(options: HandOverOptions): Promise<void> {
+  const { mempool, log } = options;
+  const ids = Array.from(mempool.entries(), ({ id }) => id);
+  if (ids.length === 0) return;
+  await untilFinal(ids, options);
+  const left = ids.flatMap((id) => mempool.get(id)?.tx ?? []);
+  if (left.length === 0) return;
+  const lines = left.map((tx) => `${Buffer.from(encodeTransaction(tx)).toString("hex")}\n`);
+  const path = fileOf(options);
+  replaceDurably(systemDisk, path, Buffer.from(lines.join("")));
+  log.info({ transactions: left.length, path }, "not final yet: kept for the next start");
+}
+
+function untilFinal(ids: readonly HashHex[], options: HandOverOptions): Promise<void> {
+  const { config, mempool, facts, clock, log } = options;
+  const timeoutMs = Math.min(HAND_OVER_MS, config.shutdownTimeoutMs / 2);
+  log.info({ transactions: ids.length, timeoutMs }, "waiting until transactions are final");
   return new Promise((resolve) => {
     const stopListening = facts.onCommit(() => {
-      waiting = waiting.filter((id) => mempool.has(id));
-      if (waiting.length === 0) end();
+      if (!ids.some((id) => mempool.has(id))) end();
     });
-    const timer = clock.startTimer(timeoutMs, () => {
-      log.warn(
-        { transactions: waiting.length },
-        "stopping with transactions that are not final: those that no peer has taken must be sent again",
-      );
-      end();
-    });
+    const timer = clock.startTimer(timeoutMs, end);
     function end(): void {
       stopListening();
       timer.cancel();
       resolve();
     }
   });
+}
+
+/** Submits what the last stop has kept. Each transaction is checked anew. A damaged file does not refuse the start. */
+export function takeOver(options: HandOverOptions): void {
+  const kept = takeFile(options);
+  if (kept.length === 0) return;
+  const taken = kept.filter((tx) => options.driver.submit(tx).ok).length;
+  options.log.info({ kept: kept.length, taken }, "transactions of the last stop wait again");
+}
+
+function takeFile(options: HandOverOptions): readonly Transaction[] {
+  const path = fileOf(options);
+  try {
+    const lines = Buffer.from(systemDisk.read(path) ?? []).toString();
+    rmSync(path, { force: true });
+    return (lines.match(/.+/g) ?? []).map((hex) => decodeTransaction(Buffer.from(hex, "hex")));
+  } catch (cause) {
+    const words = "the transactions of the last stop cannot be read: clients must send them again";
+    options.log.warn({ path, reason: reasonOf(cause) }, words);
+    return [];
+  }
 }
