@@ -211,11 +211,16 @@ describe("a node with a wallet", () => {
     const answers = await Promise.all(
       [1, 2, 3].map(() => call("registervalidator", { maxFee: "9" })),
     );
+    const others = [{ tier: "Silver" }, { owner: network.plan.accounts[1]?.address }];
+    const refusals = () => Promise.all(others.map((terms) => call("registervalidator", terms)));
+    const whileItWaits = await refusals();
     network.node(0).signal("SIGCONT");
     const statuses = answers.map(({ result, error }) => result?.status ?? JSON.stringify(error));
     expect(statuses.toSorted()).toEqual(["pending", "pending", "sent"]);
     expect(new Set(answers.map(({ result }) => result?.txid)).size).toBe(1);
     await untilDone("registervalidator");
+    for (const { error } of [...whileItWaits, ...(await refusals())])
+      expect(error?.data.code).toBe("RPC_INVALID_PARAMS");
     const owner = network.plan.accounts[0]?.address;
     expect(await joiner.rpc("getbonds", [owner])).toMatchObject({ bonds: [{ amount: "1000" }] });
   });

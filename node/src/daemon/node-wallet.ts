@@ -18,14 +18,15 @@ import { fromHex, toHex } from "../codec/hex.ts";
 import type { NodeConfig } from "../config.ts";
 import { addressOf, decodeAddress } from "../crypto/address.ts";
 import type { KeyPair } from "../crypto/pure-keys.ts";
-import { addressNetworkOf } from "../genesis.ts";
+import { addressNetworkOf, type Genesis } from "../genesis.ts";
 import { requestIn } from "../ledger/member-proofs.ts";
 import type { Log } from "../ports.ts";
 import { methodNamed } from "../rpc/method-table.ts";
 import type { NodeFacts, NodeWallet, WalletAnswer, WalletRequest } from "../rpc/node-facts.ts";
 import { CodedError, invariant, orThrow, reasonOf } from "../types/errors.ts";
 import { keysOf } from "../types/member-sets.ts";
-import { NEVER } from "../types/validator-state.ts";
+import { bondOfTier } from "../types/tiers.ts";
+import { type Member, NEVER } from "../types/validator-state.ts";
 import { joinedWith } from "./own-keys.ts";
 
 export interface NodeWalletOptions {
@@ -59,7 +60,7 @@ async function requestOnce(
   };
   try {
     const publicKey = toHex(keys.validator.publicKey);
-    const before = madeBefore(wish.kind, keys.validator.publicKey, facts);
+    const before = madeBefore(wish, keys, facts);
     if (before !== undefined) return { publicKey, ...before };
     const txid = await send(wish, keys, facts);
     log.info({ kind: wish.kind, txid }, "admin: request of the validator sent");
@@ -90,25 +91,54 @@ function keyIn(file: string | undefined, setting: string): KeyPair {
 
 /** Undefined where neither the chain nor the mempool has such a request of this key. */
 function madeBefore(
-  kind: WalletRequest["kind"],
-  publicKey: Uint8Array,
+  wish: WalletRequest,
+  keys: Keys,
   facts: NodeFacts,
 ): Omit<WalletAnswer, "publicKey"> | undefined {
-  const isOwn = (key: Uint8Array): boolean => equalBytes(key, publicKey);
+  const { kind } = wish;
+  const isOwn = (key: Uint8Array): boolean => equalBytes(key, keys.validator.publicKey);
   const member = facts.head().validatorState.members.find((one) => keysOf(one).some(isOwn));
   const { from = NEVER, until = NEVER } = member ?? {};
   // A validator that has left is not registered again, and gets no vote. The chain says so in its own words.
   const stays = member !== undefined && until === NEVER;
   const isDone = { register: stays, ready: stays && from !== NEVER, exit: until !== NEVER };
+  if (stays) refuseOtherTerms(wish, member, keys, facts);
   if (isDone[kind]) return { status: "done" };
   for (const { txidHex } of facts.mempool.entries()) {
     const payload = facts.mempool.getByTxid(txidHex)?.tx.body.payload;
     if (payload === undefined || payload.length === 0) continue;
     const request = orThrow(requestIn(payload));
-    if (request.kind === kind && isOwn(request.publicKey))
-      return { status: "pending", txid: txidHex };
+    if (request.kind !== kind || !isOwn(request.publicKey)) continue;
+    if (request.kind === "register") {
+      const bond = bondOfTier(request.tier, facts.genesis.parameters.validatorBond);
+      refuseOtherTerms(wish, { owner: request.owner, bond }, keys, facts);
+    }
+    return { status: "pending", txid: txidHex };
   }
   return undefined;
+}
+
+/** A second registration with another tier or owner is not the first one again. */
+function refuseOtherTerms(
+  wish: WalletRequest,
+  made: Pick<Member, "bond" | "owner">,
+  keys: Keys,
+  { genesis }: NodeFacts,
+): void {
+  if (wish.kind !== "register") return;
+  const isSameBond = made.bond === bondOfTier(wish.tier, genesis.parameters.validatorBond);
+  if (isSameBond && equalBytes(made.owner, ownerOf(wish.owner, keys, genesis))) return;
+  throw new CodedError(
+    "RPC_INVALID_PARAMS",
+    "this key is registered with another tier or owner, and neither can change. getbonds shows them",
+  );
+}
+
+/** 20 bytes: who gets the bond back. Without an address it is the payer. */
+function ownerOf(address: string | undefined, keys: Keys, { profile }: Genesis): Uint8Array {
+  const network = addressNetworkOf(profile);
+  const owner = address ?? addressOf(keys.payer.publicKey, network);
+  return orThrow(decodeAddress(owner, network), "owner ");
 }
 
 /** The id of the transaction. */
@@ -142,12 +172,10 @@ function askingFor(wish: WalletRequest, keys: Keys, { genesis }: NodeFacts): Ask
       "RPC_INVALID_PARAMS",
       `this network admits its validators: admission is missing. The holder of the key ${toHex(admissionKey)} makes it with time-cli validator admit`,
     );
-  const network = addressNetworkOf(genesis.profile);
-  const owner = wish.owner ?? addressOf(keys.payer.publicKey, network);
   return askToRegister(validator, node, {
     validatorBond,
     tier: wish.tier,
-    owner: orThrow(decodeAddress(owner, network), "owner "),
+    owner: ownerOf(wish.owner, keys, genesis),
     admission: wish.admission === undefined ? undefined : fromHex(wish.admission, 64),
   });
 }

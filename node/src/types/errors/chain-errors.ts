@@ -75,7 +75,7 @@ export const CHAIN_ERRORS = {
   ),
   TX_MEMBERSHIP: entry(
     "The network does not let this validator join or leave now. The message says why.",
-    "Where a key is refused, make a new one with `time-cli keys generate`. Else send it again once that has changed; a limit of an epoch ends after 60 blocks at most.",
+    "`time-cli validator status` shows whether the key is registered, or was changed already. Where a new key is refused, make another with `time-cli keys generate`. Else send it again once that has changed; a limit of an epoch ends after 60 blocks at most.",
   ),
   TX_TOO_LARGE: entry("A transaction has at most 64 KiB.", "Split it into several."),
   TX_DUPLICATE_INPUT: entry("The same output is spent twice in one transaction.", "Name it once."),
