@@ -32,7 +32,7 @@ describe("the page", () => {
     const sent = result({ figure: "sent", ours: [1234.5], cometbft: [] });
     expect(tableOf([result({}), sent], FIGURES, last)).toBe(
       `
-| figure          | validators | ours      | CometBFT | ratio | must be           |       | since the last |
+| figure          | validators | ours      | CometBFT | ratio | must be           | bar   | since the last |
 |-----------------|------------|-----------|----------|-------|-------------------|-------|----------------|
 | cost of a block | 4          | 22 ms     | 110 ms   | 0.2 × | ≤ 25 ms, ≤ 0.25 × | holds | +100 %         |
 | bytes sent      | 4          | 1235 kB/s | –        |       |                   |       |                |`.trim(),

@@ -101,12 +101,12 @@ export const PAYMENT_TRIALS: readonly Trial[] = [
     validators: [4, 16],
     figures: {
       finality50: {
-        what: "from sending a transaction to its finality, half of them",
+        what: "from sending a transaction to its finality, median",
         unit: "ms",
         ratioBar: 0.5,
       },
       finality99: {
-        what: "the same, 99 of 100",
+        what: "the same, 99th percentile",
         unit: "ms",
         ratioBar: 0.5,
       },
