@@ -102,9 +102,9 @@ async function turn(network: LocalNetwork, batches: readonly string[], threads: 
   fresh.signal("SIGCONT");
   const waiting = async () => (await fresh.rpc<{ size: number }>("getmempoolinfo")).size;
   const gossiped = await timed(fresh, async () => (await waiting()) >= GOSSIPED);
-  const ends = await Promise.all([server.end("SIGTERM"), fresh.end("SIGTERM")]);
-  if (ends.some(({ code }) => code !== 0))
-    throw new Error(`they ended so: ${JSON.stringify(ends)}`);
+  // After an orderly stop the server would have its payments again in the next turn.
+  const [, end] = await Promise.all([server.end("SIGKILL"), fresh.end("SIGTERM")]);
+  if (end.code !== 0) throw new Error(`the fresh validator ended so: ${JSON.stringify(end)}`);
   return [
     { path: "catch-up", threads, ...caughtUp },
     { path: "gossip", threads, ...gossiped },
