@@ -12,7 +12,13 @@ import { type Benchmark, type Measurement, type Say, seconds } from "../benchmar
 import { onCluster } from "../on-cluster.ts";
 import { NAME, Payer, stressNetwork } from "../stress/stress-network.ts";
 import { KWOK_TEMPLATE, kwokProgram, withKwokNodes } from "./kwok-nodes.ts";
-import { operatorMetrics, passesBetween, residentMbOf, sentBetween } from "./operator-metrics.ts";
+import {
+  histogramBetween,
+  operatorMetrics,
+  passesBetween,
+  residentMbOf,
+  sentBetween,
+} from "./operator-metrics.ts";
 
 const MEMBERS = 50;
 const WRITES_A_MEMBER = 8;
@@ -106,6 +112,7 @@ async function measureThousand(say: Say, scale: number): Promise<Measurement> {
       const { made, watched } = await watchPods(kube, pods, { watchedMs: WATCHED_MS * scale, say });
       sentBetween(before, made, say);
       sentBetween(made, watched, say);
+      say(`passes: ${histogramBetween(made, watched)}`);
       const { passes, p99Ms } = passesBetween(made, watched);
       return {
         figure: `99 % of ${passes} passes within ${p99Ms} ms`,

@@ -60,6 +60,12 @@ export function passesBetween(
   return { passes, p99Ms: bound === "+Inf" ? Infinity : 1_000 * Number(bound) };
 }
 
+/** Example: "90 within 0.1 s, 100 within 0.25 s, ...". */
+export const histogramBetween = (before: string, after: string): string =>
+  growth(PASSES, before, after)
+    .map(([bound, count]) => `${count} within ${bound} s`)
+    .join(", ");
+
 /** Resident memory in millions of bytes; NaN where it is not told. */
 export const residentMbOf = (metrics: string): number =>
   Math.round(Number(/^process_resident_memory_bytes (\S+)/m.exec(metrics)?.[1]) / 1e6);

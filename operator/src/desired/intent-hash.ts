@@ -4,14 +4,14 @@
  * the intent, because defaults and injected sidecars would look like drift for ever.
  * Empty and absent differ here, as they do for a selector. The builders leave out what is empty and means nothing.
  */
-import { sha256 } from "@noble/hashes/sha2.js";
-import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
+import { toHex } from "@timecoin/node/codec/hex";
+import { sha256 } from "@timecoin/node/hash";
 import type { Manifest } from "../api/manifest.ts";
 import { INTENT_ANNOTATION } from "./labels.ts";
 
 /** 64 hex digits, the same for values that differ in the order of their keys only. */
 export const intentHash = (value: unknown): string =>
-  bytesToHex(sha256(utf8ToBytes(canonicalJson(value))));
+  toHex(sha256(new TextEncoder().encode(canonicalJson(value))));
 
 function canonicalJson(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(",")}]`;

@@ -18,6 +18,7 @@ import {
   networkStatusIsDue,
   nodeStatusIsDue,
   sameJson,
+  writtenNow,
 } from "../status/worth-writing.ts";
 import { applyStatus } from "./apply-status.ts";
 import { eachLimited } from "./each-limited.ts";
@@ -116,13 +117,17 @@ export async function writeNodeStatuses(
   decision: Decision,
 ): Promise<void> {
   const { namespace, name: network } = facts.network;
-  await eachLimited(facts.members, PARALLEL_WRITES, async (subject) => {
+  const due = facts.members.flatMap((subject) => {
     const name = workloadName(network, subject.member.name);
     const node = live.nodes.get(name);
-    if (node === undefined) return; // its status follows once it exists
-    if (firstStatusWaits(facts, subject, decision)) return;
+    if (node === undefined) return []; // its status follows once it exists
+    if (firstStatusWaits(facts, subject, decision)) return [];
     const status = nodeStatus(facts, subject, decision.health);
-    if (!nodeStatusIsDue(subject.node?.status ?? {}, status)) return;
+    const before = subject.node?.status ?? {};
+    return nodeStatusIsDue(before, status) ? [{ name, node, before, status }] : [];
+  });
+  const written = writtenNow(due, decision, facts.nowMs);
+  await eachLimited(written, PARALLEL_WRITES, async ({ name, node, before, status }) => {
     const what = `write the status of TimeCoinNode ${namespace}/${name}`;
     try {
       await attempts.run({ what, intent: node.metadata.uid ?? "" }, () =>
@@ -140,7 +145,7 @@ export async function writeNodeStatuses(
     const isHalted = ({ conditions = [] }: Pick<NodeStatus, "conditions">): Condition | undefined =>
       conditions.find(({ reason }) => reason === HALTED);
     const halted = isHalted(status);
-    if (halted === undefined || isHalted(subject.node?.status ?? {}) !== undefined) return;
+    if (halted === undefined || isHalted(before) !== undefined) return;
     const { reason, message: note } = halted;
     events.record({ regarding: node, type: "Warning", reason, action: "Observe", note });
   });

@@ -4,7 +4,12 @@ import type { Facts, MemberFacts, PodFacts } from "../plan/facts.ts";
 import { plan } from "../plan/plan.ts";
 import { networkStatus } from "./network-status.ts";
 import { nodeStatus } from "./node-status.ts";
-import { firstStatusWaits, networkStatusIsDue, nodeStatusIsDue } from "./worth-writing.ts";
+import {
+  firstStatusWaits,
+  networkStatusIsDue,
+  nodeStatusIsDue,
+  writtenNow,
+} from "./worth-writing.ts";
 
 const statusOf = (facts: Facts) => networkStatus(facts, plan(facts));
 
@@ -175,5 +180,22 @@ describe("the first status of a member that starts", () => {
     ["has lost its sign state", { answer: first.answer && { ...first.answer, isStateLost: true } }],
   ])("does not wait where the member %s", (_, fields) => {
     expect(waits(fields)).toBe(false);
+  });
+});
+
+describe("the statuses of members in one pass", () => {
+  const due = Array.from({ length: 20 }, (_, place) => place);
+  const ready = plan(healthyFacts());
+  const starting = plan(withMembers(healthyFacts(), (member) => ({ ...member, pod: undefined })));
+
+  it("are all that are due, before a network says Ready", () => {
+    expect(writtenNow(due, ready, NOW_MS)).toEqual(due);
+  });
+
+  it("are eight otherwise, and nobody is always left out", () => {
+    const passes = [0, 7, 14].map((laterMs) => writtenNow(due, starting, NOW_MS + laterMs));
+    expect(passes.map(({ length }) => length)).toEqual([8, 8, 8]);
+    expect(new Set(passes.flat())).toEqual(new Set(due));
+    expect(writtenNow([], starting, NOW_MS)).toEqual([]);
   });
 });

@@ -18,6 +18,7 @@ const COUNT_MS_PER_VALIDATOR = 400;
 /** How long the start of a network may take before each member says what it waits for: 16 s for 4 members, 200 s for 50. */
 const START_MS_PER_MEMBER = 4_000;
 const LONGEST_START_MS = 200_000;
+const STATUSES_A_PASS = 8;
 
 /** Whether `next` should replace `previous` at `nowMs` (epoch). */
 export function networkStatusIsDue(
@@ -36,6 +37,21 @@ export function networkStatusIsDue(
 /** Nodes are written on transitions only. */
 export const nodeStatusIsDue = (previous: NodeStatus, next: NodeStatus): boolean =>
   !sameJson(previous, next);
+
+/**
+ * Those of the due statuses of members that one pass writes. Each write takes a turn of the client, and the next ruling
+ * waits for the pass. So a network that is not Ready writes eight in a pass. A Ready one writes all, before it says so.
+ * The time chooses where the eight begin, so members that change all the time keep no other one waiting.
+ */
+export function writtenNow<T>(
+  due: readonly T[],
+  { verdicts }: Decision,
+  nowMs: number,
+): readonly T[] {
+  if (verdicts.Ready.status === "True") return due;
+  const first = Math.floor(nowMs) % due.length;
+  return [...due.slice(first), ...due.slice(0, first)].slice(0, STATUSES_A_PASS);
+}
 
 /**
  * Whether the first status of a member that starts can wait. It is written once the member works or fails, once the
