@@ -125,6 +125,15 @@ describe("a restore", () => {
     expect(tasks.commands()).toEqual([expect.stringMatching(restore)]);
   });
 
+  it("keeps its plan between two rounds of questions to a network at rest", async () => {
+    tasks.apply(RESTORE);
+    await tasks.reach("AwaitingApproval");
+    const { plan } = tasks.status();
+    bench.elapse(5_500);
+    await bench.passOf(taskReconcile, "a");
+    expect(tasks.status().plan).toEqual(plan);
+  });
+
   it("deletes no claim on the word of one other member", async () => {
     notReady();
     tasks.apply({ ...RESTORE, newClaim: true });

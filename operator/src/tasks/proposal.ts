@@ -12,6 +12,12 @@ import { refused, type TaskState, unsafe, waiting } from "./states.ts";
 
 type Proposal = Omit<TaskPlan, "genesisHash"> | TaskState;
 
+/**
+ * A network at rest is asked so often. A plan must not change only because the answers grow older meanwhile.
+ * Before data is deleted, `whyNotStop` judges the chain again without this patience.
+ */
+const ROUND_MS = 5_000;
+
 interface Scene {
   readonly facts: Facts;
   readonly spec: TaskSpec;
@@ -120,7 +126,7 @@ function restoreOf(scene: Scene): Proposal {
     );
   const keepsClaim = claim !== undefined && deletesClaim === undefined;
   const isEmpty = keepsClaim && validAnswer(facts, subject, STALE_MS)?.height === 0;
-  const isSpare = copies >= needed && quorateVerdict(facts, health).status === "True";
+  const isSpare = copies >= needed && quorateVerdict(facts, health, ROUND_MS).status === "True";
   const fields = {
     ...(deletesClaim === undefined ? {} : { deletesClaim }),
     ...(isEmpty ? { isEmpty } : {}),
