@@ -14,6 +14,8 @@ export interface Failure {
   readonly reason: string;
   /** What the reader does now, where it can be said more exactly than in the catalogue. */
   readonly action?: string | undefined;
+  /** The last line of a program's standard error. It opens the message, which a summary may cut short. */
+  readonly complaint?: string | undefined;
   /** The last lines of the log that belongs to it. */
   readonly logTail?: readonly string[] | undefined;
 }
@@ -23,7 +25,9 @@ export class ToolingError extends Error {
   readonly failure: Failure;
 
   constructor(failure: Failure, options?: ErrorOptions) {
-    super(`${failure.code}: ${failure.thing} at ${failure.place}: ${failure.reason}`, options);
+    const { code, complaint, thing, place, reason } = failure;
+    const said = complaint === undefined ? "" : `"${complaint}" from `;
+    super(`${code}: ${said}${thing} at ${place}: ${reason}`, options);
     this.name = "ToolingError";
     this.failure = failure;
   }

@@ -5,7 +5,7 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { execa, type Result } from "execa";
-import { ToolingError } from "./coded-error.ts";
+import { type Failure, ToolingError } from "./coded-error.ts";
 import type { ToolingErrorCode } from "./tooling-errors.ts";
 
 const maxCapturedCharacters = 16 * 1024 * 1024;
@@ -90,8 +90,9 @@ export async function run(
   }
   if (exitCode !== 0 && options.allowFailure !== true) {
     // Compilers complain on standard output, most others on standard error: show the end of both.
-    const tail = [...lastLines(stdout, tailLines / 2), ...lastLines(stderr)];
-    throw failureOf(words, options, `exit code ${exitCode}`, tail);
+    const logTail = [...lastLines(stdout, tailLines / 2), ...lastLines(stderr)];
+    const complaint = lastLines(stderr).at(-1)?.slice(0, 300);
+    throw failureOf(words, options, `exit code ${exitCode}`, { logTail, complaint });
   }
   return { exitCode, stdout, stderr };
 }
@@ -134,7 +135,7 @@ function failureOf(
   words: readonly string[],
   options: RunOptions,
   reason: string,
-  logTail: readonly string[] = [],
+  output: Pick<Failure, "logTail" | "complaint"> = {},
 ): ToolingError {
   return new ToolingError({
     code: options.failure?.code ?? "RUN_FAILED",
@@ -146,6 +147,6 @@ function failureOf(
       (options.logFile === undefined
         ? undefined
         : `Read ${options.logFile}, then run the same command again.`),
-    logTail,
+    ...output,
   });
 }
