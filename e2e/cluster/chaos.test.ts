@@ -115,11 +115,12 @@ describe("experiments on a network of four validators", () => {
     expect((await completed("dies")).end).toMatch(/^Inconclusive, RunnerFailed: .*exit code 137/);
   });
 
-  /** Sets spec.latency, and waits until each member has so many faults. */
+  /** Sets spec.latency, and waits until each validator has so many faults. */
   async function setLatency(latency: object | null, faults: number): Promise<void> {
     await kubectl("patch", "tcn/demo", "--type=merge", "-p", JSON.stringify({ spec: { latency } }));
-    await waitFor(`each member has ${faults} faults`, WAIT_MS, async () => {
-      const counts = [...(await network().nodeStatuses()).values()].map((one) => one.faults.length);
+    await waitFor(`each validator has ${faults} faults`, WAIT_MS, async () => {
+      const statuses = [...(await network().nodeStatuses()).values()];
+      const counts = statuses.filter(({ self }) => self.validator).map((one) => one.faults.length);
       return counts.filter((count) => count === faults).length >= 4
         ? { done: undefined }
         : { waiting: counts.join() };
@@ -208,7 +209,8 @@ describe("experiments on a network of four validators", () => {
     expect((await completed("changes")).injection?.map(({ after }) => after)).toEqual(
       expect.arrayContaining(["Empty", "Damaged", "2 of 2", "5 of 5"]),
     );
-    expect(await network().pods()).toHaveLength(5);
+    // The pod of the validator that has left may still be stopping.
+    await expect.poll(() => network().pods(), { timeout: WAIT_MS }).toHaveLength(5);
   });
 
   it("have been made by that schedule meanwhile, which keeps one and tells its verdict", async () => {

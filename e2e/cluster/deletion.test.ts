@@ -3,6 +3,7 @@
 
 import { toHex } from "@timecoin/node/codec/hex";
 import { publicKeyOf } from "@timecoin/node/keys";
+import type { NodeStatus } from "@timecoin/node/status";
 import { describe, expect, it } from "vitest";
 import { followGuide } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
@@ -19,8 +20,10 @@ describe("deleting a network", () => {
   let heightBefore = 0;
   let publicKeys: readonly string[] = [];
 
-  const keysOfMembers = async (): Promise<readonly string[]> =>
-    [...(await network().nodeStatuses()).values()].map(({ self }) => self.publicKey ?? "").sort();
+  /** A network is Quorate before its last member answers. */
+  const allFour = () => network().waitForMembers(4, WAIT_MS);
+  const keysOf = (statuses: readonly NodeStatus[]) =>
+    statuses.map(({ self }) => self.publicKey ?? "").sort();
 
   const apply = async (): Promise<void> => {
     await fixture().kube.apply(smallNetwork("kept", fixture().product));
@@ -30,8 +33,8 @@ describe("deleting a network", () => {
   it("removes everything but key Secrets, treasury, genesis and claims", async () => {
     await apply();
     await network().waitForHeight(5, WAIT_MS);
-    publicKeys = await keysOfMembers();
-    const statuses = [...(await network().nodeStatuses()).values()];
+    const statuses = await allFour();
+    publicKeys = keysOf(statuses);
     genesisHash = statuses[0]?.genesisHash ?? "";
     heightBefore = Math.max(...statuses.map((status) => status.height));
     await network().delete();
@@ -61,9 +64,7 @@ describe("deleting a network", () => {
   it("goes on with the same chain when it is applied again", async () => {
     await apply();
     await network().waitForHeight(heightBefore + 1, WAIT_MS);
-    for (const status of (await network().nodeStatuses()).values()) {
-      expect(status.genesisHash).toBe(genesisHash);
-    }
+    for (const status of await allFour()) expect(status.genesisHash).toBe(genesisHash);
   });
 
   it("makes a new genesis with the same identities where all claims are gone", async () => {
@@ -74,14 +75,9 @@ describe("deleting a network", () => {
     });
     await apply();
     await network().waitForHeight(1, WAIT_MS);
-    await waitFor("all four members answer", WAIT_MS, async () => {
-      const count = (await network().nodeStatuses()).size;
-      return count === 4 ? { done: undefined } : { waiting: `${count} answer` };
-    });
-    for (const status of (await network().nodeStatuses()).values()) {
-      expect(status.genesisHash).not.toBe(genesisHash);
-    }
-    expect(await keysOfMembers()).toEqual(publicKeys);
+    const statuses = await allFour();
+    for (const status of statuses) expect(status.genesisHash).not.toBe(genesisHash);
+    expect(keysOf(statuses)).toEqual(publicKeys);
   });
 
   it("keeps a network that was made with Delete, in the way that the refusal names", async () => {

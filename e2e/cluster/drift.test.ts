@@ -48,8 +48,11 @@ describe("a network that somebody edits", () => {
     expect(before.size).toBeGreaterThan(20);
     await editAll();
     await isAsBefore();
-    const { stdout } = await fixture().kube.run(["get", "events", "-o", "json"]);
-    expect(stdout).toContain("put back StatefulSet demo-val-0: spec.replicas was changed");
+    const events = async () => (await fixture().kube.run(["get", "events", "-o", "json"])).stdout;
+    // A busy operator finds several edits at once, and names them in one event.
+    await expect
+      .poll(events)
+      .toMatch(/put back StatefulSet demo-val-0: .*spec\.replicas was changed/);
   });
 
   it("loses a field of its status that only a former name of the operator has", async () => {
@@ -73,6 +76,8 @@ describe("a network that somebody edits", () => {
 
   it("replaces a pod whose image was set by hand", async () => {
     const { kube } = fixture();
+    // The edits above may have left pods to replace.
+    await network().waitForRest(WAIT_MS);
     await kube.run(["set", "image", "pod/demo-val-3-0", "timed=registry.invalid/mine:1"]);
     await waitFor("the pod is replaced", WAIT_MS, async () => {
       const pod = await kube.find("pod", "demo-val-3-0");
@@ -89,7 +94,7 @@ describe("a network that somebody edits", () => {
       const change = JSON.stringify({ spec: { template: { resources } } });
       await fixture().kube.run(["patch", "tcn/demo", "--type=merge", "-p", change]);
     };
-    const { height = 0 } = [...(await network().nodeStatuses()).values()][0] ?? {};
+    const height = await network().waitForHeight(1, WAIT_MS);
     await change("51m");
     await network().waitForCondition("Progressing", "True", WAIT_MS);
     await editAll();

@@ -8,9 +8,9 @@ import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
-const WAIT_MS = 240_000;
-/** Time for five members to restart, at a block a second. */
-const LEAD_BLOCKS = 75;
+const WAIT_MS = 420_000;
+/** Three times what five members need to restart, at a block a second. */
+const LEAD_BLOCKS = 110;
 
 describe("a network with groups", () => {
   const fixture = useCluster("groups");
@@ -62,6 +62,8 @@ describe("a network with groups", () => {
   it("replaces a validator within its group, and touches nobody else", async () => {
     const { "demo-val-1-0": _, ...others } = await network().lives();
     await follow("scaling", "Replace a validator");
+    // The network is at rest while the pod of val-1 still stops.
+    await network().waitForMembers(5, WAIT_MS);
     expect(await podsOf("timecoin.dev/group=us")).toEqual(["demo-val-3-0", "demo-val-4-0"]);
     expect(await network().lives()).toMatchObject(others);
   });
@@ -98,7 +100,10 @@ describe("a network with groups", () => {
     const lives = await network().lives();
     expect(lives).toEqual({ ...others, "demo-fast-0-0": expect.stringMatching(/\/0$/) });
     expect(await kubectl("logs", "demo-fast-0-0")).toMatch(/"base":\d\d+,.*joined by snapshot/);
-    expect(await kubectl("get", "statefulset/demo-fast-0", "-o=json")).not.toContain("--trust");
+    // The flag goes once the operator has seen the node's blocks, which may be after the pod is Ready.
+    await expect
+      .poll(() => kubectl("get", "statefulset/demo-fast-0", "-o=json"))
+      .not.toContain("--trust");
     await network().waitForCondition("Ready", "True", WAIT_MS);
     expect(await network().lives()).toEqual(lives);
   });

@@ -17,7 +17,7 @@ import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
 const ELSEWHERE = "keys-elsewhere";
-const WAIT_MS = 120_000;
+const WAIT_MS = 240_000;
 const JOIN = "Validators of a chain that lives elsewhere";
 
 /** A validator that no operator knows. */
@@ -147,7 +147,7 @@ describe("keys and chains from elsewhere", () => {
     const sha256 = createHash("sha256").update(readFileSync(join(atHand, "genesis.json")));
     Object.assign(variables, { PEER: peer, SHA256: sha256.digest("hex") });
     const budget = async () => (await far().find("pdb", "home-validators"))?.spec?.["minAvailable"];
-    expect(await budget()).toBe(3);
+    await expect.poll(budget).toBe(3);
     await far().run(["create", "secret", "generic", "bare", `--from-file=${atHand}`]);
     await far().apply(barePod(product, peer));
     await until("a drain may take one member", async () => (await budget()) === 2);

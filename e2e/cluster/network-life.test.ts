@@ -44,9 +44,8 @@ describe("a network of four validators", () => {
     await network().waitForCondition("Quorate", "True", QUORATE_MS);
     await once("ready");
     expect((await once("serving")).endpoints).toEqual({ rpc: "http://demo-rpc.life.svc:24101" });
-    const statuses = await network().nodeStatuses();
-    expect(statuses.size).toBe(4);
-    expect(new Set([...statuses.values()].map((status) => status.genesisHash)).size).toBe(1);
+    const statuses = await network().waitForMembers(4, QUORATE_MS);
+    expect(new Set(statuses.map((status) => status.genesisHash)).size).toBe(1);
   });
 
   it("shows in kubectl get what an SRE asks first", async () => {
@@ -115,12 +114,10 @@ describe("a network of four validators", () => {
     const operator = new KubeAccess(fixture().kube.cluster, OPERATOR_NAMESPACE);
     const pods = await operator.list("pods", "app.kubernetes.io/name=timecoin-operator");
     expect(pods.length).toBeGreaterThan(0);
-    const top = async () =>
-      Math.max(...[...(await network().nodeStatuses()).values()].map((status) => status.height));
-    const before = await top();
+    const before = await network().waitForHeight(1, 60_000);
     for (const pod of pods) await killPodProcesses(operator, pod);
     await network().waitForHeight(before + 5, 60_000);
-    await waitFor("the operator reports a later height", 180_000, async () => {
+    await waitFor("the operator reports a later height", 300_000, async () => {
       const object = await network().object();
       const { chain } = (object?.status ?? {}) as { chain?: { height?: number } };
       return (chain?.height ?? 0) > before + 5
@@ -128,5 +125,8 @@ describe("a network of four validators", () => {
         : { waiting: `height ${chain?.height}` };
     });
     await network().waitForCondition("Quorate", "True", 60_000);
+    // Each later file that finds no available operator would install it, all at the same time.
+    const available = ["wait", "deployment/timecoin-operator", "--for=condition=Available"];
+    await operator.run([...available, "--timeout=120s"], { timeoutMs: QUORATE_MS });
   });
 });

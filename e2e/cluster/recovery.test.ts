@@ -31,16 +31,7 @@ describe("a network that loses parts of itself", () => {
   const uidOf = async (pod: string): Promise<string | undefined> =>
     (await fixture().kube.find("pod", pod))?.metadata.uid;
 
-  const signsAgain = async (pod: string): Promise<void> => {
-    const top = Math.max(...[...(await network().nodeStatuses()).values()].map((s) => s.height));
-    await waitFor(`${pod} signs above ${top}`, WAIT_MS, async () => {
-      const status = await network()
-        .nodeStatus(pod)
-        .catch(() => undefined);
-      const height = status?.self.lastSignedHeight ?? 0;
-      return height > top ? { done: undefined } : { waiting: `signed ${height}` };
-    });
-  };
+  const signsAgain = (pod: string) => network().waitForSigning(pod, WAIT_MS);
 
   it("refuses to delete a key or a claim in use, and says what confirms it", async () => {
     for (const object of [
@@ -88,9 +79,9 @@ describe("a network that loses parts of itself", () => {
     const patch = JSON.stringify({ spec: { template: { resources } } });
     await kubectl("patch", "tcn", "demo", "--type=merge", "-p", patch);
     await waitFor("the three others run the new spec", WAIT_MS, async () => {
-      const { validators } = ((await network().object())?.status ?? {}) as {
-        validators?: { updated: number };
-      };
+      const { metadata, status = {} } = (await network().object()) ?? {};
+      if (status["observedGeneration"] !== metadata?.generation) return { waiting: "an old status" };
+      const validators = status["validators"] as { updated: number } | undefined;
       return validators?.updated === 3
         ? { done: undefined }
         : { waiting: `${validators?.updated} do` };
@@ -98,8 +89,15 @@ describe("a network that loses parts of itself", () => {
     expect(await uidOf("demo-val-2-0")).toBe(before);
     const { height } = await network().nodeStatus("demo-val-2-0");
     await follow("A claim that is being deleted", "val-2");
-    await signsAgain("demo-val-2-0");
-    expect((await network().nodeStatus("demo-val-2-0")).height).toBeGreaterThan(height);
+    // Its first pod may still be of the old spec. The operator then replaces it once more.
+    await waitFor("val-2 has a pod of the new spec", WAIT_MS, async () => {
+      const pod = await fixture().kube.find("pod", "demo-val-2-0");
+      return JSON.stringify(pod?.spec ?? {}).includes('"cpu":"51m"')
+        ? { done: undefined }
+        : { waiting: "it has not" };
+    });
+    expect((await signsAgain("demo-val-2-0")).height).toBeGreaterThan(height);
+    await network().waitForRest(WAIT_MS);
     await network().waitForCondition("DisruptionBlocked", "False", WAIT_MS);
     await network().waitForCondition("Ready", "True", WAIT_MS);
   });

@@ -67,11 +67,9 @@ describe("a network of four validators", () => {
   async function scaleTo(replicas: number): Promise<void> {
     await follow("More or fewer members", { REPLICAS: String(replicas) });
     await waitFor(`${replicas} validators vote`, SCALED_MS, async () => {
-      const statuses = [...(await network().nodeStatuses()).values()];
+      const statuses = await network().waitForMembers(replicas, SCALED_MS);
       const voting = statuses.filter(({ self }) => self.validator).length;
-      return statuses.length === replicas && voting === replicas
-        ? { done: undefined }
-        : { waiting: `${voting} vote` };
+      return voting === replicas ? { done: undefined } : { waiting: `${voting} vote` };
     });
   }
 

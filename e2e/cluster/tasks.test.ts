@@ -93,7 +93,8 @@ describe("tasks on a network of four", () => {
     const claim = await kubectl("get", "pvc/demo-backup-1", "-o=jsonpath={.metadata.annotations}");
     expect(claim.stdout).toContain(`last-hash":"${/has the hash (\w+)/.exec(told)?.[1]}"`);
     expect(told).toContain(`restored ${saved?.[1]};`);
-    expect(await self("val-2")).toMatchObject({ signState: "kept", notSigning: null });
+    const back = await network().waitForSigning("demo-val-2-0", WAIT_MS);
+    expect(back.self).toMatchObject({ signState: "kept", notSigning: null });
   });
 
   it("checks a backup before it deletes a claim for it", async () => {
@@ -106,6 +107,8 @@ describe("tasks on a network of four", () => {
       newClaim: true,
     });
     expect(await approve("tct/anew")).toContain("step: Check the backup");
+    // Where a block is late, the task ends before its member signs. The next test needs this sign state.
+    await network().waitForSigning("demo-val-0-0", WAIT_MS);
   });
 
   it("recovers the quorum after two validators have lost their claims", async () => {

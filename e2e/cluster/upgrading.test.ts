@@ -7,7 +7,9 @@ import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
-const WAIT_MS = 120_000;
+const WAIT_MS = 240_000;
+/** Whole blocks are counted. In 3 s, one block fewer would be enough to call a good canary slow. */
+const OBSERVE = "8s";
 
 describe("a network of four validators", () => {
   const fixture = useCluster("upgrading");
@@ -16,10 +18,13 @@ describe("a network of four validators", () => {
 
   beforeAll(async () => {
     const { kube, product } = fixture();
-    await kube.apply(smallNetwork("demo", product, { upgrade: { observe: "3s" } }));
+    await kube.apply(smallNetwork("demo", product, { upgrade: { observe: OBSERVE } }));
     tags.next = await loadVariant(kube.cluster, "pulled");
     tags.crashing = await loadVariant(kube.cluster, "crashing");
     await network().waitForCondition("Ready", "True", WAIT_MS);
+    // Ready needs only three that sign, and one that does not would be the canary.
+    const signing = ["wait", "tcnode", "--all", "--for=condition=Signing", "--timeout=3m"];
+    await kube.run(signing, { timeoutMs: WAIT_MS });
   });
 
   /** What a section prints, the pods that it touched, and what the network says then. */
@@ -110,7 +115,8 @@ describe("a network of four validators", () => {
     expect((await follow("lifecycle", "Suspend")).doing).toBe("Suspended");
     expect(await network().pods()).toEqual([]);
     expect((await follow("lifecycle", "Start again")).output).toContain("demo-rpc.upgrading.svc");
-    expect(await network().rpc("getblockhash", [height])).toBe(blockHash);
+    // The Service gets its endpoints a moment after the pods are Ready.
+    await expect.poll(() => network().rpc("getblockhash", [height])).toBe(blockHash);
   });
 
   it("outlives its ttl while it is paused, and no longer", async () => {

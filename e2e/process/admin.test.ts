@@ -69,7 +69,7 @@ describe("a node and its operator", () => {
     );
 
   it("shows its node id before it is told the token", async () => {
-    const nodeId = (await network.node(0).status())?.self.nodeId ?? "";
+    const nodeId = (await network.node(0).answer()).self.nodeId;
     expect(await asked("log-level", "--node-id", nodeId)).toEqual({ level: "info" });
     const { status, stderr } = await cli("log-level", "--node-id", "ab".repeat(20), ...admin);
     expect([status, stderr.includes("ADMIN_IDENTITY")]).toEqual([4, true]);
@@ -84,7 +84,7 @@ describe("a node and its operator", () => {
     await asked("drain", "on");
     const drained = await fetch(`${opsUrlOf(network.node(0).plan)}/readyz`);
     expect(drained.status).toBe(503);
-    const height = (await network.node(0).status())?.height ?? 0;
+    const height = (await network.node(0).answer()).height;
     await network.node(0).waitForHeight(height + 2, WAIT_MS);
     await asked("drain", "off");
     expect((await fetch(`${opsUrlOf(network.node(0).plan)}/readyz`)).status).toBe(200);

@@ -51,7 +51,7 @@ const signState = () => readFileSync(join(data, "sign-state"), "utf8");
 /** It starts, signs a new block, and is stopped again. */
 async function signsAgain(): Promise<void> {
   const node = network.node(3);
-  const before = (await network.node(0).status())?.height ?? 0;
+  const before = (await network.node(0).answer()).height;
   node.start();
   await waitFor("node-4 signs again", WAIT_MS, async () => {
     const signed = (await node.status())?.self.lastSignedHeight ?? 0;
@@ -177,7 +177,7 @@ it.each([
   expect(chain(command, command === "restore" ? backup : undefined)).toContain(words);
   expect(signState()).toBe(before);
   await signsAgain();
-  expect((await network.node(0).status())?.validators.ejected).toEqual([]);
+  expect((await network.node(0).answer()).validators.ejected).toEqual([]);
 });
 
 it("restores into an empty directory, where the validator waits and then signs", async () => {
@@ -197,7 +197,7 @@ it("restores into an empty directory, where the validator waits and then signs",
   expect(chain("restore", backup, "--public-key", publicKey)).toMatch(/^restored blocks .*\n$/);
   expect(readSignState(signStatePath(data), systemDisk)?.last).toBe("unknown");
   await signsAgain();
-  expect((await network.node(0).status())?.validators.ejected).toEqual([]);
+  expect((await network.node(0).answer()).validators.ejected).toEqual([]);
 });
 
 it("prints who owns what, for a new genesis", async () => {

@@ -53,7 +53,7 @@ describe("validators that are started by hand", () => {
     expect(status.self).toMatchObject({ signState: "lost", signsFrom: 11 });
     expect(status.self.notSigning).toContain("timed init");
     expect(node.log()).toContain("SIGN_STATE_UNKNOWN");
-    expect((await network.node(0).status())?.self.signState).not.toBe("lost");
+    expect((await network.node(0).answer()).self.signState).not.toBe("lost");
   });
 
   it("begin when a person says what their keys have signed", async () => {
@@ -69,9 +69,9 @@ describe("validators that are started by hand", () => {
     network.node(3).start("--init");
     await network.node(3).waitForHeight(3, WAIT_MS);
     await network.node(0).end("SIGKILL");
-    const status = await network.node(1).status();
-    await network.node(1).waitForHeight((status?.height ?? 0) + 5, WAIT_MS);
-    expect((await network.node(3).status())?.self.signState).toBe("kept");
+    const { height } = await network.node(1).answer();
+    await network.node(1).waitForHeight(height + 5, WAIT_MS);
+    expect((await network.node(3).answer()).self.signState).toBe("kept");
   });
 
   it("need a key", async () => {

@@ -38,13 +38,13 @@ it("signs every height across the change, and goes on after a kill and without t
     node.start();
     await threeMoreBlocks();
   }
-  const self = async () => (await node.status())?.self;
+  const self = async () => (await node.answer()).self;
 
   await cli("keys", "generate", "next.json");
   await expect(rotate()).rejects.toThrow("NEXT_KEY_NOT_LOADED");
   const both = "validatorKeyFile: validator-key.json\n  nextValidatorKeyFile: next.json";
   await restartWith(both, "SIGTERM");
-  const { publicKey: oldKey, nextPublicKey: newKey } = (await self()) ?? {};
+  const { publicKey: oldKey, nextPublicKey: newKey } = await self();
   expect(newKey).not.toBe(oldKey);
 
   await rotate();

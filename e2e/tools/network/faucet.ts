@@ -11,7 +11,7 @@ import { parseGenesis } from "@timecoin/node/genesis";
 import { formatSeed, loadSeed } from "@timecoin/node/key-file";
 import { generateKeyPair, type KeyPair, keyHashOf } from "@timecoin/node/keys";
 import { signTransfer } from "@timecoin/node/sign-transfer";
-import { ToolingError } from "../coded-error.ts";
+import { reasonOf, ToolingError } from "../coded-error.ts";
 import type { KubeAccess } from "./kube-access.ts";
 import type { NetworkHandle } from "./network-handle.ts";
 
@@ -102,10 +102,13 @@ export class Faucet {
     const tx = signTransfer(transfer.value.body, this.#keys, fromHex(info.genesisHash, 32));
     const sentAtMs = performance.now();
     const txid = await network.rpc<string>("sendrawtransaction", [toHex(encodeTransaction(tx))]);
-    const final = await network.rpc<{ finality: { height: number } }>("waitfortransaction", [
-      txid,
-      FINAL_MS,
-    ]);
+    const wait = () =>
+      network.rpc<{ finality: { height: number } }>("waitfortransaction", [txid, FINAL_MS]);
+    // A node that is told to stop ends the wait. The Service has others.
+    const final = await wait().catch((error: unknown) => {
+      if (!reasonOf(error).includes("the node stops")) throw error;
+      return wait();
+    });
     return { txid, height: final.finality.height, finalAfterMs: performance.now() - sentAtMs };
   }
 

@@ -17,6 +17,11 @@ interface Condition {
   readonly message: string;
 }
 
+function conditionIn(object: KubeJson | undefined, type: string): Condition | undefined {
+  const conditions = object?.status?.["conditions"] as readonly Condition[] | undefined;
+  return conditions?.find((condition) => condition.type === type);
+}
+
 export class NetworkHandle {
   readonly kube: KubeAccess;
   readonly name: string;
@@ -31,23 +36,20 @@ export class NetworkHandle {
   }
 
   async condition(type: string): Promise<Condition | undefined> {
-    const status = (await this.object())?.status as
-      | { conditions?: readonly Condition[] }
-      | undefined;
-    return status?.conditions?.find((condition) => condition.type === type);
+    return conditionIn(await this.object(), type);
   }
 
-  /** Waits until a condition has a status; what it says meanwhile is in the error. */
+  /** Waits until a condition has a status for the spec as it is now; what it says meanwhile is in the error. */
   async waitForCondition(type: string, wanted: string, timeoutMs: number): Promise<Condition> {
     return await waitFor(`${this.name}: ${type}=${wanted}`, timeoutMs, async () => {
-      const condition = await this.condition(type);
-      if (condition?.status === wanted) return { done: condition };
-      return {
-        waiting:
-          condition === undefined
-            ? "no such condition"
-            : `${condition.reason}: ${condition.message}`,
-      };
+      const object = await this.object();
+      const condition = conditionIn(object, type);
+      if (condition === undefined) return { waiting: "no such condition" };
+      if (condition.observedGeneration !== object?.metadata.generation)
+        return { waiting: "it is of an earlier spec" };
+      return condition.status === wanted
+        ? { done: condition }
+        : { waiting: `${condition.reason}: ${condition.message}` };
     });
   }
 
@@ -98,14 +100,33 @@ export class NetworkHandle {
     return statuses;
   }
 
-  /** Waits until some node has committed `height`. */
-  async waitForHeight(height: number, timeoutMs: number): Promise<void> {
-    await waitFor(`${this.name}: height ${height}`, timeoutMs, async () => {
+  /** Waits until there are exactly so many pods, and each answers. A pod that is stopping still counts. */
+  async waitForMembers(count: number, timeoutMs: number): Promise<readonly NodeStatus[]> {
+    return await waitFor(`${this.name}: ${count} members answer`, timeoutMs, async () => {
+      const names = (await this.pods()).map(({ metadata }) => metadata.name);
+      if (names.length !== count) return { waiting: `the pods are ${names.join()}` };
+      return { done: await Promise.all(names.map((name) => this.nodeStatus(name))) };
+    });
+  }
+
+  /** Waits until the node in a pod has signed a block that is not decided yet; its status then. */
+  async waitForSigning(pod: string, timeoutMs: number): Promise<NodeStatus> {
+    const top = await this.waitForHeight(1, timeoutMs);
+    return await waitFor(`${pod} signs above ${top}`, timeoutMs, async () => {
+      const status = await this.nodeStatus(pod);
+      const signed = status.self.lastSignedHeight;
+      return signed > top ? { done: status } : { waiting: `signed ${signed}` };
+    });
+  }
+
+  /** Waits until some node has committed `height`; the highest height then. */
+  async waitForHeight(height: number, timeoutMs: number): Promise<number> {
+    return await waitFor(`${this.name}: height ${height}`, timeoutMs, async () => {
       const top = Math.max(
         0,
         ...[...(await this.nodeStatuses()).values()].map((status) => status.height),
       );
-      return top >= height ? { done: undefined } : { waiting: `height ${top}` };
+      return top >= height ? { done: top } : { waiting: `height ${top}` };
     });
   }
 

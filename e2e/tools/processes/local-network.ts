@@ -93,6 +93,14 @@ export class LocalNode extends DaemonProcess {
     }
   }
 
+  /** The status of a node that runs. It is asked until it answers: one question may be late, or meet a closed connection. */
+  async answer(): Promise<NodeStatus> {
+    return await waitFor(`${this.plan.name} answers`, 60_000, async () => {
+      const status = await this.status();
+      return status === undefined ? { waiting: "no status" } : { done: status };
+    });
+  }
+
   /** Its metrics in the text format of Prometheus. */
   async metrics(): Promise<string> {
     const url = `${opsUrlOf(this.plan)}/metrics`;

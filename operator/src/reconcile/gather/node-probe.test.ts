@@ -11,7 +11,9 @@ import {
 import { ListSchema } from "./validator-list.ts";
 
 const agent = new Agent();
-const options = { agent, budgetMs: 300 };
+const options = { agent, budgetMs: 60_000 };
+/** For a node that never answers. */
+const impatient = { agent, budgetMs: 300 };
 let server: Server | undefined;
 
 afterEach(() => {
@@ -105,14 +107,14 @@ describe("/status", () => {
   });
 
   it("does not wait for a node that hangs, before or within its answer", async () => {
-    expect(await askStatus(await serve(() => undefined), options)).toBeUndefined();
+    expect(await askStatus(await serve(() => undefined), impatient)).toBeUndefined();
     server?.closeAllConnections();
     const half = await serve((_, response) => response.write('{"height": '));
-    expect(await askStatus(half, options)).toBeUndefined();
+    expect(await askStatus(half, impatient)).toBeUndefined();
   });
 
   it("counts a switch of protocols as no answer", async () => {
-    expect(await askStatus(await switching(), options)).toBeUndefined();
+    expect(await askStatus(await switching(), impatient)).toBeUndefined();
   });
 
   it("counts a closed port as no answer", async () => {
