@@ -80,7 +80,8 @@ describe("a network that loses parts of itself", () => {
     await kubectl("patch", "tcn", "demo", "--type=merge", "-p", patch);
     await waitFor("the three others run the new spec", WAIT_MS, async () => {
       const { metadata, status = {} } = (await network().object()) ?? {};
-      if (status["observedGeneration"] !== metadata?.generation) return { waiting: "an old status" };
+      if (status["observedGeneration"] !== metadata?.generation)
+        return { waiting: "an old status" };
       const validators = status["validators"] as { updated: number } | undefined;
       return validators?.updated === 3
         ? { done: undefined }

@@ -68,7 +68,8 @@ describe("run", () => {
   });
 
   it("opens the message with the last line of standard error, and never with the output", async () => {
-    const failing = (script: string) => run(node, ["-e", `${script}; process.exit(1)`], { timeoutMs });
+    const failing = (script: string) =>
+      run(node, ["-e", `${script}; process.exit(1)`], { timeoutMs });
     await expect(failing("console.error('a\\nb')")).rejects.toThrow(/^RUN_FAILED: "b" from node /);
     await expect(failing("console.log('a')")).rejects.toThrow(/^RUN_FAILED: node /);
   });
