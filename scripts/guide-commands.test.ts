@@ -12,6 +12,8 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "recovery: When a part of a network is lost": SETS_VARIABLES,
   "validators: By RPC":
     "e2e/process/admin.test.ts calls the same methods, with the client of time-cli",
+  "your-cluster: Install":
+    "a cluster has one operator; e2e/tools/network/operator-release.ts installs both charts for all tests",
 };
 
 const read = (path: string): string => readFileSync(path, "utf8");
@@ -19,13 +21,21 @@ const tests = globSync(["e2e/{cluster,process}/*.test.ts", "operator/src/plugin/
   read,
 );
 
-const sections = globSync("docs/{operations,concepts}/*.md").flatMap((path) =>
+const pages = globSync("docs/{operations,concepts}/*.md");
+
+const sections = pages.flatMap((path) =>
   read(path)
     .replace(/^# /, "")
     .split(/^## /m)
     .filter((text) => /^ *```(sh|bash|shell|console)$/m.test(text))
     .map((text) => ({ page: basename(path, ".md"), heading: text.slice(0, text.indexOf("\n")) })),
 );
+
+it("knows the language of every block, so that no commands are overlooked", () => {
+  const hasBareBlock = (path: string) =>
+    [...read(path).matchAll(/^ *```(\w*)\n.*?^ *```$/gms)].some(([, language]) => language === "");
+  expect(pages.filter(hasBareBlock)).toEqual([]);
+});
 
 it("has a test or a reason for every block of commands", () => {
   const namesPage = (text: string, page: string) =>

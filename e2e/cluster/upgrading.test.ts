@@ -110,6 +110,11 @@ describe("a network of four validators", () => {
     expect((await network().waitForRest(WAIT_MS)).reason).toBe("Complete");
   });
 
+  it("restarts all members", async () => {
+    const { touched, doing } = await follow("your-cluster", "Restart");
+    expect([touched.length, doing]).toEqual([4, "Complete"]);
+  });
+
   it("is suspended, and goes on with its blocks", async () => {
     const { height, blockHash } = await network().nodeStatus("demo-val-0-0");
     expect((await follow("lifecycle", "Suspend")).doing).toBe("Suspended");
