@@ -97,7 +97,7 @@ const wayText = ({ member, worker, way, isDeleted }: Cordon) =>
 const unseenText = (fault: string) => `cordons are not seen, because ${fault}`;
 
 /** Other reasons are told by the rollout and by scaling. */
-function whyNotReplaced(facts: Facts, { verdicts }: Decision): string | undefined {
+function whyNotReplaced(facts: Facts, decision: Decision): string | undefined {
   const { cordons = [], cordonFault, members } = facts;
   if (cordonFault !== undefined)
     return `${unseenText(cordonFault)}. Give the operator the rights of its chart, or set spec.disruption.onDrain to Wait`;
@@ -107,21 +107,41 @@ function whyNotReplaced(facts: Facts, { verdicts }: Decision): string | undefine
   const stuck = cordons.find(({ way }) => way === "Stuck");
   if (stuck !== undefined)
     return `${wayText(stuck)}. Use a StorageClass with volumeBindingMode WaitForFirstConsumer. To try another newcomer, give ${stuck.member} state Leave in spec.validators.members`;
-  const away = members.filter((each) => isVoter(each) && lacksNode(each));
-  const stranded = cordons.find(
-    ({ member, way }) => way === "Replace" && away.some((each) => each.member.name === member),
-  );
-  if (stranded !== undefined && verdicts.ScaleRefused.reason === "QuorumReserve") {
-    const next = stranded.isDeleted
-      ? "Restore it on a new claim"
-      : "Uncordon its worker until it signs again";
-    return `${stranded.member} has lost its pod, and without its vote no other validator can join. ${next}`;
-  }
+  const lacksVote = whichVoteLacks(facts, decision);
+  if (lacksVote !== undefined) return lacksVote;
   const kept = members.find((each) => isKeptForDrain(facts, each));
   return (
     kept &&
     `${kept.member.name} does not run the current spec, and keeps its pod until another validator has replaced it. Progressing says how far that is`
   );
+}
+
+/** Too few validators sign for a replacement: who does not, and what brings its vote back. */
+function whichVoteLacks(facts: Facts, { verdicts, health }: Decision): string | undefined {
+  if (verdicts.ScaleRefused.reason !== "QuorumReserve") return undefined;
+  const replaced = (facts.cordons ?? []).filter(({ way }) => way === "Replace");
+  const among = (some: readonly MemberFacts[]) =>
+    replaced.find(({ member }) => some.some((each) => each.member.name === member));
+  const voters = facts.members.filter(isVoter);
+  const stranded = among(voters.filter(lacksNode));
+  if (stranded !== undefined) {
+    const next = stranded.isDeleted
+      ? "Restore it on a new claim"
+      : "Uncordon its worker until it signs again";
+    return `${stranded.member} has lost its pod, and without its vote no other validator can join. ${next}`;
+  }
+  const silent = voters.filter(({ member }) => !health.signing.has(member.name));
+  const cordoned = among(silent);
+  const name = cordoned?.member ?? silent[0]?.member.name;
+  const waiting = cordoned ?? replaced[0];
+  if (name === undefined || waiting === undefined) return undefined;
+  const next =
+    cordoned === undefined
+      ? `Mend ${name}`
+      : cordoned.isDeleted
+        ? `Restore ${name} on a new claim`
+        : `Uncordon worker ${cordoned.worker}, so that ${name} can get a new pod. Mend it, and drain again when it signs`;
+  return `${name} signs nothing, and without its vote ${waiting.member} cannot be replaced. ${next}`;
 }
 
 function whyNotEvicted(facts: Facts, { budget }: Decision): string | undefined {

@@ -207,6 +207,21 @@ describe("Replace", () => {
     expect(bench.cluster.stalls).toEqual([]);
   });
 
+  it.each([
+    ["val-0", "Uncordon worker old, so that val-0 can get a new pod"],
+    ["val-3", "Mend val-3"],
+  ])("says that four validators replace nobody while %s signs nothing", async (name, next) => {
+    await start(LOCAL, REPLACE, [FIRST]);
+    bench.cluster.lostStates.add(`demo-${name}-0`);
+    cordon();
+    await beats(15);
+    const why = `${name} signs nothing, and without its vote val-0 cannot be replaced. ${next}`;
+    expect(bench.condition("DisruptionBlocked")).toMatchObject({
+      reason: "DrainWaits",
+      message: expect.stringContaining(why),
+    });
+  });
+
   it("leaves a validator that would come back to the cordoned worker, and says so", async () => {
     const scheduling = { tolerations: [{ operator: "Exists" as const }] };
     await start(LOCAL, { ...REPLACE, template: { scheduling } });
