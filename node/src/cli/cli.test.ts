@@ -346,7 +346,20 @@ describe("send", () => {
     const send = `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --timeout 1`;
     const { code, err, out } = await run(send);
     expect([code, out.includes("txid:")]).toEqual([7, true]);
-    expect(err).toContain("PAYMENT_PENDING");
+    expect(err).toMatch(/PAYMENT_PENDING: .*the node does not answer.*ask another node/);
+  });
+
+  it("says once that the node has gone while it waits, and that it is back", async () => {
+    let asked = 0;
+    intercept = (method) => {
+      if (method === "gettransaction" && ++asked === 5) node.commit([submitted()]);
+      const isGone = method === "waitfortransaction" || (method === "gettransaction" && asked < 4);
+      if (isGone) throw new Error("refused");
+      return undefined;
+    };
+    const { code, err } = await run(`send ${OTHER_ADDRESS} 1 --key ${path("rich.json")}`);
+    expect(err).toMatch(/^the node does not answer \(.*refused\).*\nthe node answers again\n$/);
+    expect(code).toBe(0);
   });
 
   it("passes on the node's refusal with its code", async () => {

@@ -25,13 +25,21 @@ export type FinalTransfer = z.output<typeof FinalPlace>;
 export interface Followed {
   readonly final: FinalTransfer | undefined;
   readonly wasSeen: boolean;
+  /** Why the last question had no answer. Absent where the node has answered. */
+  readonly silence?: string | undefined;
 }
 
-type Seen = "unknown" | "pending" | FinalTransfer;
+export interface FollowOptions extends Pick<CliIo, "monotonicMs" | "pause"> {
+  /** While the wait goes on: the node has ceased to answer, and why. Undefined where it answers again. */
+  readonly onSilence: (reason: string | undefined) => void;
+}
 
-/** A failed question is no answer; a broken program is. */
-function noAnswer(error: unknown): undefined {
-  if (error instanceof CodedError || error instanceof RemoteError) return undefined;
+type Seen = "unknown" | "pending" | FinalTransfer | CodedError;
+
+/** A CodedError where no node has answered; undefined where the node has refused. A broken program throws. */
+function noAnswer(error: unknown): CodedError | undefined {
+  if (error instanceof CodedError) return error;
+  if (error instanceof RemoteError) return undefined;
   throw error;
 }
 
@@ -39,9 +47,10 @@ function noAnswer(error: unknown): undefined {
 async function askOnce(client: RpcClient, txid: string, waitMs: number): Promise<Seen> {
   const params = { txid, timeoutMs: waitMs };
   const waited = await ask(client, "waitfortransaction", params, Final).catch(noAnswer);
-  if (waited !== undefined) return waited.finality;
+  if (waited !== undefined && !(waited instanceof CodedError)) return waited.finality;
   const found = await ask(client, "gettransaction", { txid }, Found).catch(noAnswer);
   if (found === undefined) return "unknown";
+  if (found instanceof CodedError) return found;
   return found.status === "final" ? found.finality : "pending";
 }
 
@@ -50,16 +59,21 @@ export async function followTransfer(
   client: RpcClient,
   txid: string,
   timeoutMs: number,
-  { monotonicMs, pause }: Pick<CliIo, "monotonicMs" | "pause">,
+  { monotonicMs, pause, onSilence }: FollowOptions,
 ): Promise<Followed> {
   const deadlineMs = monotonicMs() + timeoutMs;
   let wasSeen = false;
+  let wasSilent = false;
   for (;;) {
     const leftMs = Math.max(0, deadlineMs - monotonicMs());
     const seen = await askOnce(client, txid, Math.min(leftMs, WAIT_CALL_MS));
-    if (typeof seen === "object") return { final: seen, wasSeen: true };
+    const isSilent = seen instanceof CodedError;
+    if (typeof seen === "object" && !isSilent) return { final: seen, wasSeen: true };
+    const silence = isSilent ? seen.message : undefined;
     wasSeen ||= seen === "pending";
-    if (monotonicMs() >= deadlineMs) return { final: undefined, wasSeen };
+    if (monotonicMs() >= deadlineMs) return { final: undefined, wasSeen, silence };
+    if (isSilent !== wasSilent) onSilence(silence);
+    wasSilent = isSilent;
     await pause(Math.min(PAUSE_MS, Math.max(0, deadlineMs - monotonicMs())));
   }
 }

@@ -129,7 +129,8 @@ async function finish(sent: Sent, unclear: Unclear | undefined): Promise<void> {
   if (unclear === undefined && !options.wait) return showOpen();
   const startMs = io.monotonicMs();
   const timeoutMs = options.wait ? options.timeout * 1000 : 0;
-  const { final, wasSeen } = await followTransfer(client, txid, timeoutMs, io);
+  const following = { ...io, onSilence: (reason?: string) => tellSilence(sent, reason) };
+  const { final, wasSeen, silence } = await followTransfer(client, txid, timeoutMs, following);
   if (final !== undefined) {
     const outcome = { final: true, ...final, seconds: (io.monotonicMs() - startMs) / 1000 };
     return show(io, command, { ...facts, ...outcome }, formatForPeople(outcome, WIDTH));
@@ -137,10 +138,21 @@ async function finish(sent: Sent, unclear: Unclear | undefined): Promise<void> {
   showOpen();
   if (unclear !== undefined && !wasSeen) throw lost(unclear, txid);
   if (!options.wait) return;
-  throw new CodedError(
-    "PAYMENT_PENDING",
-    `the node took payment ${txid}; it is not final after ${options.timeout} s`,
-  );
+  const state =
+    silence === undefined
+      ? `it is not final after ${options.timeout} s`
+      : `now the node does not answer (${silence}). The payment may be final: ask another node with --rpc-url`;
+  throw new CodedError("PAYMENT_PENDING", `the node took payment ${txid}; ${state}`);
+}
+
+/** On standard error: the node has ceased to answer, or (without a reason) answers again. */
+function tellSilence({ io, command, options }: Sent, reason: string | undefined): void {
+  const words =
+    reason === undefined
+      ? "the node answers again"
+      : `the node does not answer (${printable(reason)}). Do not pay again. It is asked until --timeout (${options.timeout} s) is over`;
+  const node = { answers: reason === undefined, reason };
+  io.err(`${isJson(command) ? JSON.stringify({ node }) : words}\n`);
 }
 
 /** What comes later stands under what came at once. */
