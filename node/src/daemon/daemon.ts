@@ -77,8 +77,8 @@ export interface Daemon {
   readonly rpcUrl: string | undefined;
   /** Reads the configuration again, applies what a running node can change, and says what it did. */
   reload(): Result<Reloaded>;
-  /** Stops everything in order; resolves when all is closed, at the latest after the deadline. */
-  stop(): Promise<void>;
+  /** Stops everything in order; resolves when all is closed, at the latest after the deadline. Gives the steps that failed. */
+  stop(): Promise<readonly string[]>;
 }
 
 /** Facts of the running process that the status shows. */
@@ -162,10 +162,10 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   lifecycle.started = true;
   const urls = { ops: ops.url, rpc: rpc?.url, admin: admin?.url };
   log.info({ ...urls, p2p: transport.port }, "node started");
-  const stop = async (): Promise<void> => {
+  const stop = (): Promise<readonly string[]> => {
     lifecycle.draining = true;
     lifecycle.stopping.abort();
-    await steps.run();
+    return steps.run();
   };
   return { nodeId: identity.nodeId, opsUrl: ops.url, rpcUrl: rpc?.url, reload, stop };
 }

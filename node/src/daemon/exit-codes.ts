@@ -7,7 +7,11 @@ export const DAEMON_EXITS = {
   stopped: { number: 0, meaning: "Stopped as told." },
   refused: { number: 1, meaning: "The start was refused; code, reason and next step are printed." },
   usage: { number: 2, meaning: "The command line is not valid." },
-  fatal: { number: 70, meaning: "The running node could not go on safely; start it again." },
+  fatal: {
+    number: 70,
+    meaning:
+      "The running node could not go on safely, or a step of its stop failed or took too long. Its log says which. It may be started again.",
+  },
   halted: {
     number: 71,
     meaning:

@@ -103,7 +103,11 @@ async function runNode(command: Command): Promise<void> {
     const reason = await Promise.race([stopAsked, noBlocks.promise]);
     if (reason === undefined) log.warn({}, "no peer gives block 1: starting again, to join anew");
     else log.info({ reason }, "node stopping");
-    await daemon.stop();
+    const failed = await daemon.stop();
+    if (failed.length > 0) {
+      log.error({ code: "NODE_FATAL", failed }, "node stopped, but a step of its stop failed");
+      process.exit(DAEMON_EXITS.fatal.number);
+    }
     daemon = undefined;
     if (reason !== undefined) break;
   }

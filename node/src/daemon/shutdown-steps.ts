@@ -13,7 +13,7 @@ export class ShutdownSteps {
   readonly #log: Log;
   readonly #timeoutMs: number;
   readonly #steps: Step[] = [];
-  #running: Promise<void> | undefined;
+  #running: Promise<readonly string[]> | undefined;
 
   constructor(log: Log, timeoutMs: number) {
     this.#log = log;
@@ -24,13 +24,14 @@ export class ShutdownSteps {
     this.#steps.push({ what, close });
   }
 
-  /** Closes everything, once; calling it again waits for the same end. */
-  run(): Promise<void> {
+  /** Closes everything, once; calling it again waits for the same end. Gives the names of the steps that failed. */
+  run(): Promise<readonly string[]> {
     this.#running ??= this.#closeAll();
     return this.#running;
   }
 
-  async #closeAll(): Promise<void> {
+  async #closeAll(): Promise<readonly string[]> {
+    const failed: string[] = [];
     const deadlineMs = performance.now() + this.#timeoutMs;
     for (let step = this.#steps.pop(); step !== undefined; step = this.#steps.pop()) {
       const leftMs = Math.max(0, deadlineMs - performance.now());
@@ -38,8 +39,10 @@ export class ShutdownSteps {
         await within(leftMs, step);
       } catch (cause) {
         this.#log.error({ cause, step: step.what }, "stopping: a step failed");
+        failed.push(step.what);
       }
     }
+    return failed;
   }
 }
 
