@@ -8,6 +8,8 @@
 const INNER = ["node/src/types", "node/src/codec", "node/src/crypto"];
 const GENESIS = "node/src/genesis";
 const CHAOS = ["node/src/chaos", "node/src/chaos/plan", "node/src/chaos/verdict"];
+const CLIENTS = ["node/src/cli/admin-client.ts", "node/src/cli/rpc-client.ts"];
+const FAULTS = "node/src/faults/fault-spec.ts";
 const PORTS = "node/src/ports.ts";
 const CORES = ["node/src/consensus", "node/src/ledger", "node/src/mempool", "node/src/sync"];
 
@@ -165,17 +167,17 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/src/daemon/exit-codes.ts",
   ],
   // experiments with a verdict: what is planned and what is judged are pure
-  "node/src/chaos/plan": [...INNER, "node/src/faults/fault-spec.ts"],
-  "node/src/chaos/verdict": [...INNER, "node/src/chaos/plan", "node/src/faults/fault-spec.ts"],
+  "node/src/chaos/plan": [...INNER, FAULTS],
+  "node/src/chaos/verdict": [...INNER, "node/src/chaos/plan", FAULTS],
   "node/src/chaos": [
     ...INNER,
     GENESIS,
     "node/src/adapters",
     "node/src/ledger",
-    "node/src/cli/admin-client.ts",
+    ...CLIENTS,
     "node/src/config",
     "node/src/devnet",
-    "node/src/faults/fault-spec.ts",
+    FAULTS,
     "node/src/ops",
     "node/src/chaos/plan",
     "node/src/chaos/verdict",
@@ -239,11 +241,8 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   "operator/src/reconcile": [
     "node/src/chaos/plan",
     "node/src/daemon/exit-codes.ts",
-    "operator/src/api",
-    "operator/src/desired",
-    "operator/src/plan",
+    ...OPERATOR,
     "operator/src/status",
-    "operator/src/kube",
     "node/src/types",
     "node/src/codec",
     "node/src/crypto",
@@ -252,13 +251,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "node/src/cli/send-transfer.ts",
     GENESIS,
   ],
-  "operator/src/chaos": [
-    "node/src/cli/admin-client.ts",
-    "node/src/faults/fault-spec.ts",
-    "node/src/types",
-    "node/src/chaos/plan",
-    ...OPERATOR,
-  ],
+  "operator/src/chaos": [...CLIENTS, FAULTS, "node/src/types", "node/src/chaos/plan", ...OPERATOR],
   "operator/src/tasks": ["node/src/cli/rpc-client.ts", ...OPERATOR],
   "operator/src": [
     "operator/src/chaos",
@@ -271,6 +264,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   "operator/src/plugin": [
     "node/src/chaos/experiment-file.ts",
     "node/src/cli/exit-codes.ts",
+    "node/src/cli/rpc-client.ts",
     "node/src/config/whole-number.ts",
     "node/src/devnet/stop-on-signals.ts",
     ...OPERATOR,

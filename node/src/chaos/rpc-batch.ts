@@ -2,18 +2,27 @@
 // question has no result the whole read fails: a hole in it would hide what is looked for.
 
 import * as z from "zod";
+import { boundedArray, boundedText } from "../cli/rpc-client.ts";
 import { CodedError, reasonOf } from "../types/errors.ts";
+
+/** No list in an honest answer is longer: the transactions of a block, signers, validators, coins. */
+const MOST_IN_LIST = 65_536;
+
+/** A list in a member's answer. */
+export const listOf = <T extends z.ZodType>(item: T) => boundedArray(item, MOST_IN_LIST);
 
 /** What a node takes by default. */
 const MOST_IN_BATCH = 10;
 const TIMEOUT_MS = 30_000;
+/** A node's results to one request have 8 MiB at most (rpc/answer-room.ts). The rest is for what stands around them. */
+const MAX_ANSWER_BYTES = 9 * 1024 * 1024;
 
 export interface Question {
   readonly method: string;
   readonly params: readonly unknown[];
 }
 
-const Answers = z.array(z.looseObject({ id: z.int() }));
+const Numbered = z.looseObject({ id: z.int() });
 const Answer = z.object({ result: z.unknown().refine((result) => result !== undefined) });
 
 const bad = (url: string, questions: readonly Question[], text: string): CodedError => {
@@ -37,15 +46,17 @@ export async function postBatch(
       method: "POST",
       headers: { "content-type": "application/json" },
       body: JSON.stringify(body),
+      redirect: "error",
       signal: AbortSignal.timeout(timeoutMs),
     });
-    text = await response.text();
+    text = await boundedText(response, url, MAX_ANSWER_BYTES);
   } catch (cause) {
+    if (cause instanceof CodedError) throw cause;
     // What fetch throws says no more than that it failed.
     const reason = reasonOf(cause instanceof Error ? (cause.cause ?? cause) : cause);
     throw new CodedError("RPC_UNREACHABLE", `${url}: ${reason}`, { cause });
   }
-  const answers = Answers.safeParse(parsed(text));
+  const answers = boundedArray(Numbered, questions.length).safeParse(parsed(text));
   if (!answers.success || answers.data.length !== questions.length) throw bad(url, questions, text);
   return answers.data.toSorted((a, b) => a.id - b.id);
 }
@@ -58,19 +69,25 @@ function parsed(text: string): unknown {
   }
 }
 
+function* batchesOf(questions: Iterable<Question>): Generator<readonly Question[]> {
+  const batch: Question[] = [];
+  for (const question of questions)
+    if (batch.push(question) === MOST_IN_BATCH) yield batch.splice(0);
+  if (batch.length > 0) yield batch;
+}
+
 /**
  * The results in the order of the questions, each read by the schema.
  * @throws CodedError RPC_UNREACHABLE or RPC_BAD_ANSWER.
  */
 export async function askAll<T>(
   url: string,
-  questions: readonly Question[],
+  questions: Iterable<Question>,
   schema: z.ZodType<T>,
   timeoutMs = TIMEOUT_MS,
 ): Promise<readonly T[]> {
   const results: T[] = [];
-  for (let first = 0; first < questions.length; first += MOST_IN_BATCH) {
-    const batch = questions.slice(first, first + MOST_IN_BATCH);
+  for (const batch of batchesOf(questions)) {
     for (const answer of await postBatch(url, batch, timeoutMs)) {
       const result = schema.safeParse(Answer.safeParse(answer).data?.result);
       if (!result.success) throw bad(url, batch, JSON.stringify(answer));

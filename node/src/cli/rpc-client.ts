@@ -99,8 +99,11 @@ export interface RpcClientOptions {
 const waitOf = ({ timeoutMs }: Readonly<Record<string, unknown>>): number =>
   typeof timeoutMs === "number" ? timeoutMs : 0;
 
-/** The body, read no further than the limit. */
-async function textOf(
+/**
+ * The body, read no further than the limit.
+ * @throws CodedError RPC_BAD_ANSWER.
+ */
+export async function boundedText(
   response: Fetched,
   url: string,
   maxBytes = MAX_ANSWER_BYTES,
@@ -130,7 +133,7 @@ export function createRpcClient(url: string, options: RpcClientOptions): RpcClie
           body: JSON.stringify({ jsonrpc: "2.0", id: ID, method, params }),
           signal: AbortSignal.timeout(options.timeoutMs + waitOf(params)),
         });
-        text = await textOf(response, url, options.maxAnswerBytes);
+        text = await boundedText(response, url, options.maxAnswerBytes);
       } catch (cause) {
         if (cause instanceof CodedError) throw cause;
         throw new CodedError("RPC_UNREACHABLE", `${url}: ${networkReason(cause)}`, { cause });

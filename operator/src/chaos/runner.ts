@@ -11,6 +11,7 @@ import {
   RunnerAnswer,
   type RunnerRequest,
 } from "@timecoin/node/chaos-runner";
+import { boundedText } from "@timecoin/node/rpc-client";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
@@ -60,9 +61,8 @@ export async function askRunner(
       redirect: "error",
       signal: AbortSignal.timeout(ASK_MS),
     });
-    const isBounded =
-      Number(response.headers.get("content-length") ?? Number.NaN) <= MAX_ANSWER_BYTES;
-    return isBounded ? RunnerAnswer.parse(await response.json()) : undefined;
+    // Content-Length is no bound: fetch unpacks a compressed body.
+    return RunnerAnswer.parse(JSON.parse(await boundedText(response, address, MAX_ANSWER_BYTES)));
   } catch {
     return undefined;
   }

@@ -1,5 +1,6 @@
 /** `top`: what each member uses and does, from its own metrics. It needs no metrics server. */
 import { setTimeout as delay } from "node:timers/promises";
+import { boundedText } from "@timecoin/node/rpc-client";
 import pLimit from "p-limit";
 import { podName } from "../desired/names.ts";
 import { portsOf } from "../desired/ports.ts";
@@ -9,6 +10,7 @@ import type { View } from "./view.ts";
 
 const PARALLEL = 8;
 const SAMPLE_MS = 1_000;
+const MAX_ANSWER_BYTES = 8 * 1024 * 1024;
 
 type Get = (path: string) => Promise<string>;
 
@@ -18,7 +20,10 @@ export function askMembers<T>({ kubectl, network, members }: View, ask: (get: Ge
   return pLimit(PARALLEL).map(members, async ({ name }) => {
     try {
       const answer = await kubectl.forward(podName(network.name, name), ops, (url) =>
-        ask(async (path) => await (await fetch(`${url}${path}`)).text()),
+        ask(async (path) => {
+          const response = await fetch(`${url}${path}`, { redirect: "error" });
+          return await boundedText(response, path, MAX_ANSWER_BYTES);
+        }),
       );
       return { name, answer };
     } catch (error) {

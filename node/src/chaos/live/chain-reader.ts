@@ -11,7 +11,7 @@ import { BURNED_PART } from "../../ledger/block-members.ts";
 import { PRECOMMIT } from "../../types/chain.ts";
 import { bondOfTier, tierOfBond } from "../../types/tiers.ts";
 import type { Member } from "../plan/member.ts";
-import { askAll, type Question } from "../rpc-batch.ts";
+import { askAll, listOf, type Question } from "../rpc-batch.ts";
 import type {
   BlockContent,
   BlockFact,
@@ -25,7 +25,7 @@ const Commit = z.object({
   round: z.int(),
   blockhash: z.string(),
   validators: z.int(),
-  signers: z.array(z.object({ publicKey: z.string(), signature: z.string() })),
+  signers: listOf(z.object({ publicKey: z.string(), signature: z.string() })),
 });
 type Commit = z.output<typeof Commit>;
 
@@ -33,8 +33,8 @@ const Block = z.object({
   height: z.int(),
   timeMs: z.int(),
   stateroot: z.string(),
-  tx: z.array(z.string()),
-  evidence: z.array(z.object({ publicKey: z.string() })),
+  tx: listOf(z.string()),
+  evidence: listOf(z.object({ publicKey: z.string() })),
 });
 type Block = z.output<typeof Block>;
 
@@ -47,7 +47,7 @@ const Satoshi = z.object({ satoshi: z.string().transform((text) => BigInt(text))
 const Info = z.object({ blocks: z.int(), stateroot: z.string(), supply: Satoshi, feePot: Satoshi });
 const Validators = z.object({
   height: z.int(),
-  members: z.array(
+  members: listOf(
     z.object({
       publicKey: z.string(),
       bond: Satoshi,
@@ -70,9 +70,10 @@ export interface MemberUrl {
   readonly url: string;
 }
 
-/** The questions of a method for all heights from one to another. */
-const heights = (method: string, from: number, to: number): readonly Question[] =>
-  Array.from({ length: Math.max(0, to - from + 1) }, (_, n) => ({ method, params: [from + n] }));
+/** The questions of a method for all heights from one to another. One by one, because a member may claim any height. */
+function* heights(method: string, from: number, to: number): Generator<Question> {
+  for (let height = from; height <= to; height++) yield { method, params: [height] };
+}
 
 const contentOf = ({ height, stateroot, tx, evidence }: Block): BlockContent => ({
   height,

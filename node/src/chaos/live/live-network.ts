@@ -2,6 +2,7 @@
 // everything else is asked of the nodes, as any client would.
 
 import * as z from "zod";
+import { boundedText } from "../../cli/rpc-client.ts";
 import type { KeyPair } from "../../crypto/pure-keys.ts";
 import type { EnteredRounds } from "../../faults/fault-spec.ts";
 import { type NodeStatus, NodeStatusSchema } from "../../ops/status-schema.ts";
@@ -30,6 +31,8 @@ import { type HostedChange, type MemberHost, TTL_MARGIN_MS, type UrlOf } from ".
 import { FAULT_PREFIX, isOfExperiment, type NodeFaults } from "./node-faults.ts";
 
 const STATUS_TIMEOUT_MS = 1_000;
+/** As much as the operator reads of it. */
+const MAX_STATUS_BYTES = 256 * 1024;
 /** A frozen member, or the address of a pod that is gone, answers nothing. The payment then goes to the next one. */
 const LOAD_TIMEOUT_MS = 2_000;
 
@@ -262,8 +265,9 @@ export class LiveNetwork implements ChaosNetwork {
     if (url === undefined) return undefined;
     try {
       const signal = AbortSignal.timeout(STATUS_TIMEOUT_MS);
-      const response = await fetch(`${url}/status`, { signal });
-      const status = NodeStatusSchema.parse(await response.json());
+      const response = await fetch(`${url}/status`, { signal, redirect: "error" });
+      const text = await boundedText(response, url, MAX_STATUS_BYTES);
+      const status = NodeStatusSchema.parse(JSON.parse(text));
       // Another pod may have taken over the address.
       return status.self.nodeId === member.nodeId ? status : undefined;
     } catch {

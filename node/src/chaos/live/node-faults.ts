@@ -5,13 +5,14 @@ import { type AdminCall, callAdmin } from "../../cli/admin-client.ts";
 import { DiskState, EnteredRounds, type Fault as NodeFault } from "../../faults/fault-spec.ts";
 import { CodedError, reasonOf } from "../../types/errors.ts";
 import type { Member } from "../plan/member.ts";
+import { listOf } from "../rpc-batch.ts";
 import type { UrlOf } from "./member-host.ts";
 
 const Links = z.object({
-  links: z.array(z.object({ id: z.string(), rttMs: z.number().nullable() })),
+  links: listOf(z.object({ id: z.string(), rttMs: z.number().nullable() })),
 });
 
-const Listed = z.object({ faults: z.array(z.object({ id: z.string(), hits: z.number() })) });
+const Listed = z.object({ faults: listOf(z.object({ id: z.string(), hits: z.number() })) });
 
 interface TimeToLive {
   readonly ttlMs: number;

@@ -10,7 +10,7 @@ import { type KeyPair, keyHashOf } from "../../crypto/pure-keys.ts";
 import { addressNetworkOf } from "../../genesis.ts";
 import type { Satoshi, Transaction } from "../../types/chain.ts";
 import { CodedError } from "../../types/errors.ts";
-import { askAll, type Question } from "../rpc-batch.ts";
+import { askAll, listOf, type Question } from "../rpc-batch.ts";
 import { type Accounts, afterFee, type FeeRules, type OwnedCoin } from "./accounts.ts";
 import { type Coin, coinsOf, payCoin } from "./signed-payment.ts";
 
@@ -31,7 +31,7 @@ const Pool = z.object({
   minFeeSatoshi: z.string().transform(BigInt),
   feePermille: z.int(),
 });
-const Unspent = z.array(z.object({ txid: z.string(), vout: z.int(), satoshi: z.string() }));
+const Unspent = listOf(z.object({ txid: z.string(), vout: z.int(), satoshi: z.string() }));
 
 const question = (method: string, ...params: readonly unknown[]): Question => ({ method, params });
 

@@ -2,13 +2,13 @@
 
 import * as z from "zod";
 import { CodedError } from "../../types/errors.ts";
-import { askAll, postBatch } from "../rpc-batch.ts";
+import { askAll, listOf, postBatch } from "../rpc-batch.ts";
 import type { FinalSince, LoadNetwork, Submission } from "./load-network.ts";
 
 /** Blocks that are read at once. */
 const MOST_BLOCKS = 50;
 
-const Block = z.object({ tx: z.array(z.string()) });
+const Block = z.object({ tx: listOf(z.string()) });
 const Refusal = z.object({ error: z.object({ data: z.object({ code: z.string() }).optional() }) });
 
 /** A member that knows the payment already has taken it before. */
