@@ -65,6 +65,8 @@ export const NETWORK_CONDITIONS = {
     good: "True",
     reasons: {
       Valid: "It can.",
+      CrdOutdated:
+        "The CRD is older than the operator, and lacks a field of the status. Nothing is changed until you upgrade the chart timecoin-crds.",
       ...SPEC_FAULTS,
       EarlierNetwork:
         "Objects of a deleted network of this name are still there. It begins once they are gone.",

@@ -131,6 +131,15 @@ export class KubeHttp {
     return this.#apply(kind, intent, { ...options, subresource: "status" });
   }
 
+  /** What the server would make of that status, or its refusal. Nothing is stored. */
+  async tryApplyStatus(
+    kind: ResourceKind,
+    intent: KubeObject,
+    options: ApplyOptions,
+  ): Promise<KubeObject> {
+    return this.#apply(kind, intent, { ...options, subresource: "status", isDryRun: true });
+  }
+
   /** RFC 7396: null removes. With metadata.resourceVersion in it the patch is guarded. */
   async mergePatch(ref: ObjectRef, patch: JsonObject, options?: CallOptions): Promise<KubeObject> {
     const call = { verb: "patch", resource: ref.kind.plural, method: "PATCH" } as const;

@@ -7,13 +7,26 @@ import { isJsonObject } from "../kube/errors.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import type { JsonObject, KubeObject, ResourceKind } from "../kube/types.ts";
 import { formerManagersOf, STATUS_MANAGER } from "./drift/drift.ts";
+import { wholeStatus } from "./failures/old-crd.ts";
 
+const AS_OWNER = { fieldManager: STATUS_MANAGER, force: true };
+
+/** Stores nothing. @throws OldCrd where the CRD lacks a field of this status. */
+export async function tryStatus(
+  http: Pick<KubeHttp, "tryApplyStatus">,
+  kind: ResourceKind,
+  intent: KubeObject,
+): Promise<void> {
+  await wholeStatus(intent, http.tryApplyStatus(kind, intent, AS_OWNER));
+}
+
+/** @throws OldCrd where the CRD lacks a field of this status. */
 export async function applyStatus(
   http: Pick<KubeHttp, "applyStatus" | "mergePatchStatus">,
   kind: ResourceKind,
   intent: KubeObject,
 ): Promise<void> {
-  let live = await http.applyStatus(kind, intent, { fieldManager: STATUS_MANAGER, force: true });
+  let live = await wholeStatus(intent, http.applyStatus(kind, intent, AS_OWNER));
   for (const fieldManager of formerManagersOf(live, "status")) {
     // The version guards a permit that another operator has written since.
     const metadata = { ...intent.metadata, resourceVersion: live.metadata.resourceVersion ?? "" };

@@ -22,6 +22,7 @@ import { keepChaosSecret, letGo, takeDown } from "./experiments.ts";
 import { expire, losesNothing } from "./expire.ts";
 import { checkCaches } from "./failures/caches.ts";
 import { wordsOfFailedPass } from "./failures/failed-pass.ts";
+import { awaitsCrd } from "./failures/old-crd.ts";
 import { Refusals } from "./failures/refusals.ts";
 import type { Attention } from "./gather/collector.ts";
 import { type Gathered, gather, targetsOf } from "./gather/gather.ts";
@@ -93,6 +94,7 @@ async function hasExpired(
   gathered: Gathered,
   { decision, object, refusals }: Work,
 ): Promise<boolean> {
+  if (awaitsCrd(gathered.facts.network)) return false;
   const hasOwners = await refusals.isDone(keepOwners(options, gathered));
   const isOver = decision.isExpired && hasOwners && (await losesNothing(options, gathered));
   return isOver && (await refusals.isDone(expire(options, gathered, object)));
@@ -140,9 +142,10 @@ async function act(options: ReconcileOptions, gathered: Gathered, work: Work): P
   const intent = `${uid}/${generation}/${decision.genesis.kind}`;
   const attempt = (what: string, step: () => Promise<void>) =>
     refusals.isDone(options.attempts.run({ what: `${what} of network ${key}`, intent }, step));
-  if (spec.paused || decision.verdicts.Accepted.status !== "True")
+  const isIdle = spec.paused || awaitsCrd(facts.network);
+  if (isIdle || decision.verdicts.Accepted.status !== "True")
     await refusals.isDone(letGo(options, facts.network));
-  if (decision.isHeld || spec.paused || facts.leftovers.length > 0) return;
+  if (decision.isHeld || isIdle || facts.leftovers.length > 0) return;
   const hasKeys = await attempt("make keys", () => createKeys(options, gathered, decision));
   if (!hasKeys && isUnbegun(facts)) return;
   if (isChainFixed(gathered, decision)) {

@@ -20,8 +20,9 @@ import {
   sameJson,
   writtenNow,
 } from "../status/worth-writing.ts";
-import { applyStatus } from "./apply-status.ts";
+import { applyStatus, tryStatus } from "./apply-status.ts";
 import { eachLimited } from "./each-limited.ts";
+import { awaitsCrd, OldCrd } from "./failures/old-crd.ts";
 import type { Gathered } from "./gather/gather.ts";
 import type { NetworkObject, ReconcileOptions } from "./options.ts";
 
@@ -35,7 +36,16 @@ export async function writeNetworkStatus(
   const { network, nowMs } = gathered.facts;
   const next = networkStatus(gathered.facts, work.decision);
   if (!networkStatusIsDue(network.status, next, nowMs)) return;
-  await putStatus(options, { network, object: work.object }, next);
+  const subject = { network, object: work.object };
+  try {
+    // A write that is stored in part would end the wait.
+    if (awaitsCrd(network))
+      await tryStatus(options.http, KINDS.TimeCoinNetwork, intentOf(network, next));
+    await putStatus(options, subject, next);
+  } catch (error) {
+    if (error instanceof OldCrd) return tellOldCrd(options, subject, error);
+    throw error;
+  }
   logPermits(options, gathered, next.disruptions ?? []);
   announcePace(options, work.object, work.decision);
 }
@@ -55,19 +65,30 @@ export async function writeUnjudged(
   if (!sameJson(subject.network.status, next)) await putStatus(options, subject, next);
 }
 
+/** The status stays as it was before the write, so no part of a permit is left. */
+async function tellOldCrd(
+  options: ReconcileOptions,
+  { network, object }: Subject,
+  { message: fault, resourceVersion = network.resourceVersion }: OldCrd,
+): Promise<void> {
+  const message = `${fault}. Until then the members keep running, and the operator changes nothing`;
+  const subject = { network: { ...network, resourceVersion }, object };
+  await writeUnjudged(options, subject, { reason: "CrdOutdated", message });
+}
+
+const intentOf = ({ name, namespace, resourceVersion }: NetworkHead, status: NetworkStatus) => ({
+  apiVersion: API_VERSION,
+  kind: NETWORK_KIND,
+  metadata: { name, namespace, resourceVersion },
+  status,
+});
+
 async function putStatus(
   options: ReconcileOptions,
   { network, object }: Subject,
   next: NetworkStatus,
 ): Promise<void> {
-  const { name, namespace, resourceVersion } = network;
-  const metadata = { name, namespace, resourceVersion };
-  await applyStatus(options.http, KINDS.TimeCoinNetwork, {
-    apiVersion: API_VERSION,
-    kind: NETWORK_KIND,
-    metadata,
-    status: next,
-  });
+  await applyStatus(options.http, KINDS.TimeCoinNetwork, intentOf(network, next));
   announce(options, object, {
     previous: network.status.conditions ?? [],
     next: next.conditions ?? [],

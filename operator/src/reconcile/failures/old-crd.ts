@@ -1,0 +1,51 @@
+/**
+ * A CRD that is older than the operator lacks fields of a status, such as a permit (docs/adr/0067). The API server
+ * refuses such a write, or drops the fields. Both show in its answer, so no right to read CRDs is needed.
+ */
+import type { NetworkHead } from "../../api/network.ts";
+import { TerminalError } from "../../kube/controller/controller.ts";
+import { isJsonObject, KubeError } from "../../kube/errors.ts";
+import type { KubeObject } from "../../kube/types.ts";
+
+export class OldCrd extends TerminalError {
+  /** Of the object, where the server has stored the rest of the status. */
+  readonly resourceVersion: string | undefined;
+
+  constructor({ kind }: KubeObject, field: string, resourceVersion?: string) {
+    super(
+      `the CRD of ${kind} is older than this operator: it has no field ${field}. Upgrade the chart timecoin-crds to the version of the operator`,
+    );
+    this.resourceVersion = resourceVersion;
+  }
+}
+
+/** The last status of this network could not be stored. Nothing is changed until one can. */
+export const awaitsCrd = ({ status }: NetworkHead): boolean =>
+  status.conditions?.some(({ reason }) => reason === "CrdOutdated") === true;
+
+/**
+ * The server's answer to a write of this status.
+ * @throws OldCrd where it has not taken every field.
+ */
+export async function wholeStatus(
+  intent: KubeObject,
+  write: Promise<KubeObject>,
+): Promise<KubeObject> {
+  const live = await write.catch((error: unknown) => {
+    const words = error instanceof KubeError ? error.message : "";
+    const [, field] = /\.(status\S*): field not declared in schema/.exec(words) ?? [];
+    throw field === undefined ? error : new OldCrd(intent, field);
+  });
+  const kept = new Set(fieldsOf(live.status, "status"));
+  const lost = fieldsOf(intent.status, "status").find((field) => !kept.has(field));
+  if (lost !== undefined) throw new OldCrd(intent, lost, live.metadata.resourceVersion);
+  return live;
+}
+
+/** The paths of all values. The server may drop a null or an empty list, and order a list in another way. */
+function fieldsOf(value: unknown, path: string): readonly string[] {
+  if (Array.isArray(value)) return value.flatMap((item) => fieldsOf(item, `${path}[]`));
+  if (isJsonObject(value))
+    return Object.entries(value).flatMap(([name, inner]) => fieldsOf(inner, `${path}.${name}`));
+  return value === undefined || value === null ? [] : [path];
+}
