@@ -805,6 +805,9 @@ it("verify refuses what only the keys of long ago prove, unless it is told to ta
   expect((await verifyAt(80_641)).err).toContain("TRUST_OLD");
   expect((await verifyAt(80_641, " --old-trust")).code).toBe(0);
   // A short chain with old stamps is refused by the clock of this machine.
-  monotonicMs = -80_641_000;
+  // A busy chain makes that many blocks in 67 minutes.
+  monotonicMs = 1_700_000_000_000 - node.genesis.timeMs - 80_640 * 50;
+  expect((await verifyAt(5)).code).toBe(0);
+  monotonicMs -= 1;
   expect((await verifyAt(5)).err).toContain("TRUST_OLD");
 });

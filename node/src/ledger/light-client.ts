@@ -27,14 +27,15 @@ export interface LightRules {
 
 /**
  * How long a block may be trusted. Validators that left long ago have their bonds back, and lose nothing by signing
- * another chain. Two thirds of the time for which evidence convicts leave room to punish them.
+ * another chain. Two thirds of the time for which evidence convicts leave room to punish them. That time is counted
+ * in blocks, so it is shortest where each block takes minBlockMs. Nobody who is behind knows how busy the chain was.
  */
 export function trustPeriodOf(parameters: {
   readonly maxEvidenceAgeBlocks: number;
-  readonly emptyBlockIntervalMs: number;
+  readonly minBlockMs: number;
 }): { readonly blocks: number; readonly ms: number } {
   const blocks = Math.floor((2 * parameters.maxEvidenceAgeBlocks) / 3);
-  return { blocks, ms: blocks * parameters.emptyBlockIntervalMs };
+  return { blocks, ms: blocks * parameters.minBlockMs };
 }
 
 /** "apart": too few of the trusted validators have signed. A block between the two may join them. */

@@ -12,7 +12,7 @@ import { exitPayload } from "../../crypto/member-request.ts";
 import { trustPeriodOf } from "../../ledger/light-client.ts";
 import type { Height } from "../../types/chain.ts";
 
-/** With a block each 200 ms, a block is trusted for 8 s. */
+/** With a block each 50 ms at the fastest, a block is trusted for 2 s. An idle chain makes one each 200 ms. */
 const EVIDENCE_AGE = 60;
 const parameters = {
   maxEvidenceAgeBlocks: EVIDENCE_AGE,
@@ -88,7 +88,7 @@ it("does not keep a new node with a recent block from the true chain", () => {
   expect([node.fatal, warnings(node)]).toEqual([[], []]);
   node.crash();
   // With blocks it starts after any time, and says what that means.
-  network.run(9_000);
+  network.run(3_000);
   node.start();
   expect(warnings(node)).toHaveLength(1);
   node.crash();
@@ -133,5 +133,5 @@ it("is told to operators with the figures of a busy chain", () => {
   const page = new URL("../../../../docs/operations/joining-a-network.md", import.meta.url);
   const text = readFileSync(page, "utf8");
   expect(text).toContain(`free after ${minutesOf(defaults.maxEvidenceAgeBlocks)} minutes`);
-  expect(text).toContain(`to trust for ${minutesOf(trustPeriodOf(defaults).blocks)} minutes`);
+  expect(text).toContain(`to trust for ${Math.floor(trustPeriodOf(defaults).ms / 60_000)} minutes`);
 });
