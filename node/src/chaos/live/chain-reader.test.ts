@@ -97,6 +97,19 @@ it("counts what a conviction has burned, for the members that have its block", a
   expect([startCoins, ...members.map(({ state }) => state.coins)]).toEqual([1000n, 1000n, 1000n]);
 });
 
+it("counts nothing as burned where a validator of the genesis has no bond", async () => {
+  const publicKey = toHex(genesis.validators[0]?.publicKey ?? new Uint8Array());
+  const unbonded: typeof answerTo = (question, head, reward) => {
+    const answer = answerTo(question, head, reward);
+    const text = JSON.stringify(answer).replace("liar", publicKey).replace('"950"', '"0"');
+    return JSON.parse(text) as unknown;
+  };
+  const url = await rpcAt(5, 0n, unbonded);
+  const places = twinMembers(1).map((member) => ({ member, url }));
+  const { members } = await new ChainReader(genesis, twinMembers(1)).read(places, 1);
+  expect(members.map(({ state }) => state.coins)).toEqual([0n]);
+});
+
 it.each([1n, 10n])(
   "counts the same for one that joined in the run with %i bonds",
   async (bonds) => {

@@ -2,7 +2,7 @@
 // word is not enough for a certificate: the signatures are verified here.
 
 import * as z from "zod";
-import { fromHex } from "../../codec/hex.ts";
+import { fromHex, toHex } from "../../codec/hex.ts";
 import { voteSignBytes } from "../../codec/sign-bytes.ts";
 import { quorumPower } from "../../crypto/certificate.ts";
 import { verifySignature } from "../../crypto/verify/verify.ts";
@@ -94,7 +94,10 @@ export class ChainReader {
   /** @param validators who vote when the run begins. */
   constructor(genesis: Genesis, validators: readonly Member[]) {
     const coins = genesis.allocations.reduce((sum, { amount }) => sum + amount, 0n);
-    this.#start = { height: 0, coins, bonds: new Map() };
+    // Without an owner nobody has locked a bond, so a conviction burns nothing.
+    const unbonded = genesis.validators.filter(({ owner }) => owner === undefined);
+    const bonds = new Map(unbonded.map(({ publicKey }) => [toHex(publicKey), 0n]));
+    this.#start = { height: 0, coins, bonds };
     this.#genesis = genesis;
     this.#genesisHash = genesisHashOf(genesis);
     this.admit(validators);
