@@ -85,6 +85,19 @@ describe("the devnet", () => {
     expect(JSON.parse(balance.stdout)).toMatchObject({ amount: "1000002.5" });
   });
 
+  it("takes the payments of time-cli load, and makes them final", () => {
+    const { accounts, nodes } = plan();
+    const key = devnetPaths(directory).accountKey(accounts[0]?.name ?? "");
+    const [url = "", ...others] = nodes.map(rpcUrlOf);
+    const options = ["--key", key, "--rate", "10", "--seconds", "2", "--also", ...others];
+    const { status, stdout, stderr } = timeCli("--rpc-url", url, "--json", "load", ...options);
+    expect(status, stderr).toBe(0);
+    const summary = JSON.parse(stdout) as { readonly offered: number };
+    const { offered } = summary;
+    expect(offered).toBeGreaterThan(0);
+    expect(summary).toMatchObject({ accepted: offered, final: offered, pending: 0, refused: 0 });
+  });
+
   it("ends everything on Ctrl-C with code 0", async () => {
     const nodes = plan().nodes;
     const code = await new Promise<number | null>((resolve) => {
