@@ -111,3 +111,27 @@ steps:
   expect([report.reasons, status], stderr).toEqual([[], 0]);
   expect(report.steps).toMatchObject([{ change: { made: 4, isFinished: true } }]);
 });
+
+it("proves loss by pings and a DNS fault, and ejects more liars than may fail", async () => {
+  const text = `
+allowQuorumLoss: true
+baseline: 1s
+steps:
+- {name: lossy, for: 4s, faults: [{target: {all: true}, network: {delay: 10ms, lossPermille: 70}}]}
+- {name: far, for: 3s, faults: [{target: {all: true}, latency: {preset: aws-13}}]}
+- name: no-names
+  for: 4s
+  faults: [{target: {count: 1}, process: {action: Kill}}, {target: {all: true}, dns: {action: Fail}}]
+- {name: liars, for: 4s, faults: [{target: {size: MinBreaking}, byzantine: {behaviour: DoubleVote}}]}
+`;
+  const { status, stderr } = await chaos(text, "more");
+  const report = JSON.parse(readFileSync(join(directory, "more", "report.json"), "utf8")) as Report;
+  expect([report.reasons, status], stderr).toEqual([[], 0]);
+  expect(report.steps.flatMap(({ injections }) => injections)).toMatchObject([
+    { during: expect.stringMatching(/ms; [1-9]\d* of \d+; /) as string },
+    { kind: "latency" },
+    { kind: "process" },
+    { kind: "dns", during: "3 of 3" },
+    { kind: "byzantine", after: "2 of 2" },
+  ]);
+});

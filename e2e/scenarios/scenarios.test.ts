@@ -1,9 +1,13 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { checkPlan } from "../../node/src/chaos/plan/check-plan.ts";
+import { checkPlan, hitsOf } from "../../node/src/chaos/plan/check-plan.ts";
+import { kindOf, signsTwice } from "../../node/src/chaos/plan/experiment.ts";
+import { FaultShapes } from "../../node/src/chaos/plan/fault-shapes.ts";
 import { experimentOf, parseExperiment } from "../../node/src/chaos/plan/parse-experiment.ts";
+import { predict } from "../../node/src/chaos/plan/prediction.ts";
 import { inRegions } from "../../node/src/chaos/plan/targets.ts";
+import { orThrow } from "../../node/src/types/errors.ts";
 import { twinMembers } from "../../node/test/chaos-twin.ts";
 import { experiment as everything } from "./everything.ts";
 import { experiment as random } from "./random.ts";
@@ -17,6 +21,30 @@ it.each(files)("%s can be run on four validators, and is called like its file", 
     expect(checkPlan(read.value.spec, inRegions(read.value.spec, twinMembers(4)))).toEqual({
       ok: true,
     });
+});
+
+function specOf(file: string) {
+  const text = readFileSync(join(import.meta.dirname, file), "utf8");
+  return orThrow(parseExperiment(text, file)).spec;
+}
+
+it("has every kind of fault, and more that vote twice than may fail", () => {
+  const faults = files.flatMap((file) => specOf(file).steps.flatMap((step) => step.faults));
+  expect(new Set(faults.map(kindOf))).toEqual(new Set(Object.keys(FaultShapes)));
+  expect(faults.some((one) => signsTwice(one) && one.target.size === "MinBreaking")).toBe(true);
+});
+
+it.each(files)("%s is predicted as the README says", (file) => {
+  const spec = specOf(file);
+  const members = inRegions(spec, twinMembers(4));
+  const draw = { spec, members, leader: members[0]?.publicKey };
+  const stays = spec.steps.every(
+    (step) => predict(orThrow(hitsOf(step, 1, draw)), members) === "SafeAndLive",
+  );
+  const rows = readFileSync(join(import.meta.dirname, "README.md"), "utf8").split("\n");
+  expect(rows.find((row) => row.startsWith(`| \`${file}\``))).toMatch(
+    stays ? / yes \|$/ : / no \|$/,
+  );
 });
 
 it.each([random, everything])(

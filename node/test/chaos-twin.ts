@@ -11,7 +11,7 @@ import { type Change, membersAfter } from "../src/chaos/plan/changes.ts";
 import type { Member } from "../src/chaos/plan/member.ts";
 import type { Hit } from "../src/chaos/plan/prediction.ts";
 import type { BlockFact, ChainFacts } from "../src/chaos/verdict/observations.ts";
-import type { Reading } from "../src/chaos/verdict/proof.ts";
+import type { Reading } from "../src/chaos/verdict/reading.ts";
 import { quorumPower } from "../src/crypto/certificate.ts";
 import type { DiskState, EnteredRounds } from "../src/faults/fault-spec.ts";
 import { CodedError } from "../src/types/errors.ts";
@@ -135,7 +135,16 @@ export class ChaosTwin implements ChaosNetwork {
     const answering = disks.length;
     const rttMs = answering > 0 ? 1 : 500;
     const honest = { signing: answering, convicted: 0, acting: this.#stressed.size, faulty: 0 };
-    return Promise.resolve({ answering, links: answering, rttMs, trips: [], disks, ...honest });
+    const tallies = members.map(() => [{ counts: { cpuPercent: this.#stressed.size } }]);
+    return Promise.resolve({
+      answering,
+      links: answering,
+      rttMs,
+      trips: [],
+      tallies,
+      disks,
+      ...honest,
+    });
   }
 
   /** Before the run one round took 9 s. While somebody is away, each node needs 300 ms to leave one. */

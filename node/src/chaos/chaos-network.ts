@@ -7,7 +7,7 @@ import type { Load } from "./plan/experiment.ts";
 import type { Member } from "./plan/member.ts";
 import type { Hit } from "./plan/prediction.ts";
 import type { ChainFacts, LoadFacts } from "./verdict/observations.ts";
-import type { Reading } from "./verdict/proof.ts";
+import type { Reading } from "./verdict/reading.ts";
 
 export interface MemberStatus {
   readonly height: number;

@@ -19,7 +19,8 @@ import type {
   Observations,
   StepFacts,
 } from "./verdict/observations.ts";
-import { injectionOf, type Reading } from "./verdict/proof.ts";
+import { injectionOf } from "./verdict/proof.ts";
+import type { Reading } from "./verdict/reading.ts";
 import { Watcher } from "./watcher.ts";
 
 const LOOK_MS = 50;

@@ -43,6 +43,8 @@ const PUBLIC_MODE = 0o644;
 export interface DevnetSpec {
   readonly directory: string;
   readonly nodes: readonly NodePlan[];
+  /** The nodes dial each other by this name, and not by address. It must lead to the host of all of them. */
+  readonly peerName?: string | undefined;
   readonly accounts: number;
   /** TIME of each account, decimal. */
   readonly amount: string;
@@ -128,8 +130,10 @@ function configOf(members: readonly Member[], index: number, spec: DevnetSpec): 
     p2p: {
       host,
       port: p2pPort,
-      advertise: `${host}:${p2pPort}`,
-      peers: peersOf(members, index).map((peer) => `${peer.nodeId}@${peer.host}:${peer.p2pPort}`),
+      advertise: `${spec.peerName ?? host}:${p2pPort}`,
+      peers: peersOf(members, index).map(
+        (peer) => `${peer.nodeId}@${spec.peerName ?? peer.host}:${peer.p2pPort}`,
+      ),
       // All members dial from the same loopback address.
       clusterRanges: ["127.0.0.0/24"],
     },

@@ -86,8 +86,9 @@ export interface PortChoice {
 export async function choosePorts(
   validators: number,
   basePort: number | undefined,
+  wanted?: AddressScheme,
 ): Promise<PortChoice> {
-  const scheme = await addressScheme();
+  const scheme = wanted ?? (await addressScheme());
   const tries = basePort === undefined ? MAX_BASE_PORTS : 1;
   let firstFailure: unknown;
   for (let attempt = 0; attempt < tries; attempt++) {

@@ -40,6 +40,7 @@ it("ends a fault by itself when its time is over", () => {
       startedAtMs: 0,
       endsAtMs: 1_000,
       hits: 0,
+      counts: {},
     },
   });
   clock.advance(999);

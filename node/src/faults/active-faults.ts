@@ -35,7 +35,7 @@ export interface ActiveFaultsOptions {
 }
 
 interface Entry {
-  readonly begun: Omit<ListedFault, "hits">;
+  readonly begun: Omit<ListedFault, "hits" | "counts">;
   readonly end: Timer;
 }
 
@@ -85,8 +85,9 @@ export class ActiveFaults {
   }
 
   #listed(begun: Entry["begun"]): ListedFault {
-    const spec = begun.fault[kindOf(begun.fault)];
-    return { ...begun, hits: spec === undefined ? 0 : this.#options.hits.of(spec) };
+    const spec = begun.fault[kindOf(begun.fault)] ?? {};
+    const { hits } = this.#options;
+    return { ...begun, hits: hits.of(spec), counts: hits.countsOf(spec) };
   }
 
   #remove(id: string, why: string): boolean {

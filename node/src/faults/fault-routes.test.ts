@@ -55,6 +55,7 @@ const LISTED = {
   startedAtMs: 0,
   endsAtMs: 5,
   hits: 0,
+  counts: {},
 };
 
 it("begins, lists and ends faults", async () => {

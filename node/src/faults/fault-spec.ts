@@ -10,6 +10,8 @@ export const MAX_FAULT_MS = 3_600_000;
 const MAX_PAUSE_MS = 60_000;
 const MAX_SKEW_MS = 86_400_000;
 export const MAX_DELAY_MS = 10_000;
+/** How soon TCP sends again what was lost, at the least; twice as long each time. */
+export const SENT_AGAIN_MS = 200;
 /** Above it a link is as good as cut, and `partition` says that better. */
 const MAX_LOSS_PERMILLE = 500;
 
@@ -183,4 +185,6 @@ export interface ListedFault {
   readonly endsAtMs: number;
   /** How often it has acted so far: frames that it delayed, writes that it refused, and the like. */
   readonly hits: number;
+  /** Of `network` and `stress`: the hits by setting, such as `lossPermille`. `frames` is how many came by. */
+  readonly counts: Readonly<Record<string, number>>;
 }

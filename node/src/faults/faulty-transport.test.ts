@@ -100,6 +100,19 @@ describe("faults between two real transports", () => {
     expect(await rttMs()).toBeGreaterThanOrEqual(298);
   });
 
+  it("count each effect by itself, and the frames that came by", async () => {
+    const network = {
+      direction: "Egress",
+      delayMs: 5,
+      jitterMs: 1,
+      duplicatePermille: 1_000,
+    } as const;
+    faults.active.begin("bad", { ttlMs: LONG_MS, fault: { network } });
+    await faults.measure();
+    const counts = { frames: 5, delayMs: 5, jitterMs: 5, duplicatePermille: 5 };
+    expect(faults.active.list()[0]?.counts).toEqual(counts);
+  });
+
   it("end when their time is over", async () => {
     const undisturbedMs = await rttMs();
     const network = { direction: "Both", delayMs: 1_000 } as const;
@@ -117,7 +130,7 @@ describe("faults between two real transports", () => {
     b.transport.send(a.id, ping(8));
     await until(() => events.frames.length === 1, "a hears b");
     expect(answering.frames).toEqual([]);
-    expect(await faults.measure()).toEqual([{ id: b.id, rttMs: null, heard: false }]);
+    expect(await faults.measure()).toMatchObject([{ id: b.id, rttMs: null, heard: false }]);
     expect(faults.active.list()[0]?.hits).toBeGreaterThanOrEqual(6);
     faults.active.endAll();
     await until(() => answering.frames.length > 2, "what was held arrives");

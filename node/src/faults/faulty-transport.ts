@@ -12,6 +12,7 @@ import {
   askersOf,
   CLEAR,
   type Direction,
+  fits,
   type LinkAct,
   type LinkFaults,
   rulesOf,
@@ -169,9 +170,14 @@ export class FaultyTransport implements Transport {
 
   #open(peer: Peer): FaultyLink {
     const lane = (direction: Direction, arrive: (frame: Uint8Array) => void): Lane => {
+      const { hits } = this.#options;
       const acted = (act: LinkAct): void =>
-        this.#options.hits.add(askersOf(this.#faults, peer.id, direction, act));
-      return new Lane({ ...this.#options, arrive, acted });
+        hits.add(askersOf(this.#faults, peer.id, direction, act), act);
+      const passed = (): void => {
+        const fitting = this.#faults.network.filter((fault) => fits(fault, peer.id, direction));
+        hits.count(fitting, "frames");
+      };
+      return new Lane({ ...this.#options, arrive, acted, passed });
     };
     return {
       egress: lane("Egress", (frame) => void this.#inner.send(peer.id, frame)),

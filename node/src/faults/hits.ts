@@ -3,12 +3,28 @@
 
 export class Hits {
   readonly #counts = new WeakMap<object, number>();
+  readonly #named = new WeakMap<object, Record<string, number>>();
 
-  add(specs: readonly object[]): void {
+  /** @param effect the setting that has acted, where a fault can have several. */
+  add(specs: readonly object[], effect?: string): void {
     for (const spec of specs) this.#counts.set(spec, this.of(spec) + 1);
+    if (effect !== undefined) this.count(specs, effect);
+  }
+
+  /** Counts under a name only: it is no hit. */
+  count(specs: readonly object[], name: string): void {
+    for (const spec of specs) {
+      const named = this.#named.get(spec) ?? {};
+      named[name] = (named[name] ?? 0) + 1;
+      this.#named.set(spec, named);
+    }
   }
 
   of(spec: object): number {
     return this.#counts.get(spec) ?? 0;
+  }
+
+  countsOf(spec: object): Readonly<Record<string, number>> {
+    return { ...this.#named.get(spec) };
   }
 }

@@ -18,6 +18,7 @@ function openLane(rules: Partial<LinkRules>, seed = 1) {
     clock,
     chance: () => random.fraction(),
     acted: (act) => acts.add(act),
+    passed: () => undefined,
     arrive: (frame) => came.push({ number: frame[1] ?? 0, atMs: clock.monotonicMs() }),
   });
   if (Object.keys(rules).length > 0) lane.follow({ ...CLEAR, ...rules });

@@ -9,6 +9,7 @@ import { FRAME_OVERHEAD_BYTES, FrameQueue } from "../adapters/ws-transport/links
 import { isUrgent } from "../adapters/ws-transport/links/outbox.ts";
 import type { Clock, Timer } from "../ports.ts";
 import { TokenBucket } from "../types/token-bucket.ts";
+import { SENT_AGAIN_MS } from "./fault-spec.ts";
 import { CLEAR, type LinkAct, type LinkRules } from "./link-rules.ts";
 
 /** What a link itself lets wait for one peer. */
@@ -17,8 +18,6 @@ export const MAX_LANE_BYTES = 8 * 1024 * 1024;
 export const MAX_CUT_BYTES = 1024 * 1024;
 /** What TCP puts into one packet, about. */
 const PACKET_BYTES = 1_400;
-/** How soon TCP sends again what was lost, at the least; twice as long each time. */
-const SENT_AGAIN_MS = 200;
 const MAX_SENT_AGAIN = 8;
 const MAX_LATE_MS = 100;
 /** Frames leave so long before their turn, so that small ones do not each take a timer. */
@@ -38,6 +37,8 @@ export interface LaneOptions {
   readonly arrive: (frame: Uint8Array) => void;
   /** Told of each thing that a fault has done to a frame. */
   readonly acted: (act: LinkAct) => void;
+  /** Told of each frame that leaves, whatever was done to it. */
+  readonly passed: () => void;
 }
 
 export class Lane {
@@ -129,9 +130,12 @@ export class Lane {
     const { chance, acted } = this.#options;
     const { delayMs, jitterMs, loss, duplicate, reorder } = this.#rules;
     const againMs = sentAgainMs(frame, loss, chance);
-    const travelMs = delayMs + (2 * chance() - 1) * jitterMs + againMs;
+    const offMs = (2 * chance() - 1) * jitterMs;
+    const travelMs = delayMs + offMs + againMs;
     const inOrderMs = Math.max(leftMs + travelMs, this.#lastDueMs);
+    this.#options.passed();
     if (delayMs > 0) acted("delayMs");
+    if (offMs !== 0) acted("jitterMs");
     if (againMs > 0) acted("lossPermille");
     const isLate = chance() < reorder;
     const dueMs = isLate ? inOrderMs + chance() * MAX_LATE_MS : inOrderMs;

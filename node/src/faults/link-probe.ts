@@ -8,15 +8,22 @@ import type { Clock, Timer } from "../ports.ts";
 export interface MeasuredLink {
   /** Node id of the peer. */
   readonly id: string;
-  /** Median of some pings; null where none was answered in time. */
+  /** The fastest ping, as a busy machine only adds to a round trip; null where none was answered in time. */
   readonly rttMs: number | null;
+  /** The slowest ping, which shows lost packets. One without an answer counts with the time that it has waited. */
+  readonly slowestMs: number;
+  readonly pings: number;
   /** Whether anything came from the peer meanwhile. */
   readonly heard: boolean;
 }
 
-/** A busy machine is late with one answer, seldom with most of them. */
-const PINGS = 5;
-const PING_EVERY_MS = 20;
+const MAX_PINGS_PER_LINK = 5;
+/** A node with many links pings each less often, and at least once. */
+const MAX_PINGS = 100;
+const MIN_GAP_MS = 7;
+/** All members measure at once, and may share a machine. So the more they are, the slower each one pings. */
+const GAP_MS_PER_LINK = 0.4;
+const MAX_SENDING_MS = 2_000;
 /** Longer than the round trip of any network that a chain lives in. */
 const MAX_WAIT_MS = 3_000;
 /** The driver counts its own pings from 1. */
@@ -36,8 +43,8 @@ export interface LinkProbeOptions {
 export class LinkProbe {
   readonly #options: LinkProbeOptions;
   #sent = 0;
-  /** When each ping left that is not answered yet, by nonce. */
-  readonly #open = new Map<number, number>();
+  /** The pings that are not answered yet, by nonce. */
+  readonly #open = new Map<number, { readonly peerId: string; readonly atMs: number }>();
   readonly #links = new Map<string, Measuring>();
   #running: Promise<readonly MeasuredLink[]> | undefined;
   #answered: (() => void) | undefined;
@@ -65,34 +72,49 @@ export class LinkProbe {
     if (frameTypeOf(frame) !== "pong") return false;
     const nonce = nonceOf(frame);
     if (nonce === undefined || nonce < FIRST_NONCE) return false;
-    const sentAtMs = this.#open.get(nonce);
-    if (sentAtMs === undefined) return true;
+    const sent = this.#open.get(nonce);
+    if (sent?.peerId !== peerId) return true;
     this.#open.delete(nonce);
-    link.samplesMs.push(this.#options.clock.monotonicMs() - sentAtMs);
+    link.samplesMs.push(this.#options.clock.monotonicMs() - sent.atMs);
     if (this.#open.size === 0) this.#answered?.();
     return true;
   }
 
   async #measure(peerIds: readonly string[]): Promise<readonly MeasuredLink[]> {
     for (const id of peerIds) this.#links.set(id, { samplesMs: [], heard: false });
-    for (let times = 0; times < PINGS; times++) {
-      for (const id of peerIds) this.#ping(id);
-      await this.#pause(PING_EVERY_MS);
-    }
+    await this.#pingAll(peerIds);
     if (this.#open.size > 0)
       await this.#pause(MAX_WAIT_MS, (answered) => (this.#answered = answered));
-    return Array.from(this.#links, ([id, { samplesMs, heard }]) => ({
-      id,
-      rttMs: medianOf(samplesMs),
-      heard,
-    }));
+    const nowMs = this.#options.clock.monotonicMs();
+    const open = Map.groupBy(this.#open.values(), ({ peerId }) => peerId);
+    return Array.from(this.#links, ([id, { samplesMs, heard }]) => {
+      const allMs = [...samplesMs, ...(open.get(id) ?? []).map(({ atMs }) => nowMs - atMs)];
+      const rttMs = samplesMs.length === 0 ? null : rounded(Math.min(...samplesMs));
+      return { id, rttMs, slowestMs: rounded(Math.max(0, ...allMs)), pings: allMs.length, heard };
+    });
+  }
+
+  /** One after the other: pings that leave together wait for each other. Late timers do not add up. */
+  async #pingAll(peerIds: readonly string[]): Promise<void> {
+    const { clock } = this.#options;
+    const links = peerIds.length;
+    const times = Math.max(1, Math.min(MAX_PINGS_PER_LINK, Math.floor(MAX_PINGS / links)));
+    const turns = Array.from({ length: times }, () => peerIds).flat();
+    const wantedMs = Math.max(MIN_GAP_MS, links * GAP_MS_PER_LINK);
+    const gapMs = Math.min(wantedMs, MAX_SENDING_MS / turns.length);
+    const startMs = clock.monotonicMs();
+    for (const [turn, id] of turns.entries()) {
+      const waitMs = startMs + turn * gapMs - clock.monotonicMs();
+      if (waitMs > 0) await this.#pause(waitMs);
+      this.#ping(id);
+    }
   }
 
   #ping(peerId: string): void {
     const nonce = FIRST_NONCE + (this.#sent++ % NONCES);
-    const sentAtMs = this.#options.clock.monotonicMs();
+    const atMs = this.#options.clock.monotonicMs();
     if (this.#options.send(peerId, encodeFrame({ type: "ping", nonce })))
-      this.#open.set(nonce, sentAtMs);
+      this.#open.set(nonce, { peerId, atMs });
   }
 
   /** Ends after so long, or when what `early` is given is called. */
@@ -117,7 +139,4 @@ function nonceOf(frame: Uint8Array): number | undefined {
   }
 }
 
-function medianOf(samplesMs: readonly number[]): number | null {
-  const middle = samplesMs.toSorted((a, b) => a - b)[samplesMs.length >> 1];
-  return middle === undefined ? null : Math.round(middle * 10) / 10;
-}
+const rounded = (ms: number): number => Math.round(ms * 10) / 10;

@@ -38,7 +38,7 @@ type Scope = Pick<SpecOf<"partition">, "peers" | "direction">;
 
 const isFor = ({ peers }: Scope, peerId: string): boolean => peers?.includes(peerId) ?? true;
 
-const fits = (scope: Scope, peerId: string, direction: Direction): boolean =>
+export const fits = (scope: Scope, peerId: string, direction: Direction): boolean =>
   isFor(scope, peerId) && (scope.direction === "Both" || scope.direction === direction);
 
 /** Of two things that happen by chance, at least one. */
@@ -67,6 +67,7 @@ export function rulesOf(faults: LinkFaults, peerId: string, direction: Direction
 /** What a lane does to a frame, by the setting that asks for it. */
 export type LinkAct =
   | "delayMs"
+  | "jitterMs"
   | "lossPermille"
   | "duplicatePermille"
   | "reorderPermille"

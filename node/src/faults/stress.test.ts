@@ -46,7 +46,10 @@ it("stress takes CPU time and memory, and gives both back", async () => {
   const grownBytes = (): number => process.memoryUsage().rss - before.rss;
   await until(() => grownBytes() > 300 * MIB, "400 MiB are taken");
   await until(() => process.cpuUsage(before.cpu).user > 500_000, "CPU time is taken");
-  expect(faults.active.list()[0]?.hits).toBe(2);
+  expect(faults.active.list()[0]).toMatchObject({
+    hits: 2,
+    counts: { cpuPercent: 1, memoryBytes: 1 },
+  });
   faults.active.endAll();
   await until(() => grownBytes() < 200 * MIB, "the memory is free again");
 });

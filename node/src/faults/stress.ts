@@ -40,9 +40,10 @@ export class Stress {
     });
   }
 
-  #worker(spec: object, workerData: object): Worker {
+  #worker(spec: object, workerData: { readonly memoryBytes: number }): Worker {
     const worker = new Worker(IDLER, { eval: true, workerData });
-    worker.on("online", () => this.#hits.add([spec]));
+    const effect = workerData.memoryBytes > 0 ? "memoryBytes" : "cpuPercent";
+    worker.on("online", () => this.#hits.add([spec], effect));
     worker.on("error", (cause) => this.#log.warn({ cause }, "a stress fault has ended early"));
     worker.unref();
     return worker;

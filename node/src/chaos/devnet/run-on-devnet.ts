@@ -82,12 +82,17 @@ function makeFolder(directory: string): void {
   throw new CodedError("CLI_FILE_EXISTS", `${directory} exists, perhaps from an earlier run`);
 }
 
+/** A DNS fault needs names to act on. The only one that every machine has is localhost, so the nodes share that. */
+const needsNames = ({ steps }: ExperimentSpec): boolean =>
+  steps.some(({ faults }) => faults.some(({ dns }) => dns !== undefined));
+
 function writePlan(options: DevnetRunOptions, nodes: readonly NodePlan[]): DevnetPlan {
   const { directory, randomBytes } = options;
   makeFolder(directory);
   return writeDevnet({
     directory,
     nodes,
+    peerName: needsNames(options.spec) ? "localhost" : undefined,
     accounts: ACCOUNTS,
     amount: AMOUNT,
     logLevel: "info",
@@ -146,7 +151,11 @@ export async function runOnDevnet(options: DevnetRunOptions): Promise<Observatio
     const reason = "only the operator lets validators join. Run it with kubectl timecoin chaos run";
     throw new CodedError("CHAOS_EXPERIMENT", reason);
   }
-  const { nodes, claim } = await choosePorts(validators, undefined);
+  const { nodes, claim } = await choosePorts(
+    validators,
+    undefined,
+    needsNames(spec) ? "shared" : undefined,
+  );
   try {
     // Names decide who is hit; the keys come later.
     const members = nodes.map(({ name }) => ({ name, publicKey: name, nodeId: name, power: 1 }));

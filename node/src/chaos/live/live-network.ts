@@ -24,7 +24,7 @@ import { cutOff, downBy, type Hit } from "../plan/prediction.ts";
 import { askAll } from "../rpc-batch.ts";
 import { SYSTEM_CLOCK } from "../system-clock.ts";
 import type { ChainFacts } from "../verdict/observations.ts";
-import type { Reading, RoundTrip } from "../verdict/proof.ts";
+import type { Reading, RoundTrip } from "../verdict/reading.ts";
 import { quantile } from "../verdict/timeline.ts";
 import type { ChainReader, MemberUrl } from "./chain-reader.ts";
 import { type HostedChange, type MemberHost, TTL_MARGIN_MS, type UrlOf } from "./member-host.ts";
@@ -201,11 +201,9 @@ export class LiveNetwork implements ChaosNetwork {
     const isInside = absenceOf(fault) === undefined;
     const trips = isInside ? await this.#roundTrips(hit) : [];
     const rttsMs = trips.map(({ rttMs }) => rttMs);
-    const id = this.#ids.get(hit);
-    const hits =
-      isInside && id !== undefined
-        ? await Promise.all(members.map(({ name }) => this.#faults.hits(name, `${id}-0`)))
-        : [];
+    const tallies = isInside
+      ? await Promise.all(members.map((one) => this.#tallies(hit, one)))
+      : [];
     const running = members.filter((_, place) => statuses[place] !== undefined);
     const among = (keys: readonly string[]): number =>
       members.filter(({ publicKey }) => keys.includes(publicKey)).length;
@@ -213,7 +211,8 @@ export class LiveNetwork implements ChaosNetwork {
       answering: running.length,
       signing: among(seen?.signedRecently ?? []),
       convicted: among(ejected),
-      acting: hits.filter((count) => count > 0).length,
+      acting: tallies.filter((ofOne) => ofOne.some(({ hits }) => hits > 0)).length,
+      tallies,
       faulty: statuses.filter((status) => status?.faults.some(isOfExperiment)).length,
       trips,
       links: rttsMs.length,
@@ -224,14 +223,25 @@ export class LiveNetwork implements ChaosNetwork {
     };
   }
 
+  /** What a target has counted of the faults that it was told for this hit, as far as it has them. */
+  async #tallies(hit: Hit, member: Member) {
+    const told = this.#told(hit, member);
+    const listed = told.length === 0 ? [] : await this.#faults.list(member.name);
+    return told.flatMap(({ id, fault }) =>
+      listed
+        .filter((one) => one.id === id)
+        .map(({ hits, counts }) => ({ hits, counts, lossPermille: fault.network?.lossPermille })),
+    );
+  }
+
   /** The round trips of the links that the fault is about, as far as they answer. */
   async #roundTrips(hit: Hit): Promise<readonly RoundTrip[]> {
     const ofTarget = async (from: Member): Promise<readonly RoundTrip[]> => {
       const peers =
         hit.fault.partition === undefined ? this.members : cutOff(hit, from, this.members);
-      return (await this.#faults.links(from.name)).flatMap(({ peerId, rttMs }) => {
+      return (await this.#faults.links(from.name)).flatMap(({ peerId, ...times }) => {
         const to = peers.find(({ nodeId }) => nodeId === peerId);
-        return to === undefined ? [] : [{ from, to, rttMs }];
+        return to === undefined ? [] : [{ from, to, ...times }];
       });
     };
     return (await Promise.all(hit.members.map(ofTarget))).flat();

@@ -9,10 +9,21 @@ import { listOf } from "../rpc-batch.ts";
 import type { UrlOf } from "./member-host.ts";
 
 const Links = z.object({
-  links: listOf(z.object({ id: z.string(), rttMs: z.number().nullable() })),
+  links: listOf(
+    z.object({
+      id: z.string(),
+      rttMs: z.number().nullable(),
+      slowestMs: z.number(),
+      pings: z.int(),
+    }),
+  ),
 });
 
-const Listed = z.object({ faults: listOf(z.object({ id: z.string(), hits: z.number() })) });
+const Listed = z.object({
+  faults: listOf(
+    z.object({ id: z.string(), hits: z.number(), counts: z.record(z.string(), z.number()) }),
+  ),
+});
 
 interface TimeToLive {
   readonly ttlMs: number;
@@ -22,6 +33,8 @@ interface TimeToLive {
 export interface MeasuredLink {
   readonly peerId: string;
   readonly rttMs: number;
+  readonly slowestMs: number;
+  readonly pings: number;
 }
 
 /** The names of an experiment's faults begin so. Other faults of a node are left alone. */
@@ -56,18 +69,15 @@ export class NodeFaults {
 
   /** Ends what an earlier experiment has left. */
   async endLeftovers(name: string): Promise<void> {
-    for (const { id } of (await this.#list(name)).filter(isOfExperiment)) await this.end(name, id);
-  }
-
-  /** How often a fault has acted; 0 where the node has none of this id. */
-  async hits(name: string, id: string): Promise<number> {
-    return (await this.#list(name)).find((fault) => fault.id === id)?.hits ?? 0;
+    for (const { id } of (await this.list(name)).filter(isOfExperiment)) await this.end(name, id);
   }
 
   /** The links over which a ping is answered. */
   async links(name: string): Promise<readonly MeasuredLink[]> {
     const { links } = Links.parse(await this.#call(name, { method: "GET", path: "/links" }));
-    return links.flatMap(({ id, rttMs }) => (rttMs === null ? [] : [{ peerId: id, rttMs }]));
+    return links.flatMap(({ id, rttMs, ...rest }) =>
+      rttMs === null ? [] : [{ peerId: id, rttMs, ...rest }],
+    );
   }
 
   async disk(name: string): Promise<DiskState> {
@@ -78,7 +88,8 @@ export class NodeFaults {
     return EnteredRounds.parse(await this.#call(name, { method: "GET", path: "/rounds" }));
   }
 
-  async #list(name: string) {
+  /** The faults of a node, and how often each has acted. */
+  async list(name: string) {
     return Listed.parse(await this.#call(name, { method: "GET", path: "/faults" })).faults;
   }
 

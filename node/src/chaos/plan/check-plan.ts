@@ -67,12 +67,17 @@ export function hitsOf(
   return ok(hits);
 }
 
-/** Beyond a third of the votes no protocol keeps its promises: there would be nothing to judge by. */
+/**
+ * Beyond a third of the votes, liars can fork the chain: there would be nothing to judge by. DoubleVote cannot, as its
+ * second vote is for no block that exists. So one more may do that.
+ */
 function tooManyLiars(step: Step, hits: readonly Hit[], members: readonly Member[]) {
-  const liars = targetsOf(hits.filter(({ fault }) => ejectsTargets(fault)));
-  const [power, total] = [powerOf(liars), powerOf(members)];
-  if (power <= faultyPower(total)) return undefined;
-  const reason = `step ${step.name}: ${power} of ${total} votes would sign twice, at most ${faultyPower(total)} may`;
+  const lies = hits.filter(({ fault }) => ejectsTargets(fault));
+  const [power, total] = [powerOf(targetsOf(lies)), powerOf(members)];
+  const cannotFork = lies.every(({ fault }) => fault.byzantine?.behaviour === "DoubleVote");
+  const most = faultyPower(total) + (cannotFork && total > 1 ? 1 : 0);
+  if (power <= most) return undefined;
+  const reason = `step ${step.name}: ${power} of ${total} votes would sign twice, at most ${most} may`;
   return fail("CHAOS_QUORUM", reason);
 }
 

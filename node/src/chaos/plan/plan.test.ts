@@ -101,6 +101,18 @@ describe("checkPlan", () => {
     expect(check("size: MinBreaking", 4, "allowQuorumLoss: true")).toBe("ok");
   });
 
+  it.each([
+    ["DoubleVote", 2, true, true],
+    ["DoubleVote", 2, false, false],
+    ["DoubleVote", 3, true, false],
+    ["Equivocate", 2, true, false],
+  ])("%s by %i of 4, with allowQuorumLoss %s, may run: %s", (behaviour, count, allow, expected) => {
+    const faults = `[{target: {count: ${count}}, byzantine: {behaviour: ${behaviour}}}]`;
+    const text = `{allowQuorumLoss: ${allow}, steps: [{name: a, for: 1s, faults: ${faults}}]}`;
+    const read = parseExperiment(text, "file");
+    expect(read.ok && checkPlan(read.value.spec, twinMembers(4)).ok).toBe(expected);
+  });
+
   it("refuses what takes the quorum away only where a certain member leads", () => {
     const crash = "process: {action: Kill}";
     const both = `leader: Current}, ${crash}}, {target: {members: [node-1]`;

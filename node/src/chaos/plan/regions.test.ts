@@ -2,7 +2,8 @@ import { expect, it } from "vitest";
 import { twinMembers } from "../../../test/chaos-twin.ts";
 import { rulesOf } from "../../faults/link-rules.ts";
 import { orThrow } from "../../types/errors.ts";
-import { injectionOf, type Reading } from "../verdict/proof.ts";
+import { injectionOf } from "../verdict/proof.ts";
+import type { Reading } from "../verdict/reading.ts";
 import { hitsOf } from "./check-plan.ts";
 import { experimentOf } from "./parse-experiment.ts";
 import { LatencyMap, latencyRules, oneWay, PRESETS } from "./regions.ts";
@@ -95,6 +96,7 @@ it.each([
   const reading = (rttsMs: readonly number[]) =>
     ({
       faulty: 0,
+      tallies: [[{ counts: { delayMs: 1 } }]],
       trips: rttsMs.map((rttMs, n) => ({ from, to: London[n], rttMs })),
     }) as unknown as Reading;
   const proof = injectionOf(hit, {

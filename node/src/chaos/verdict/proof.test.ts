@@ -3,7 +3,8 @@ import { twinMembers } from "../../../test/chaos-twin.ts";
 import { type ExperimentInput, ExperimentSpec } from "../plan/experiment.ts";
 import { nodeFaultsOf } from "../plan/node-fault.ts";
 import { type Hit, predict } from "../plan/prediction.ts";
-import { injectionOf, type Reading } from "./proof.ts";
+import { injectionOf } from "./proof.ts";
+import type { Reading } from "./reading.ts";
 
 type FaultInput = Omit<ExperimentInput["steps"][number]["faults"][number], "target">;
 
@@ -30,6 +31,7 @@ const reading = (change: Partial<Reading>): Reading => ({
   faulty: 0,
   rttMs: 2,
   trips: [],
+  tallies: [],
   ...change,
 });
 
@@ -53,19 +55,6 @@ describe("a fault", () => {
     [KILL, { answering: 0 }, {}, [true, true]],
     // A member that was started again and stays away has a fault of its own.
     [KILL, { answering: 1 }, { answering: 1 }, [false, true]],
-    [DELAY, { rttMs: 203, faulty: 2 }, {}, [true, true]],
-    // One of them has lost it.
-    [DELAY, { rttMs: 203, faulty: 1 }, {}, [false, true]],
-    // Only one direction of two.
-    [DELAY, { rttMs: 102, faulty: 2 }, {}, [false, true]],
-    [
-      { network: { delay: "100ms", direction: "Egress" } },
-      { rttMs: 102, faulty: 2 },
-      {},
-      [true, true],
-    ],
-    [DELAY, { rttMs: 203, faulty: 2 }, { rttMs: 203 }, [true, false]],
-    [DELAY, { rttMs: Number.NaN, faulty: 2 }, { rttMs: Number.NaN }, [false, false]],
     [SILENT, { signing: 0 }, {}, [true, true]],
     [SILENT, { signing: 1 }, { signing: 0, faulty: 1 }, [false, false]],
     [LIAR, {}, { convicted: 2 }, [true, true]],
@@ -75,8 +64,6 @@ describe("a fault", () => {
     [{ disk: { action: "Full" } }, { answering: 0 }, {}, [true, true]],
     [{ disk: { action: "Full" } }, { acting: 2 }, {}, [false, true]],
     [{ dns: { action: "Fail" } }, {}, {}, [false, true]],
-    [{ stress: { cpuPercent: 50 } }, { acting: 2 }, {}, [true, true]],
-    [{ network: { duplicatePermille: 5 } }, { acting: 1 }, {}, [false, true]],
     [{ byzantine: { behaviour: "Nil" } }, { acting: 2 }, {}, [true, true]],
     [CUT, { links: 0 }, {}, [true, true]],
     [CUT, { links: 1 }, { links: 9, faulty: 1 }, [false, false]],
@@ -108,6 +95,99 @@ describe("a fault", () => {
     expect(told(hit(CLOCK, 1))).toEqual({ clock: { skewMs: -2_000 } });
     expect(told(hit(DISK, 1))).toEqual({ disk: { action: "Slow", delayMs: 20 } });
     expect(told(hit(KILL, 1))).toBeUndefined();
+  });
+});
+
+describe("a fault of the links", () => {
+  /** Both targets have these round trips to the five others, in turn. The slowest ping took `lateMs` longer. */
+  const trips = (rttsMs: readonly number[], lateMs = 0) => ({
+    trips: MEMBERS.slice(0, 2).flatMap((from) =>
+      MEMBERS.slice(2).map((to, n) => {
+        const rttMs = rttsMs[n % rttsMs.length] ?? 0;
+        return { from, to, rttMs, slowestMs: rttMs + lateMs, pings: 5 };
+      }),
+    ),
+  });
+  type Counts = Record<string, number>;
+  const counted = (fault: FaultInput, first: Counts, second = first) => {
+    const lossPermille = fault.network?.lossPermille;
+    return { tallies: [first, second].map((counts) => [{ counts, lossPermille }]) };
+  };
+  const injection = (fault: FaultInput, during: Partial<Reading>, beforeMs = [2], afterMs = [2]) =>
+    injectionOf(hit(fault, 2), {
+      before: reading(trips(beforeMs)),
+      during: reading(during),
+      after: reading(trips(afterMs)),
+    });
+
+  it.each([
+    ["it shows", [2], [203], [2], [true, true]],
+    ["the machine was busy before it", [3, 232, 180], [203], [1, 15], [true, true]],
+    ["the machine was busy after it", [2], [203], [90], [true, true]],
+    ["only one direction of two is slow", [2], [102], [2], [false, true]],
+    ["noise makes most links slow, and not all", [2], [250, 250, 30], [2], [false, true]],
+    ["the links are as slow without it", [203], [203], [203], [false, true]],
+    ["they stay slow", [2], [203], [203], [true, false]],
+  ])("proves a delay, or not, where %s", (...[, before, during, after, expected]) => {
+    const seen = { ...trips(during), ...counted(DELAY, { delayMs: 9 }) };
+    const { hasBitten, isCleared } = injection(DELAY, seen, before, after);
+    expect([hasBitten, isCleared]).toEqual(expected);
+  });
+
+  it("does not take noise for a delay that a target has not made", () => {
+    const seen = { ...trips([203]), ...counted(DELAY, { delayMs: 9 }, {}) };
+    expect(injection(DELAY, seen).hasBitten).toBe(false);
+  });
+
+  const ALL = {
+    network: {
+      delay: "100ms",
+      jitter: "5ms",
+      lossPermille: 20,
+      duplicatePermille: 20,
+      reorderPermille: 20,
+      bytesPerSecond: 50_000,
+    },
+  };
+  const ALL_COUNTS = {
+    frames: 1_000,
+    delayMs: 1_000,
+    jitterMs: 1_000,
+    lossPermille: 17,
+    duplicatePermille: 22,
+    reorderPermille: 20,
+    bytesPerSecond: 1_000,
+  };
+
+  it.each(["nothing", ...Object.keys(ALL_COUNTS)])("needs each effect: without %s", (name) => {
+    const seen = { ...trips([203]), ...counted(ALL, ALL_COUNTS, { ...ALL_COUNTS, [name]: 0 }) };
+    expect(injection(ALL, seen).hasBitten).toBe(name === "nothing");
+  });
+
+  it("needs both CPU time and memory taken, where both are named", () => {
+    const both = { stress: { cpuPercent: 50, memoryBytes: 1 } };
+    const bit = (memoryBytes: number) =>
+      injection(both, counted(both, { cpuPercent: 1, memoryBytes })).hasBitten;
+    expect([bit(1), bit(0)]).toEqual([true, false]);
+  });
+
+  it("lets a tiny rate hit nothing in a short step and says so, but not in a long one", () => {
+    const tiny = { network: { lossPermille: 1 } };
+    const after = (frames: number) =>
+      injection(tiny, { ...trips([2]), ...counted(tiny, { frames }) });
+    expect(after(200)).toMatchObject({
+      hasBitten: true,
+      during: "0 of 10 (too few pings to tell); 0 (0.4 expected)",
+    });
+    expect([after(0).hasBitten, after(10_000).hasBitten]).toEqual([false, false]);
+  });
+
+  it("needs late pings where the rate is high, whatever the nodes have counted", () => {
+    const lossy = { network: { delay: "100ms", lossPermille: 200 } };
+    const counts = counted(lossy, { frames: 1_000, delayMs: 1_000, lossPermille: 200 });
+    const bit = (lateMs: number) =>
+      injection(lossy, { ...trips([203], lateMs), ...counts }).hasBitten;
+    expect([bit(200), bit(10)]).toEqual([true, false]);
   });
 });
 

@@ -3,59 +3,12 @@
 
 import type { DiskState } from "../../faults/fault-spec.ts";
 import { absenceOf, harmsData, kindOf, signsTwice } from "../plan/experiment.ts";
-import { type Member, powerOf } from "../plan/member.ts";
+import { powerOf } from "../plan/member.ts";
 import type { Hit, Prediction } from "../plan/prediction.ts";
-import { type LatencyMap, oneWay } from "../plan/regions.ts";
+import { countProofs } from "./count-proofs.ts";
 import type { Injection } from "./observations.ts";
-import { quantile } from "./timeline.ts";
-
-export interface RoundTrip {
-  readonly from: Member;
-  readonly to: Member;
-  readonly rttMs: number;
-}
-
-/** What shows of a fault at the members that it hits. */
-export interface Reading {
-  /** How many of them answer. */
-  readonly answering: number;
-  /** Links of theirs that the fault is about and that carry messages both ways. */
-  readonly links: number;
-  /** Targets that are among the latest signers, as another member says. */
-  readonly signing: number;
-  /** Targets that blocks hold evidence against. */
-  readonly convicted: number;
-  /** Targets that say that this fault has acted. */
-  readonly acting: number;
-  /** Targets that say that they have a fault. */
-  readonly faulty: number;
-  /** Of each of these links. */
-  readonly trips: readonly RoundTrip[];
-  /** The median round trip of these links; NaN where there are none. */
-  readonly rttMs: number;
-  /** Of the targets that answer; only for a fault that wipes or damages. */
-  readonly disks?: readonly DiskState[];
-}
-
-export interface Readings {
-  readonly before: Reading;
-  readonly during: Reading;
-  readonly after: Reading;
-}
-
-interface Proof {
-  readonly metric: string;
-  readonly told: (reading: Reading) => string;
-  readonly hasBitten: (readings: Readings) => boolean;
-  readonly isCleared: (readings: Readings) => boolean;
-  /** Absent where the network has nothing to mend. */
-  readonly isHealed?: (readings: Readings) => boolean;
-}
-
-const isListedNoMore = ({ after }: Readings): boolean => after.faulty === 0;
-
-/** So much of what was asked for must show; the rest is noise of the machine. */
-const LEAST_SHARE = 0.8;
+import { pingProofs } from "./ping-proofs.ts";
+import { isListedNoMore, type Proof, type Reading, type Readings } from "./reading.ts";
 
 /**
  * Members that are away answer nobody. The runner itself starts or wakes their processes afterwards: whoever stays away
@@ -117,55 +70,18 @@ const ownProof = (targets: number): Proof => ({
   isCleared: isListedNoMore,
 });
 
-/** @param addedMs what a round trip takes longer by this fault alone. */
-function delayProof(addedMs: number): Proof {
-  const isLater = ({ before, during }: Readings): boolean =>
-    during.rttMs - before.rttMs >= LEAST_SHARE * addedMs;
-  return {
-    metric: "median round trip",
-    told: ({ rttMs }) => (Number.isNaN(rttMs) ? "no answer" : `${rttMs.toFixed(1)} ms`),
-    // The median does not show one member that has lost the fault.
-    hasBitten: (readings) =>
-      isLater(readings) && readings.during.faulty === readings.during.answering,
-    isCleared: ({ before, after }) => after.rttMs - before.rttMs < addedMs / 2,
-  };
-}
+/** Every effect that a fault names must show. */
+const together = (proofs: readonly Proof[]): Proof => ({
+  metric: proofs.map(({ metric }) => metric).join("; "),
+  told: (reading, all) => proofs.map(({ told }) => told(reading, all)).join("; "),
+  hasBitten: (readings) => proofs.every(({ hasBitten }) => hasBitten(readings)),
+  isCleared: (readings) => proofs.every(({ isCleared }) => isCleared(readings)),
+});
 
-/** No link may be faster than its delay allows, and most must be slower than before by what the map adds. */
-function latencyProof(map: LatencyMap, targets: readonly Member[]): Proof {
-  const leastMs = (from: Member, to: Member): number => {
-    const { delay, jitter = 0 } = oneWay(map, from.region, to.region);
-    return targets.includes(from) && delay > 0 ? Math.max(1, delay - jitter) : 0;
-  };
-  const addedMs = ({ from, to }: RoundTrip): number => leastMs(from, to) + leastMs(to, from);
-  const shareShown = (before: Reading, now: Reading): number => {
-    const keyOf = ({ from, to }: RoundTrip): string => `${from.name} ${to.name}`;
-    const known = new Map(before.trips.map((trip) => [keyOf(trip), trip.rttMs]));
-    const shares = now.trips.flatMap((trip) => {
-      const beforeMs = known.get(keyOf(trip));
-      return beforeMs === undefined || addedMs(trip) === 0
-        ? []
-        : [(trip.rttMs - beforeMs) / addedMs(trip)];
-    });
-    return quantile(shares, 0.5);
-  };
-  return {
-    metric: "round trips",
-    told: ({ trips }) => {
-      const all = trips.map(({ rttMs }) => rttMs);
-      return all.length === 0 ? "no answer" : `${Math.min(...all)} to ${Math.max(...all)} ms`;
-    },
-    hasBitten: ({ before, during }) =>
-      during.trips.every((trip) => trip.rttMs >= LEAST_SHARE * addedMs(trip)) &&
-      shareShown(before, during) >= LEAST_SHARE,
-    isCleared: ({ before, after }) => after.faulty === 0 && shareShown(before, after) < 0.5,
-  };
-}
-
-function proofOf({ fault, members }: Hit, prediction: Prediction): Proof {
-  if (fault.latency !== undefined) return latencyProof(fault.latency, members);
-  const { delay, direction } = fault.network ?? {};
-  if (delay !== undefined) return delayProof(direction === "Both" ? 2 * delay : delay);
+function proofOf(hit: Hit, prediction: Prediction): Proof {
+  const { fault, members } = hit;
+  if ((fault.latency ?? fault.network ?? fault.stress) !== undefined)
+    return together([...pingProofs(hit), ...countProofs(hit)]);
   if (signsTwice(fault)) return liarProof(members.length);
   // A chain that stands still has no new certificate that could lack a signature.
   if (fault.byzantine?.behaviour === "Silent" && prediction === "SafeAndLive")
@@ -187,9 +103,9 @@ export function injectionOf(
     members: hit.members.map(({ name }) => name),
     power: powerOf(hit.members),
     metric,
-    before: told(readings.before),
-    during: told(readings.during),
-    after: told(readings.after),
+    before: told(readings.before, readings),
+    during: told(readings.during, readings),
+    after: told(readings.after, readings),
     hasBitten: hasBitten(readings),
     isCleared: isCleared(readings),
     isHealed: isHealed?.(readings) ?? true,

@@ -1,0 +1,16 @@
+# A member is killed, and the others cannot look up its name when they dial it again. The links that stand need no
+# names, so blocks must go on.
+apiVersion: timecoin.dev/v1alpha1
+kind: TimeCoinChaos
+metadata: { name: no-names }
+spec:
+  baseline: 5s
+  load: { ratePerSecond: 20 }
+  steps:
+    - name: no-names
+      for: 15s
+      faults:
+        - target: { count: 1 }
+          process: { action: Kill }
+        - target: { all: true }
+          dns: { action: Fail }
