@@ -17,6 +17,12 @@ describe("validators that come and go", () => {
     expect(reports.some(({ coverage }) => coverage.epochs > 0)).toBe(true);
   });
 
+  // In this run a leader is down while the polka is shown. The two that are locked are not in the leader order.
+  it("decide although their only live leader has missed a polka", () => {
+    const { outcome, coverage } = simulateMembers({ seed: 38_833 });
+    expect([outcome, coverage.olderPolcs]).toEqual(["ok", 1]);
+  });
+
   it("is the same run for the same seed", () => {
     expect(simulateMembers({ seed: 3 })).toEqual(simulateMembers({ seed: 3 }));
   });

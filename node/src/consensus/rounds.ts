@@ -62,8 +62,11 @@ function countHeldVotes(state: ConsensusState, out: Effect[]): void {
 }
 
 /**
- * Shows why the round was entered, and the highest PoLC where it is news. A round certificate that came
- * from a peer is not passed on at once: whoever made it has sent it to all, and a rebroadcast follows.
+ * Shows why the round was entered. A round certificate that came from a peer is not passed on at once: whoever made
+ * it has sent it to all, and a rebroadcast follows.
+ *
+ * Shows the highest PoLC where it is news, and in each round of a height that stands still. A leader may have been
+ * down when it was news. Rounds can fail before any rebroadcast, and those who have the PoLC may never lead.
  */
 function announce(state: ConsensusState, out: Effect[]): void {
   const { entry } = state;
@@ -72,7 +75,8 @@ function announce(state: ConsensusState, out: Effect[]): void {
   } else if (entry.type === "votes" && entry.isOwn && state.context.self !== undefined) {
     out.push({ type: "broadcastRoundCertificate", certificate: entry.certificate });
   }
-  const polc = state.validRound > state.polcSentRound ? polcOf(state) : undefined;
+  const isDue = state.validRound > state.polcSentRound || state.round >= STILL_ROUNDS;
+  const polc = isDue ? polcOf(state) : undefined;
   if (polc === undefined) return;
   state.polcSentRound = state.validRound;
   out.push({ type: "broadcastCertificate", certificate: polc });
