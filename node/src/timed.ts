@@ -9,6 +9,7 @@ import { Command, CommanderError } from "commander";
 import { callersDirectory } from "./adapters/callers-directory.ts";
 import { onOutputLost } from "./adapters/standard-output.ts";
 import { buildVersion } from "./daemon/build-version.ts";
+import { leaveLastWord } from "./daemon/ending/last-word.ts";
 import { DAEMON_EXITS, exitFor } from "./daemon/exit-codes.ts";
 import { compileCacheDirectory } from "./devnet/compile-cache.ts";
 import { closest } from "./types/errors/closest.ts";
@@ -47,6 +48,8 @@ function report(error: unknown): number {
   }
   if (error instanceof CodedError) {
     process.stderr.write(`error ${error.code}: ${error.message}\nnext: ${error.action}\n`);
+    // The pod of a task or of a check reports its whole output instead.
+    if (process.argv[2] === "run") leaveLastWord(error.code);
     return exitFor(error.code, refused);
   }
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);

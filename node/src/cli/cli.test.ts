@@ -782,6 +782,13 @@ it("verify blames the node, and not the trusted block, for a height that it cann
   expect(err).toMatch(/CHAIN_UNPROVEN.*claims block 999999999/);
 });
 
+it("verify says so where the node has another genesis", async () => {
+  const other = { ...node.genesis, timeMs: node.genesis.timeMs + 1 };
+  writeFileSync(path("genesis.json"), formatGenesis(other));
+  const { err } = await run(`verify --genesis ${path("genesis.json")}`);
+  expect(err).toMatch(new RegExp(`CLI_CHAIN_MISMATCH.*genesis hash is ${toHex(node.genesisHash)}`));
+});
+
 it("verify refuses what only the keys of long ago prove, unless it is told to take that risk", async () => {
   writeFileSync(path("genesis.json"), formatGenesis(node.genesis));
   const validators = validatorSetOf(node.genesis);
@@ -792,11 +799,12 @@ it("verify refuses what only the keys of long ago prove, unless it is told to ta
     const signatures = [signWithSeed(VALIDATOR.seed, voteSignBytes(node.genesisHash, vote))];
     const certificate = { ...vote, signers: [true], signatures };
     const hex = toHex(encodeLightBlock({ header, certificate, validators }));
+    const genesisHash = toHex(node.genesisHash);
     intercept = (method) =>
       JSON.stringify({
         jsonrpc: "2.0",
         id: 1,
-        result: method === "getblockcount" ? height : { hex },
+        result: method === "getblockcount" ? height : { hex, genesisHash },
       });
     return run(`verify --genesis ${path("genesis.json")}${flag}`);
   };

@@ -14,6 +14,7 @@ import { onParentGone } from "../devnet/node-process.ts";
 import { CodedError, ok, orThrow, type Result } from "../types/errors.ts";
 import { addChainCommands } from "./backup/chain-command.ts";
 import { type Daemon, startDaemon } from "./daemon.ts";
+import { leaveLastWord } from "./ending/last-word.ts";
 import { DAEMON_EXITS, exitFor } from "./exit-codes.ts";
 import { addHaltCommands } from "./halt-command.ts";
 import { initValidator } from "./init-command.ts";
@@ -137,5 +138,6 @@ function giveUp(log: NodeLog, error: unknown): void {
   const code = error instanceof CodedError ? error.code : "NODE_FATAL";
   const fatal = DAEMON_EXITS.fatal.number;
   log.error({ code, cause: error }, "node gives up: it cannot go on safely");
+  leaveLastWord(code);
   process.exit(code === "NODE_FATAL" ? fatal : exitFor(code, fatal));
 }

@@ -78,7 +78,8 @@ export const NETWORK_CONDITIONS = {
         "Two members hold one key, in this network or in two networks of one chain. The message names both.",
       KeyMissing:
         "The key of a validator is gone, damaged, or not imported yet. The message names its Secret.",
-      StateLost: "The claim of a validator is gone, and with it what it has signed. Restore it.",
+      StateLost:
+        "The claim of a validator is gone, and with it what it has signed. The message names the way back. Never use an old copy of the volume.",
     },
   },
   Quorate: {

@@ -6,6 +6,7 @@
  */
 
 import type { Verdict } from "../api/condition.ts";
+import { isFenced } from "../api/lifecycle-spec.ts";
 import { taskInTheWay } from "../api/task/task-permit.ts";
 import { isAtRisk, riskVerdict } from "./at-risk.ts";
 import { experimentInTheWay, heldDown, wantedReserve } from "./experiments.ts";
@@ -64,13 +65,32 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
       ? blocked("ProbeUnanswered", `${silent} of ${others.length} other validators did not answer`)
       : blocked(
           "QuorumReserve",
-          `stopping ${member.name} needs ${needed} others that sign; ${othersSigning} do`,
+          `stopping ${member.name} needs ${needed} others that sign; ${othersSigning} do${whoIsMissing(facts, subject)}`,
         );
   }
   if (quorate.status !== "True") return blocked("FinalityDegraded", quorate.message);
   // A node counts with the usual reserve, so it would object to every smaller one.
   const hasSay = subject.pod?.ready === true && reserveOf(total, reserve) >= reserveOf(total);
   return hasSay && !isJoiner ? nodeAgrees(subject) : { allowed: true };
+}
+
+const MAX_NAMED = 5;
+
+/** Names the validators that do not count beside `subject`, and how to lift a fence. */
+function whoIsMissing(facts: Facts, subject: MemberFacts): string {
+  const { network, members } = facts;
+  const signing = signingMembers(facts, FRESH_MS);
+  const counted = votersBeside(facts, subject).filter(({ member }) => signing.has(member.name));
+  const missing = members
+    .filter((each) => isVoter(each) && !counted.includes(each))
+    .map(({ member }) => member.name)
+    .filter((name) => name !== subject.member.name);
+  if (missing.length === 0) return "";
+  const more = missing.length > MAX_NAMED ? ` and ${missing.length - MAX_NAMED} more` : "";
+  const who = `. Not seen to sign: ${missing.slice(0, MAX_NAMED).join(", ")}${more}`;
+  const fenced = missing.find((name) => isFenced(network.spec, { name }));
+  if (fenced === undefined) return who;
+  return `${who}. Lift the fence of ${fenced}: kubectl timecoin fence ${network.name} ${fenced} --lift`;
 }
 
 /** How many validators other than `subject` sign, by answers at most two seconds old. Scaling counts so, too. */

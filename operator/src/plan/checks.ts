@@ -13,6 +13,7 @@ import {
   orphanedWorkloads,
 } from "./custody.ts";
 import { type Facts, isValidator } from "./facts.ts";
+import { healthOf } from "./health.ts";
 import { membersKnown } from "./keys/elsewhere.ts";
 import { keysImported } from "./keys/imported.ts";
 import { keysReserved } from "./keys/reservations.ts";
@@ -122,8 +123,18 @@ function stateThere(facts: Facts): Verdict | undefined {
   if (lost.length === 0) return undefined;
   return refused(
     "StateLost",
-    `the claims of ${names(lost)} are gone, and with them what these validators have signed. Restore each claim under its name and labels; the operator makes no empty one beside a live key. ${BEGIN_ANEW}`,
+    `the claims of ${names(lost)} are gone, and with them what these validators have signed. Never put an old copy of a volume in their place. ${wayBack(facts, lost.length)}`,
   );
+}
+
+/** What to do where so many validators have lost their claims. */
+function wayBack(facts: Facts, lost: number): string {
+  const { total, needed } = healthOf(facts);
+  if (lost === total)
+    return `Bring back the volumes themselves, or follow docs/operations/backup.md#all-claims-are-lost. ${BEGIN_ANEW}`;
+  if (total - lost < needed)
+    return "The others are no quorum: bring back the volumes themselves, or follow docs/operations/recovery.md#the-quorum-is-lost";
+  return "For one validator at a time, run a Restore task with source Peers, or make an empty claim as docs/operations/recovery.md#a-claim-that-is-gone says";
 }
 
 function claimsOfThisChain(facts: Facts): Verdict | undefined {

@@ -85,6 +85,19 @@ describe("what is lost", () => {
     expect(decision.verdicts.Accepted).toMatchObject({ status: "False", reason: "StateLost" });
   });
 
+  it.each([
+    [1, "a Restore task with source Peers", false],
+    [2, "recovery.md#the-quorum-is-lost", false],
+    [4, "backup.md#all-claims-are-lost", true],
+  ])("the way back from %i lost claims of 4 is %s", (lost, way, isAllLost) => {
+    const facts = withMembers(healthyFacts({ status: { chain: {} } }), (member, index) =>
+      index < lost ? { ...member, claim: undefined } : member,
+    );
+    const { message } = plan(facts).verdicts.Accepted;
+    expect(message).toContain(way);
+    expect(message.includes("new chain")).toBe(isAllLost);
+  });
+
   it("a genesis is replaced where all claims are gone and nothing runs", () => {
     const gone = withMembers(healthyFacts(), (member) => ({
       ...member,

@@ -69,6 +69,8 @@ export interface PodFacts {
   readonly nextKey?: { readonly number: number; readonly keyHash: string | undefined };
   /** How often the node's container has ended and was started again; 0 where it last ended to ask what to trust. */
   readonly restarts: number;
+  /** The last end of that container, where it was a crash. `cause`: the node's error code, OOMKilled, or "exit code N". */
+  readonly crash?: { readonly cause: string; readonly atMs: number };
   readonly createdAtMs: number;
 }
 

@@ -10,7 +10,10 @@ import {
 } from "../../test/facts-fixture.ts";
 import type { Disruption } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
+import type { JsonObject } from "../kube/types.ts";
 import { podFactsOf } from "../reconcile/gather/read.ts";
+import { networkStatus } from "../status/network-status.ts";
+import { networkStatusIsDue } from "../status/worth-writing.ts";
 import type { Facts, MemberFacts } from "./facts.ts";
 import { plan } from "./plan.ts";
 
@@ -98,6 +101,7 @@ describe("a network with a member that fails", () => {
     const { Ready, Quorate } = plan(withVal2(change)).verdicts;
     expect(Quorate.status).toBe("True");
     expect(Ready).toEqual({ status: "False", reason: "MemberFailing", message: words });
+    expect(plan(withVal2(change)).verdicts.Progressing.message).toContain(words);
   });
 
   it("is not Ready again because the member has a new pod that fails, too", () => {
@@ -154,4 +158,49 @@ it.each([
   ["waits for its vote", idle, "Ready"],
 ])("judges a newcomer that %s", (_, change, reason) => {
   expect(plan(withVal2({ ...change, standing: "New" })).verdicts.Ready.reason).toBe(reason);
+});
+
+describe("a member that crashes", () => {
+  const BACK_OFF = { waiting: { reason: "CrashLoopBackOff" } };
+  function crashed(state: JsonObject, end: JsonObject): Facts {
+    const lastState = { terminated: { exitCode: 1, finishedAt: at(5_000), ...end } };
+    const status = { containerStatuses: [{ name: "timed", state, lastState, restartCount: 2 }] };
+    const read = podFactsOf({ apiVersion: "v1", kind: "Pod", metadata: {}, status });
+    const { name, templateHash } = podOf("demo", "val-2");
+    return withVal2({ pod: { ...read, name, templateHash } });
+  }
+
+  it.each([
+    [BACK_OFF, { message: "STORE_CORRUPT" }, "STORE_CORRUPT: run a Restore task"],
+    [{ running: {} }, { message: "STORE_CORRUPT" }, "STORE_CORRUPT: run a Restore task"],
+    [BACK_OFF, { message: "any text" }, "exit code 1: read kubectl logs --previous demo-val-2-0"],
+    [BACK_OFF, { reason: "OOMKilled", exitCode: 137 }, "OOMKilled"],
+  ])("is named at once, with cause and next step: %j after %j", (state, end, words) => {
+    const facts = crashed(state, end);
+    const decision = plan(facts);
+    for (const type of ["Ready", "Progressing"] as const)
+      expect(decision.verdicts[type].message).toContain(`val-2 has crashed with ${words}`);
+    const well = withVal2({});
+    const before = networkStatus(well, plan(well));
+    expect(networkStatusIsDue(before, networkStatus(facts, decision), NOW_MS)).toBe(true);
+  });
+
+  it.each([{ finishedAt: at(2 * MINUTE_MS) }, { exitCode: 72 }, { exitCode: 0 }])(
+    "is not one that runs after %j",
+    (end) => {
+      const { message } = plan(crashed({ running: {} }, end)).verdicts.Progressing;
+      expect(message).toBe("all members run the current spec");
+    },
+  );
+});
+
+it("names a member that cannot start after a suspension", () => {
+  const pod = podOf("demo", "val-2", { ready: false, running: false, waiting: "ErrImagePull" });
+  const told = { type: "Progressing", status: "False", reason: "Suspended", message: "" } as const;
+  const conditions = [{ ...told, lastTransitionTime: at(MINUTE_MS) }];
+  const { Ready, Progressing } = plan(withStatus(withVal2({ pod }), { conditions })).verdicts;
+  for (const { reason, message } of [Ready, Progressing]) {
+    expect(reason).toBe("Resuming");
+    expect(message).toContain("val-2 is not ready (ErrImagePull)");
+  }
 });

@@ -115,6 +115,18 @@ function failingSinceMs(facts: Facts, { signing }: Health, subject: MemberFacts)
 export const isStuck = ({ pod }: MemberFacts): boolean =>
   pod?.deleting === false && !pod.running && pod.waiting !== "" && !PREPARING.has(pod.waiting);
 
+/** A container that crashes again and again may even be ready in between, but not for so long. */
+const RECOVERED_MS = 60_000;
+
+/** Whether its container is down after a crash, or has only just started after one of several. */
+export function crashes({ nowMs }: Facts, { pod }: MemberFacts): boolean {
+  if (pod?.crash === undefined || pod.deleting) return false;
+  return !pod.running || (pod.restarts >= LOOP_RESTARTS && nowMs - pod.crash.atMs < RECOVERED_MS);
+}
+
+/** In every sentence about a crash. A status that begins or ceases to say so is written at once. */
+export const HAS_CRASHED = "has crashed with";
+
 /** What is wrong with the member, and whose edit may be the cause. */
 export function whatFails(facts: Facts, subject: MemberFacts): string {
   const { name } = subject.member;
@@ -122,12 +134,20 @@ export function whatFails(facts: Facts, subject: MemberFacts): string {
     return `${name} is stopped for task ${facts.network.status.task?.name}`;
   const additions = subject.workload?.additions;
   // Its pod would go with the StatefulSet, and with the pod the data that is at risk.
-  if (additions === undefined || isAtRisk(facts, subject)) return symptomOf(subject);
-  return `${symptomOf(subject)}, and ${additions} in the pod template of its StatefulSet. If that is the cause, delete the StatefulSet: the operator makes it again`;
+  if (additions === undefined || isAtRisk(facts, subject)) return symptomOf(facts, subject);
+  return `${symptomOf(facts, subject)}, and ${additions} in the pod template of its StatefulSet. If that is the cause, delete the StatefulSet: the operator makes it again`;
 }
 
-function symptomOf({ member, pod }: MemberFacts): string {
+function symptomOf(facts: Facts, subject: MemberFacts): string {
+  const { member, pod } = subject;
   if (pod === undefined) return `${member.name} has no pod`;
+  if (pod.crash !== undefined && !pod.halted && crashes(facts, subject)) {
+    const next =
+      pod.crash.cause === "STORE_CORRUPT"
+        ? "run a Restore task with source Peers (docs/operations/backup.md#restore-a-member)"
+        : `read kubectl logs --previous ${pod.name}`;
+    return `${member.name} ${HAS_CRASHED} ${pod.crash.cause}: ${next}`;
+  }
   if (pod.ready) return `${member.name} serves and does not sign`;
   if (pod.halted) return `${member.name} has ended for good`;
   if (pod.noNode !== "") return `${member.name} finds no node (${pod.noNode})`;

@@ -36,6 +36,7 @@ import { planAtHeight } from "./height/at-height.ts";
 import { withLostUpgrade } from "./height/lost-status.ts";
 import { withReservations } from "./keys/reservations.ts";
 import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle.ts";
+import { withCauses } from "./members/causes.ts";
 import { withDrain, withMovesDue } from "./members/drain.ts";
 import { withOwnImages } from "./members/own-image.ts";
 import { canEverStopOne } from "./quorum.ts";
@@ -94,10 +95,8 @@ const HELD_MS = 30_000;
 
 export function plan(facts: Facts): Decision {
   const running = withDrain(facts, planRunning(withMovesDue(facts)));
-  return withReservations(
-    facts,
-    withLostUpgrade(facts, withTask(facts, withLifecycle(facts, running))),
-  );
+  const decision = withLostUpgrade(facts, withTask(facts, withLifecycle(facts, running)));
+  return withCauses(facts, withReservations(facts, decision));
 }
 
 function planRunning(all: Facts): Decision {

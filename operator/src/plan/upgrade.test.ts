@@ -187,3 +187,14 @@ it("passes a canary over only once its fence has taken effect", () => {
   world.pass();
   expect(world.condition("Progressing")?.message).toContain("waits until val-0 is fenced");
 });
+
+it("names the fence that keeps a promoted image from the next member", () => {
+  const world = upgraded("good", { hold: true });
+  world.fence(3);
+  world.run(30);
+  world.change({ upgrade: { hold: true, promoted: "registry.example/timed:good" } });
+  world.run(90);
+  expect(world.condition("Progressing")?.message).toContain("until val-1 can be stopped");
+  for (const type of ["Progressing", "DisruptionBlocked"])
+    expect(world.condition(type)?.message).toContain("sign: val-3. Lift the fence of val-3");
+});

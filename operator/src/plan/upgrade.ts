@@ -130,7 +130,8 @@ function rolling(scene: Scene): UpgradeDecision {
   if (failing !== undefined && mayGive) return gives(scene, failing);
   const away = given.find((each) => !isBack(scene, each));
   if (away !== undefined) {
-    return goesOn(scene, `it waits until ${nameOf(away)} takes part`, { reading: undefined });
+    const step = !isCurrent(away) && takesPart(health, away) ? "can be stopped" : "takes part";
+    return goesOn(scene, `it waits until ${nameOf(away)} ${step}`, { reading: undefined });
   }
   const fenced = facts.members.find(
     (each) => isFenced(facts.network.spec, each.member) && !isStopped(facts, each),

@@ -8,7 +8,7 @@
 import type { NetworkStatus } from "../api/network-status.ts";
 import type { NodeStatus } from "../api/node.ts";
 import type { Facts, MemberFacts } from "../plan/facts.ts";
-import { isStuck, takesPart } from "../plan/failing.ts";
+import { HAS_CRASHED, isStuck, takesPart } from "../plan/failing.ts";
 import type { Decision } from "../plan/plan.ts";
 
 const REST_MS = 60_000;
@@ -94,6 +94,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
     reason,
     // The message about the spec: what its author waits for while correcting it. And which pods must not be deleted.
     message: type === "Accepted" || reason === "DataAtRisk" ? message : "",
+    tellsOfCrash: reason === "Complete" && message.includes(HAS_CRASHED),
   })),
 });
 

@@ -27,6 +27,19 @@ interface VerifyOptions {
 
 const Place = z.object({ finality: z.object({ height: z.int().min(1) }).optional() });
 
+const Chain = z.object({ genesisHash: z.string().regex(/^[0-9a-f]{64}$/) });
+
+/** The node's word proves nothing. It only explains why no signature would hold. */
+async function refuseOtherChain(client: RpcClient, genesis: Genesis): Promise<void> {
+  const { genesisHash } = await ask(client, "getblockchaininfo", {}, Chain);
+  const own = toHex(genesisHashOf(genesis));
+  if (genesisHash === own) return;
+  throw new CodedError(
+    "CLI_CHAIN_MISMATCH",
+    `${client.url} serves another chain: its genesis hash is ${genesisHash}, and that of --genesis is ${own}`,
+  );
+}
+
 /** Where the chain is followed from: the trusted block, whose hash the user gave, or the genesis. */
 async function startOf(
   client: RpcClient,
@@ -94,6 +107,7 @@ async function verify(
 ): Promise<void> {
   const client = clientOf(io, command);
   const genesis = readGenesisFile(options.genesis);
+  await refuseOtherChain(client, genesis);
   const start = await startOf(client, genesis, options.trust);
   const height = await targetOf(client, txid);
   if (height <= start.header.height)

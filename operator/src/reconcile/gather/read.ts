@@ -70,6 +70,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
       ? {}
       : { nextKey: { number: Number(next), keyHash: labels[NEXT_KEY_LABEL] } }),
     restarts: crashesOf(nodeContainerOf(pod)),
+    ...lastCrashOf(nodeContainerOf(pod)),
     createdAtMs: Date.parse(pod.metadata.creationTimestamp ?? ""),
   };
 }
@@ -81,6 +82,18 @@ function crashesOf(container: JsonObject | undefined): number {
   );
   const asks = (now ?? before) === DAEMON_EXITS.untrusting.number;
   return asks ? 0 : Number(container?.["restartCount"] ?? 0);
+}
+
+/** Of the termination message only an error code is taken. So no other text of a pod reaches a status. */
+function lastCrashOf(container: JsonObject | undefined): Pick<PodFacts, "crash"> {
+  const end = ["state", "lastState"]
+    .map((field) => objectIn(objectIn(container, field), "terminated"))
+    .find((each) => "exitCode" in each);
+  const exitCode = Number(end?.["exitCode"] ?? 0);
+  if (exitCode === 0 || exitCode === DAEMON_EXITS.untrusting.number) return {};
+  const [code] = /^[A-Z][A-Z_]{2,40}$/.exec(textIn(end, "message")) ?? [];
+  const other = textIn(end, "reason") === "OOMKilled" ? "OOMKilled" : `exit code ${exitCode}`;
+  return { crash: { cause: code ?? other, atMs: Date.parse(textIn(end, "finishedAt")) } };
 }
 
 function stopHeightIn(container: JsonObject | undefined): Pick<PodFacts, "stopHeight"> {

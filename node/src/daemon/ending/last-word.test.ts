@@ -1,0 +1,16 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { leaveLastWord } from "./last-word.ts";
+
+it("writes the code into the kubelet's file, and makes no file where there is none", () => {
+  const folder = mkdtempSync(join(tmpdir(), "last-word-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, "termination-log");
+  leaveLastWord("STORE_CORRUPT", file);
+  expect(existsSync(file)).toBe(false);
+  writeFileSync(file, "");
+  leaveLastWord("STORE_CORRUPT", file);
+  expect(readFileSync(file, "utf8")).toBe("STORE_CORRUPT");
+});
