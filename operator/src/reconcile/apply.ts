@@ -40,7 +40,7 @@ import type { Refusals } from "./failures/refusals.ts";
 import { contextOf, type Gathered } from "./gather/gather.ts";
 import type { NetworkObject, ReconcileOptions } from "./options.ts";
 import { readIfThere } from "./read-if-there.ts";
-import { type ChildKind, childrenOf } from "./stores.ts";
+import { type ChildKind, childOf } from "./stores.ts";
 
 const PARALLEL_WRITES = 8;
 
@@ -142,7 +142,7 @@ export async function applyOne(
   const kind = manifest.kind as ChildKind;
   const { http, reflectors, attempts, pace, journal } = options;
   const { name = "", namespace = "", uid = "" } = network.metadata;
-  const known = childrenOf(reflectors, kind, { name, namespace }).get(manifest.metadata.name);
+  const known = childOf(reflectors[kind], { name, namespace }, manifest.metadata.name);
   const what = `apply ${kind} ${namespace}/${manifest.metadata.name}`;
   // A refused object that somebody deletes is made again at once.
   const act = { what, intent: `${intentOf(manifest)}/${known?.metadata.uid}` };

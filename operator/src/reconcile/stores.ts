@@ -159,3 +159,13 @@ export function childrenOf(
   const own = labelled.filter(({ metadata }) => metadata.namespace === network.namespace);
   return new Map(own.map((object) => [object.metadata.name ?? "", object]));
 }
+
+/** The object of this name, if it belongs to the network. */
+export function childOf(
+  { store }: Reflector,
+  network: { readonly name: string; readonly namespace: string },
+  name: string,
+): KubeObject | undefined {
+  const object = store.get(`${network.namespace}/${name}`);
+  return object?.metadata.labels?.[NETWORK_LABEL] === network.name ? object : undefined;
+}

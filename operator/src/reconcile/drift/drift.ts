@@ -39,6 +39,17 @@ export function driftOf(intent: Manifest, live: KubeObject): readonly Drift[] {
   ];
 }
 
+/** By live object, the intent that it was last found to keep. A store replaces an object, and never changes one. */
+const keptIntents = new WeakMap<KubeObject, Manifest>();
+
+/** Whether `driftOf` finds anything. With 1,000 pods, asking anew in each pass took an eighth of the operator's CPU time. */
+export function hasDrift(intent: Manifest, live: KubeObject): boolean {
+  if (keptIntents.get(live) === intent) return false;
+  if (driftOf(intent, live).length > 0) return true;
+  keptIntents.set(live, intent);
+  return false;
+}
+
 const COMMAND = [
   "f:spec",
   "f:template",

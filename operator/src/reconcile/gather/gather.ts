@@ -38,7 +38,7 @@ import type {
 } from "../../plan/facts.ts";
 import { trustFor } from "../../plan/tasks/trusted-block.ts";
 import type { KeyCustody } from "../custody/key-custody.ts";
-import { additionsTo, driftOf, hasEditedImage, isStray } from "../drift/drift.ts";
+import { additionsTo, hasDrift, hasEditedImage, isStray } from "../drift/drift.ts";
 import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors, tasksOn } from "../stores.ts";
 import { answerFactsOf } from "./answer-facts.ts";
 import { lacksTrust, vouchedIfAsked } from "./asked-trust.ts";
@@ -316,7 +316,7 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
 function workload(statefulSet: KubeObject, wanted: Workload | undefined): WorkloadFacts {
   const additions = additionsTo(statefulSet).join(" and ");
   const facts = { ...workloadFactsOf(statefulSet), ...(additions === "" ? {} : { additions }) };
-  if (wanted === undefined || driftOf(wanted.statefulSet, statefulSet).length === 0) return facts;
+  if (wanted === undefined || !hasDrift(wanted.statefulSet, statefulSet)) return facts;
   return { ...facts, intent: "" };
 }
 
