@@ -74,7 +74,8 @@ it("saves the chain of a node that is down, without its sign state, and never ov
 it("keeps the chain where the backup is missing or damaged", () => {
   const before = readdirSync(join(data, "chain"));
   const damaged = `${backup}-damaged`;
-  expect(chain("restore", damaged)).toContain("BACKUP_REFUSED");
+  for (const command of ["restore", "check"])
+    expect(chain(command, damaged)).toMatch(/BACKUP_REFUSED: .* holds no backup/);
   cpSync(backup, damaged, { recursive: true });
   for (const name of readdirSync(join(damaged, "chain")).filter((each) => each.endsWith(".ldb")))
     truncateSync(join(damaged, "chain", name), 100);

@@ -32,6 +32,9 @@ export const PLUGIN_ERRORS = {
   ),
 } as const;
 
+/** How kubectl tells that a rule of a CRD or an admission policy has refused a change. */
+const BY_RULE = /" is invalid:|denied request/;
+
 export class PluginError extends Error {
   override readonly name = "PluginError";
   readonly code: keyof typeof PLUGIN_ERRORS;
@@ -42,6 +45,8 @@ export class PluginError extends Error {
   }
 
   get action(): string {
-    return PLUGIN_ERRORS[this.code].action;
+    return this.code === "PLUGIN_KUBECTL" && BY_RULE.test(this.message)
+      ? "A rule of the API server refuses this change. The message names the rule."
+      : PLUGIN_ERRORS[this.code].action;
   }
 }

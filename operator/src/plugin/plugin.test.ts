@@ -56,6 +56,14 @@ async function plugin(...args: readonly string[]) {
   return { code, text };
 }
 
+it.each([
+  ['The TimeCoinNetwork "demo" is invalid: spec.validators: lift another fence first', false],
+  ['Error from server (NotFound): timecoinnetworks "demo" not found', true],
+])("hints at name and rights only where no rule has refused: %s", (words, hints) => {
+  const { action } = new PluginError("PLUGIN_KUBECTL", `kubectl patch: ${words}`);
+  expect(action.includes("your rights")).toBe(hints);
+});
+
 it("shows a tree with the margin, and warns of a status that nobody keeps", async () => {
   const { text } = await plugin("status", "demo");
   expect(text).toContain("│  └─ val-3  Ready  SignedRecently  registry.example/timed:1.4.0");

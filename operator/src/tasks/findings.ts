@@ -8,11 +8,12 @@ import { type IdentityFacts, STALE_MS } from "../plan/facts.ts";
 import { healthOf, validAnswer } from "../plan/health.ts";
 import type { ListedValidator } from "../plan/membership.ts";
 import { provenOf } from "../plan/tasks/trusted-block.ts";
-import type { Gathered } from "../reconcile/gather/gather.ts";
+import { contextOf, type Gathered } from "../reconcile/gather/gather.ts";
 import type { NodeAnswer } from "../reconcile/gather/node-probe.ts";
 import { answerOrNothing } from "../reconcile/gather/validator-list.ts";
 import type { ReconcileOptions } from "../reconcile/options.ts";
 import { readIfThere } from "../reconcile/read-if-there.ts";
+import { whyNoTreasury } from "../reconcile/scaling/treasury.ts";
 
 export interface Findings {
   /** The claim that spec.backup names. NoClass: it is missing, and so is the StorageClass to make it from. */
@@ -25,6 +26,8 @@ export interface Findings {
   readonly nextKey?: IdentityFacts;
   /** What the member of a rotation says of itself; absent while it does not answer. */
   readonly own?: Pick<NodeAnswer, "nextKey"> | undefined;
+  /** Why the key of the treasury cannot be read. Asked until a rotation begins. */
+  readonly treasuryFault?: string | undefined;
   /** How many other members have every block from the first to the newest. Asked until a Restore begins. */
   readonly othersWithAllBlocks?: number;
 }
@@ -43,7 +46,11 @@ export async function findingsOf(
     const listed = listedOf(options, gathered, member);
     const subject = gathered.facts.members.find((each) => each.member.name === member);
     const own = options.collector.answerOf(gathered.key, member, subject?.pod?.uid ?? "")?.status;
-    if (startTime === undefined || subject === undefined) return { listed, own };
+    if (subject === undefined) return { listed, own };
+    if (startTime === undefined) {
+      const treasuryFault = await whyNoTreasury(options, contextOf(options, gathered));
+      return { listed, own, treasuryFault };
+    }
     const next = { ...subject.member, keyNumber: plan?.keyNumber };
     const nextKey = await options.custody.identityOf(gathered.facts.network, next, 0);
     return { listed, own, nextKey };

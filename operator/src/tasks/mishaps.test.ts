@@ -31,6 +31,14 @@ async function approve(fields: TaskFields): Promise<void> {
   tasks.approve();
 }
 
+/** Approves a restore, lets the check of its backup pass, and keeps its worker running. Returns that pod. */
+async function restoring(): Promise<string> {
+  await approve(RESTORE);
+  await tasks.until(() => tasks.status().step === "Working");
+  bench.remove("Pod", tasks.workers()[0] ?? "");
+  return await tasks.stopWorker(RUNS);
+}
+
 function stopChain(): void {
   for (const member of ["val-0", "val-1"]) bench.cluster.lostStates.add(`demo-${member}-0`);
 }
@@ -42,8 +50,7 @@ it.each([
     () => bench.change("TimeCoinNetwork", "demo", (network) => ({ ...network, status: {} })),
   ],
 ])("no member starts beside its worker where the network %s", async (_, mishap) => {
-  await approve(RESTORE);
-  const name = await tasks.stopWorker(RUNS);
+  const name = await restoring();
   const uid = bench.object("TimeCoinNetwork", "demo")?.metadata.uid ?? "";
   mishap();
   if (bench.object("TimeCoinNetwork", "demo")?.metadata.uid !== uid) {
@@ -56,7 +63,7 @@ it.each([
   }
   bench.change("Pod", name, (pod) => ({ ...pod, status: {} }));
   await tasks.finish();
-  expect([hasPod(), tasks.commands().length]).toEqual([true, 1]);
+  expect([hasPod(), tasks.commands().length]).toEqual([true, 2]);
 });
 
 describe("a backup", () => {
@@ -71,6 +78,23 @@ describe("a backup", () => {
     });
     await tasks.finish();
   });
+
+  it.each([
+    ["FullNodes", 1, true],
+    ["FullNodes", 2, false],
+    ["All", 1, false],
+  ] as const)(
+    "says if RPC is down: served by %s, %i full nodes",
+    async (servedBy, replicas, isDown) => {
+      const fullNodes = [{ name: "rpc", replicas }];
+      bench.applyNetwork({ spec: { fullNodes, expose: { rpc: { servedBy } } } });
+      await bench.converge();
+      tasks.apply({ ...SNAPSHOT, member: "rpc-0" });
+      await tasks.stopWorker(RUNS);
+      const told = [tasks.status().plan?.risks.join(), bench.condition("Progressing").message];
+      expect(told.map((text) => text?.includes("RPC is down"))).toEqual([isDown, isDown]);
+    },
+  );
 
   async function neverStarts(): Promise<void> {
     const name = await tasks.stopWorker({ waiting: { reason: "ContainerCreating" } });
@@ -122,7 +146,10 @@ describe("a restore", () => {
     expect(tasks.status().plan?.risks[0]).toContain("set aside");
     await tasks.finish();
     const restore = /^chain restore .* --keep-old --public-key [0-9a-f]{64}$/;
-    expect(tasks.commands()).toEqual([expect.stringMatching(restore)]);
+    expect(tasks.commands()).toEqual([
+      expect.stringMatching(/^chain check /),
+      expect.stringMatching(restore),
+    ]);
   });
 
   it("keeps its plan between two rounds of questions to a network at rest", async () => {
@@ -140,16 +167,19 @@ describe("a restore", () => {
     await tasks.reach("Unsafe");
   });
 
-  it("stops nobody and deletes no claim for a backup that fails its check", async () => {
-    const before = claimUid();
-    await approve({ ...RESTORE, newClaim: true });
-    await tasks.until(() => tasks.workers().length > 0);
-    expect(JSON.stringify(bench.object("Pod", tasks.workers()[0] ?? ""))).not.toContain("2-data");
-    await tasks.failWorker();
-    await tasks.reach("Refused");
-    expect(tasks.commands()).toEqual([expect.stringMatching(/^chain check /)]);
-    expect([claimUid(), bench.cluster.evicted]).toEqual([before, []]);
-  });
+  it.each([true, false])(
+    "stops nobody for a backup that fails its check, newClaim: %s",
+    async (newClaim) => {
+      const before = claimUid();
+      await approve({ ...RESTORE, newClaim });
+      await tasks.until(() => tasks.workers().length > 0);
+      expect(JSON.stringify(bench.object("Pod", tasks.workers()[0] ?? ""))).not.toContain("2-data");
+      await tasks.failWorker();
+      await tasks.reach("Refused");
+      expect(tasks.commands()).toEqual([expect.stringMatching(/^chain check /)]);
+      expect([claimUid(), bench.cluster.evicted]).toEqual([before, []]);
+    },
+  );
 });
 
 describe("while a task has stopped its member", () => {
@@ -160,8 +190,7 @@ describe("while a task has stopped its member", () => {
   const isGated = (pod: string) => "schedulingGates" in (bench.object("Pod", pod)?.spec ?? {});
 
   it("a pause keeps the member down and the task where it is, until the pause ends", async () => {
-    await approve(RESTORE);
-    const worker = await tasks.stopWorker(RUNS);
+    const worker = await restoring();
     bench.applyNetwork({ spec: { paused: true } });
     endWorker(worker);
     await tasks.turns(8);
@@ -169,12 +198,11 @@ describe("while a task has stopped its member", () => {
     expect([hasPod(), tasks.workers(), tasks.permit()?.held]).toEqual([false, [worker], ["val-2"]]);
     bench.applyNetwork();
     await tasks.finish();
-    expect([hasPod(), tasks.commands().length]).toEqual([true, 1]);
+    expect([hasPod(), tasks.commands().length]).toEqual([true, 2]);
   });
 
   it("a fence of that member lets the task end, and the member does not start", async () => {
-    await approve(RESTORE);
-    const worker = await tasks.stopWorker(RUNS);
+    const worker = await restoring();
     bench.applyNetwork({ spec: fenced("val-2") });
     await tasks.turns(4);
     expect(hasPod()).toBe(false);
@@ -184,8 +212,7 @@ describe("while a task has stopped its member", () => {
   });
 
   it("a fence of another validator waits for the end of the task", async () => {
-    await approve(RESTORE);
-    const worker = await tasks.stopWorker(RUNS);
+    const worker = await restoring();
     bench.cluster.stalls.length = 0;
     bench.applyNetwork({ spec: fenced("val-0") });
     await tasks.turns(8);
@@ -205,6 +232,11 @@ it("a backup notes its last hash on its claim, and a restore demands that hash",
   await tasks.finishDying();
   bench.remove("TimeCoinTask", "a");
   await bench.converge();
+  tasks.apply(SNAPSHOT);
+  await tasks.reach("Refused");
+  expect(tasks.state()).toContain("claim saved holds a backup already");
+  expect(bench.cluster.evicted).toHaveLength(1);
+  bench.remove("TimeCoinTask", "a");
   await approve({ ...RESTORE, newClaim: true });
   await tasks.until(() => tasks.workers().length === 2);
   for (const name of tasks.workers())

@@ -6,6 +6,7 @@ import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "..
 import { healthOf, quorateVerdict, validAnswer } from "../plan/health.ts";
 import { canEverStopOne, toleratedFaults } from "../plan/quorum.ts";
 import { isMeantDown, isStanding } from "../plan/tasks/task-permit.ts";
+import { rpcWarnings } from "../plan/tasks/task-progress.ts";
 import { backupFault, type Findings } from "./findings.ts";
 import { recoveryOf } from "./recovery-plan.ts";
 import { refused, type TaskState, unsafe, waiting } from "./states.ts";
@@ -49,7 +50,8 @@ function takesVote(facts: Facts, { action }: TaskSpec, subject: MemberFacts): bo
   return subject.pod?.running === true && !(action === "Restore" && isStanding(facts));
 }
 
-function rotationOf({ facts, findings: { listed, own }, subject }: Scene): Proposal {
+function rotationOf({ facts, findings, subject }: Scene): Proposal {
+  const { listed, own, treasuryFault } = findings;
   const { member, standing, identity } = subject;
   const { name } = member;
   if (!isValidator(subject)) return refused(`${name} is a full node, and has no validator key`);
@@ -66,6 +68,8 @@ function rotationOf({ facts, findings: { listed, own }, subject }: Scene): Propo
   if (own === undefined) return waiting(`${name} must answer first`);
   if (own.nextKey === undefined)
     return refused(`the image of ${name} is too old to hold two keys. Upgrade the network first`);
+  if (treasuryFault !== undefined)
+    return waiting(`the treasury pays for the change of the key. ${treasuryFault}`);
   return {
     members: [name],
     keyNumber: next.keyNumber,
@@ -87,8 +91,12 @@ const byHand = (secret: string) =>
 const rotatedBefore = (name: string) =>
   `${name} has changed its key before. The chain allows the next change once evidence against the old key counts no more`;
 
-function snapshotOf({ spec, findings, subject: { member, claim } }: Scene): Proposal {
+function snapshotOf({ facts, spec, findings, subject: { member, claim } }: Scene): Proposal {
   const { name } = member;
+  if (findings.lastHash !== undefined)
+    return refused(
+      `claim ${spec.backup?.claimName} holds a backup already. Name another one. If you have emptied it, remove its annotation ${LAST_HASH_ANNOTATION}`,
+    );
   if ((claim?.signsFor ?? "") === "") return waiting(`${name} has no data yet`);
   if (findings.backup === "NoClass")
     return refused(`StorageClass ${spec.backup?.storageClassName} does not exist`);
@@ -99,7 +107,7 @@ function snapshotOf({ spec, findings, subject: { member, claim } }: Scene): Prop
       `Copy its chain into claim ${spec.backup?.claimName}, and check the copy. No key and no sign state is copied.`,
       `Start ${name}.`,
     ],
-    risks: [`${name} is down while the copy is made and checked.`],
+    risks: [`${name} is down while the copy is made and checked.`, ...rpcWarnings(facts, [name])],
   };
 }
 
@@ -156,10 +164,9 @@ function restoreWords(
           `While the chain stands, ${name} is stopped even if the others cannot spare it.`,
         ]
       : [`The blocks that ${name} has now are deleted for good.`];
-  const checksFirst = source === "Backup" && deletesClaim !== undefined;
   return {
     steps: [
-      ...(checksFirst ? [`Check the backup in claim ${backup?.claimName}.`] : []),
+      ...(source === "Backup" ? [`Check the backup in claim ${backup?.claimName}.`] : []),
       `Stop ${name}.`,
       keepsClaim
         ? `Replace the chain on ${data}. All else on it stays, a sign state too.`

@@ -121,6 +121,20 @@ it("the chain is not told of a key that somebody else has reserved", async () =>
   expect([tasks.state(), chain()?.requests]).toEqual([expect.stringContaining("tckey"), []]);
 });
 
+it("no key is made and nobody is restarted while the Secret of the treasury is missing", async () => {
+  const { data = {} } = bench.object("Secret", "demo-treasury") ?? {};
+  bench.remove("Secret", "demo-treasury");
+  await tasks.turns(8);
+  expect(tasks.state()).toMatch(/^Waiting: .*Secret demo-treasury is not there/);
+  expect([bench.object("Secret", "demo-val-2-keys-2"), bench.cluster.evicted]).toEqual([
+    undefined,
+    [],
+  ]);
+  const metadata = { name: "demo-treasury", namespace: "chain" };
+  await bench.createForeign("Secret", { apiVersion: "v1", kind: "Secret", metadata, data });
+  await tasks.finish();
+});
+
 it("an image that cannot hold two keys is not restarted", async () => {
   bench.cluster.holdsOneKey = true;
   bench.later(60_000);
@@ -135,6 +149,7 @@ it("a task that is deleted before the chain was told leaves the member with its 
   await tasks.turns(4);
   expect(podText()).toContain("keys-2");
   expect(tasks.permit()?.endsAt).toBeDefined();
+  expect(bench.condition("Progressing").message).toMatch(/^task a is deleted .* both keys/);
   const task = { ...tasks.permit(), endsAt: "2000-01-01T00:00:00Z" };
   bench.change("TimeCoinNetwork", "demo", (network) => ({
     ...network,

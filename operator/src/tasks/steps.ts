@@ -80,7 +80,7 @@ export function nextStep(scene: Scene): Step {
   return claimStep(scene, subject) ?? working(scene, subjects);
 }
 
-/** What is done while the member still runs: a backup gets its claim, or is checked before a claim is deleted for it. */
+/** What is done while the member still runs: a backup gets its claim, or is checked before it is restored. */
 function preparing({ facts, task, findings }: Scene, subject: MemberFacts): Step {
   const stops = running(`${subject.member.name} stops`, { step: "Stopping" });
   if (task.spec.action === "Snapshot" && findings.backup === "Missing")

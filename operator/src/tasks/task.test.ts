@@ -40,6 +40,16 @@ async function failRestore(): Promise<string> {
   return name;
 }
 
+/** A message alone is written only every few seconds. So the status is made old first. */
+async function progress(): Promise<string> {
+  bench.change("TimeCoinNetwork", "demo", (network) => ({
+    ...network,
+    status: { ...network.status, observedAt: "2020-01-01T00:00:00Z" },
+  }));
+  await tasks.turns(1);
+  return bench.condition("Progressing").message;
+}
+
 function loseStates(...members: readonly string[]): void {
   for (const member of members) bench.cluster.lostStates.add(`demo-${member}-0`);
 }
@@ -173,6 +183,7 @@ describe("a step that fails", () => {
     const name = await failRestore();
     await tasks.turns(5);
     expect(tasks.state()).toMatch(/the disk is full.*delete that pod.*delete task a/);
+    expect(await progress()).toMatch(/^task a has failed .*delete task a/);
     expect(hasPod()).toBe(false);
     bench.remove("Pod", name);
     await tasks.finish();
@@ -183,6 +194,7 @@ describe("a step that fails", () => {
     const name = await failRestore();
     bench.remove("TimeCoinTask", "a");
     await tasks.turns(5);
+    expect(await progress()).toContain(`until its pod ${name} is gone`);
     expect(hasPod()).toBe(false);
     bench.remove("Pod", name);
     await tasks.until(() => hasPod());

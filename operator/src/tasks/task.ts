@@ -10,7 +10,6 @@ import {
   isApproved,
   parseTask,
   TASK_KIND,
-  type TaskPlan,
   type TaskSpec,
   type TaskStatus,
   type TimeCoinTask,
@@ -141,14 +140,12 @@ function beginning(
   return running(plan.steps.join(" "), {
     ...fields,
     startTime: rfc3339(facts.nowMs),
-    step: firstStep(task.spec, plan),
+    step: firstStep(task.spec),
   });
 }
 
-function firstStep({ action, backup }: TaskSpec, { deletesClaim }: TaskPlan) {
-  const checksFirst = backup !== undefined && deletesClaim !== undefined;
-  return action === "Snapshot" || action === "RotateKey" || checksFirst ? "Preparing" : "Stopping";
-}
+const firstStep = ({ action, backup }: TaskSpec) =>
+  action === "RotateKey" || backup !== undefined ? "Preparing" : "Stopping";
 
 async function takeStep(
   options: ReconcileOptions,

@@ -96,7 +96,7 @@ export async function restoreChain(options: ChainCopyOptions): Promise<string> {
   return await replaceChain(options, async (to) => {
     noteLostSignState(options);
     const view = `${to}-from`;
-    await copyChecked(chainDirectory(backup), view, { genesisFile }, linkOrCopy);
+    await copyChecked(chainOfBackup(backup), view, { genesisFile }, linkOrCopy);
     try {
       await copyWithNewIndices(view, to);
       // The copy is proven, not the backup: that may change while it is read.
@@ -145,7 +145,7 @@ export async function checkBackup(options: ChainCopyOptions): Promise<string> {
   return await whileDown(dataDir, async () => {
     const view = restoringName(placeOfChain(dataDir));
     const blocks = await copyChecked(
-      chainDirectory(backup),
+      chainOfBackup(backup),
       view,
       { genesisFile, judge: provenBy(options) },
       linkOrCopy,
@@ -153,6 +153,12 @@ export async function checkBackup(options: ChainCopyOptions): Promise<string> {
     removeCopy(view);
     return `checked ${blocks}`;
   });
+}
+
+function chainOfBackup(backup: string): string {
+  const directory = chainDirectory(backup);
+  if (existsSync(directory)) return directory;
+  throw new CodedError("BACKUP_REFUSED", `${backup} holds no backup: found no ${directory}`);
 }
 
 /** LevelDB writes to a database that it opens, but never to a table. So the tables, which are large, need no copy. */

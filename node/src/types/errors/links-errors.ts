@@ -185,7 +185,7 @@ export const LINK_ERRORS = {
   ),
   BACKUP_REFUSED: entry(
     "The chain was not copied or read. A chain or a backup that was there is kept.",
-    "The message says why. A directory holds one backup: give each backup its own, with room for the chain.",
+    "The message says why. To save, name a place that has no backup yet, and room for the chain. To check or restore, name a backup that was saved without an error.",
   ),
   DATA_DIR_MISSING: entry(
     "The directory does not exist, or no node has ever used it.",

@@ -17,6 +17,7 @@ import { nextKeyFault } from "../keys/next-key.ts";
 import { frozenUpgrade } from "../lifecycle.ts";
 import type { Decision } from "../plan.ts";
 import { NOT_BLOCKED, outdatedMembers, patchPending } from "../rollout.ts";
+import { progressOf } from "./task-progress.ts";
 
 /** The transaction of a deleted rotation may be on its way. The validator keeps both keys for so long. */
 const ROTATION_MS = 30_000;
@@ -66,10 +67,7 @@ export function withTask(facts: Facts, decision: Decision): Decision {
 }
 
 function verdictsUnder(facts: Facts, task: TaskPermit | undefined, { verdicts }: Decision) {
-  const message =
-    task === undefined
-      ? "a task ends"
-      : `task ${task.name} runs: ${task.action} of ${task.members.join(", ")}`;
+  const message = task === undefined ? "a task ends" : progressOf(facts, task);
   const Progressing: Verdict = { status: "True", reason: "RunningTask", message };
   // The task replaces the pods of its own members, so no change waits for them. What it leaves is replaced next.
   const own = (task ?? facts.network.status.task)?.members;

@@ -94,6 +94,17 @@ export async function findTreasury(
   return found.address;
 }
 
+/** Why its key cannot be read, with the next step; undefined where it can. */
+export async function whyNoTreasury(
+  options: Pick<TreasuryOptions, "http">,
+  context: BuildContext,
+): Promise<string | undefined> {
+  const found = await readTreasury(options, context);
+  if (!found.ok) return missingText(context, found.reason);
+  found.key.seed.fill(0);
+  return undefined;
+}
+
 const secretNameOf = ({ network }: BuildContext): string =>
   network.spec.validators.membership.treasurySecretRef?.name ?? treasuryName(network.name);
 
