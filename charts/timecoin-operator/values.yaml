@@ -27,6 +27,10 @@ workers: 2
 # the right to make admission policies at the installation.
 deletionGuard: true
 
+# Experiments may say `via: ChaosMesh` (docs/chaos.md). It gives the operator the right to create NetworkChaos
+# objects where it serves networks. It does not install Chaos Mesh.
+chaosMesh: false
+
 resources:
   requests: {cpu: 50m, memory: 96Mi}
   limits: {memory: 384Mi}

@@ -4,6 +4,7 @@ import type { Benchmark } from "./benchmark.ts";
 import { LEDGER_BENCHMARKS } from "./chain/ledger-benchmarks.ts";
 import { MEMBERSHIP_BENCHMARKS } from "./chain/membership-benchmarks.ts";
 import { CLUSTER_BARS } from "./chaos/cluster-bars.ts";
+import { MESH_BAR } from "./chaos/mesh.ts";
 import { MUTATION_BAR } from "./chaos/mutation.ts";
 import { OVERHEAD_BAR } from "./chaos/overhead.ts";
 import { CLUSTER_BENCHMARKS } from "./cluster-benchmarks.ts";
@@ -62,6 +63,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...OPERATOR_UPGRADE_BENCHMARKS,
   ...STRESS_BENCHMARKS,
   ...CLUSTER_BARS,
+  MESH_BAR,
   MUTATION_BAR,
   OVERHEAD_BAR,
   ...DEVNET_BENCHMARKS,

@@ -482,6 +482,13 @@ spec:
                                   description: Equivocate and DoubleVote get it ejected for good; Nil and InvalidProposal can
                               required:
                                 - behaviour
+                            via:
+                              description: "In a cluster: Chaos Mesh makes the fault in the kernel, and not the nodes. For a
+                                partition from the Rest in Both directions, or a delay of the
+                                Egress"
+                              type: string
+                              enum:
+                                - ChaosMesh
                           required:
                             - target
                           x-kubernetes-validations:

@@ -16,6 +16,11 @@ metadata:
   {{- end }}
   labels: {{- include "timecoin-operator.labels" . | nindent 4 }}
 rules: {{- include "timecoin-operator.rules" . | nindent 2 }}
+  {{- if .Values.chaosMesh }}
+  - apiGroups: [chaos-mesh.org]
+    resources: [networkchaos]
+    verbs: [list, create, delete]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ ternary "RoleBinding" "ClusterRoleBinding" $scoped }}

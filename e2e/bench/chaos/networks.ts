@@ -26,30 +26,34 @@ export type WithNetwork = <T>(validators: number, use: (run: Run) => Promise<T>)
 
 export const onChaosCluster = <T>(
   say: Say,
-  use: (withNetwork: WithNetwork) => Promise<T>,
+  use: (withNetwork: WithNetwork, kube: KubeAccess) => Promise<T>,
+  request: Parameters<typeof onCluster>[2] = {},
 ): Promise<T> =>
-  onCluster(NAME, (kube, product) =>
-    use(async (validators, useRun) => {
-      requireRoom(await roomOf(kube), { validators, fullNodes: 0 });
-      const volumes = kube.cluster.isKind
-        ? await PreparedVolumes.make(kube, validators)
-        : undefined;
-      try {
-        say(`starting ${validators} validators`);
-        await kube.apply(networkOf(product, validators, volumes !== undefined));
-        await until(kube, `tcn/${NAME}`, "Ready", START_MS);
-        return await useRun(async (name, spec) => {
-          const ran = await run(kube, name, spec);
-          say(`${name}: ${[ran.outcome, ...ran.reasons].join("; ")}`);
-          return ran;
-        });
-      } finally {
-        await kube.run(["delete", "tcn", NAME, "--ignore-not-found", "--cascade=foreground"], {
-          timeoutMs: START_MS,
-        });
-        await volumes?.remove();
-      }
-    }),
+  onCluster(
+    NAME,
+    (kube, product) =>
+      use(async (validators, useRun) => {
+        requireRoom(await roomOf(kube), { validators, fullNodes: 0 });
+        const volumes = kube.cluster.isKind
+          ? await PreparedVolumes.make(kube, validators)
+          : undefined;
+        try {
+          say(`starting ${validators} validators`);
+          await kube.apply(networkOf(product, validators, volumes !== undefined));
+          await until(kube, `tcn/${NAME}`, "Ready", START_MS);
+          return await useRun(async (name, spec) => {
+            const ran = await run(kube, name, spec);
+            say(`${name}: ${[ran.outcome, ...ran.reasons].join("; ")}`);
+            return ran;
+          });
+        } finally {
+          await kube.run(["delete", "tcn", NAME, "--ignore-not-found", "--cascade=foreground"], {
+            timeoutMs: START_MS,
+          });
+          await volumes?.remove();
+        }
+      }, kube),
+    request,
   );
 
 function networkOf(product: InstalledProduct, validators: number, isPrepared: boolean): object {

@@ -13,6 +13,8 @@ export const CHAOS_CONDITIONS = {
       Refused:
         "The API server does not let a schedule create or delete a run. The message has its words.",
       NoFaultInjection: "The genesis of the network allows no faults.",
+      NoChaosMesh:
+        "A fault says via: ChaosMesh. Chaos Mesh is not installed, or the operator may not use it.",
       PolicyForbids: "spec.chaos.policy of the network does not allow it.",
     },
   },

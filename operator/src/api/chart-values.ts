@@ -47,6 +47,7 @@ const OperatorValues = z.object({
   deletionGuard: z
     .boolean()
     .describe("Refuse to delete keys and claims in use, unless an annotation confirms it"),
+  chaosMesh: z.boolean().describe("Experiments may have faults made by Chaos Mesh"),
   resources: asInKubernetes.describe("As in the spec of a container"),
   nodeSelector: labels,
   tolerations: z.array(asInKubernetes),

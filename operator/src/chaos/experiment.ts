@@ -17,6 +17,7 @@ import { experimentRefusal } from "../plan/experiments.ts";
 import { applyStatus } from "../reconcile/apply-status.ts";
 import { isRefusal, wordsOf } from "../reconcile/failures/attempts.ts";
 import type { Reflectors } from "../reconcile/stores.ts";
+import { endMeshFaults, meshRefusal } from "./chaos-mesh.ts";
 import { type ChaosOptions, endRunner, followRunner, type Run, startRunner } from "./runner.ts";
 import { scheduleState } from "./schedule.ts";
 import {
@@ -77,6 +78,7 @@ async function afterVerdict(
   chaos: TimeCoinChaos,
   regarding: KubeObject,
 ): Promise<ReconcileResult> {
+  await endMeshFaults(options, chaos);
   try {
     await endRunner(options, chaos);
     return {};
@@ -131,7 +133,9 @@ async function nextState(
 async function stateOn(options: ChaosOptions, run: Run): Promise<RunState> {
   const { chaos, spec, network } = run;
   const hasStarted = chaos.status.startTime !== undefined;
-  const refusal = experimentRefusal(network, spec);
+  const refusal =
+    experimentRefusal(network, spec) ??
+    (hasStarted ? undefined : await meshRefusal(options, chaos));
   if (refusal !== undefined)
     return hasStarted ? inconclusive("PermitLost", refusal.message) : refused(refusal);
   if (network.status.experiment?.uid !== chaos.uid || (spec.abort && !hasStarted)) {

@@ -23,6 +23,7 @@ import { permitMsOf } from "../plan/experiments.ts";
 import { podAddressOf, podFactsOf } from "../reconcile/gather/read.ts";
 import type { ReconcileOptions } from "../reconcile/options.ts";
 import { readIfThere } from "../reconcile/read-if-there.ts";
+import { keepMeshObjects, meshObjects, meshStateOf } from "./chaos-mesh.ts";
 import { runnerJob, runnerName, runnerPolicy } from "./manifests.ts";
 import { endsOf, memberPods } from "./member-pods.ts";
 import { storeReport } from "./report.ts";
@@ -114,9 +115,12 @@ export async function followRunner(options: ChaosOptions, run: Run): Promise<Run
   const pods = memberPods(options.reflectors, network);
   const hasJoins = timesOf(spec.steps, "Join") > 0;
   const validators = hasJoins ? validatorsOf(options.reflectors, network) : undefined;
-  const request = { order: spec.abort ? "Abort" : "Run", pods, validators } as const;
+  const objects = await meshObjects(options, chaos);
+  const mesh = objects.map(meshStateOf);
+  const request = { order: spec.abort ? "Abort" : "Run", pods, validators, mesh } as const;
   const answer = address === undefined ? undefined : await options.askRunner(address, request);
   if (answer === undefined) return withoutAnswer(run, pod, options.clock.epochMs());
+  await keepMeshObjects(options, run, objects, answer.mesh);
   const { progress, down, changes, result, error } = answer;
   if (error?.isRefusal === true)
     return refused({ reason: "InvalidExperiment", message: error.message });

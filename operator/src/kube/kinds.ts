@@ -42,6 +42,9 @@ export const KINDS = Object.freeze({
   TimeCoinTask: kindOf("timecoin.dev", "v1alpha1", "timecointasks", "TimeCoinTask"),
 });
 
+/** Of Chaos Mesh. The kind may be missing, and the chart gives rights to it only with `chaosMesh: true`. */
+export const NETWORK_CHAOS = kindOf("chaos-mesh.org", "v1alpha1", "networkchaos", "NetworkChaos");
+
 /** A question to the API server, which every account may ask. It is answered and not stored. */
 export const ACCESS_REVIEW = clusterKindOf(
   "authorization.k8s.io",

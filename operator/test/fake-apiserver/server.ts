@@ -7,7 +7,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Endpoint } from "../../src/kube/connection/endpoint.ts";
 import { isKubeObject } from "../../src/kube/connection/watch-stream.ts";
 import { isJsonObject } from "../../src/kube/errors.ts";
-import { ACCESS_REVIEW, KINDS } from "../../src/kube/kinds.ts";
+import { ACCESS_REVIEW, KINDS, NETWORK_CHAOS } from "../../src/kube/kinds.ts";
 import type { KubeObject, ResourceKind } from "../../src/kube/types.ts";
 import { ApiFailure, badRequest, invalid, notFound } from "./failure.ts";
 import { type Fault, FaultPlan } from "./faults.ts";
@@ -53,7 +53,7 @@ export class FakeApiServer {
   }
 
   static async start(
-    kinds: readonly ResourceKind[] = [...Object.values(KINDS), ACCESS_REVIEW],
+    kinds: readonly ResourceKind[] = [...Object.values(KINDS), ACCESS_REVIEW, NETWORK_CHAOS],
   ): Promise<FakeApiServer> {
     const fake = new FakeApiServer(kinds);
     await new Promise<void>((resolve) => {

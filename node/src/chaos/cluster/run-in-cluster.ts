@@ -24,6 +24,7 @@ import {
 import { inRegions } from "../plan/targets.ts";
 import { SYSTEM_CLOCK as clock } from "../system-clock.ts";
 import { reportFilesOf } from "../verdict/report-files.ts";
+import { MeshFaults } from "./mesh-faults.ts";
 import { openOperatorPort } from "./operator-port.ts";
 import { PodMembers } from "./pod-members.ts";
 import { ProgressNotes, resultOf } from "./run-progress.ts";
@@ -51,6 +52,8 @@ export class ClusterRunner {
   readonly #pods: PodMembers;
   readonly #notes = new ProgressNotes();
   readonly #stop = new AbortController();
+  /** Undefined before the run. */
+  #mesh: MeshFaults | undefined;
   #end: Pick<RunnerAnswer, "result" | "error"> = {};
 
   /** @param folder holds the RUNNER_FILES. */
@@ -87,15 +90,22 @@ export class ClusterRunner {
       called.resolve();
       dismissed.resolve();
     });
-    const server = await openOperatorPort(({ order, pods, validators }) => {
+    const server = await openOperatorPort(({ order, pods, validators, mesh = [] }) => {
       clearTimeout(silence);
       silence = setTimeout(() => stop.abort("the operator no longer calls"), SILENCE_MS).unref();
       if (order !== "Run") stop.abort("spec.abort was set");
       if (order === "Exit") dismissed.resolve();
       this.#pods.see(pods, validators);
+      if (this.#mesh !== undefined) this.#mesh.states = mesh;
       called.resolve();
       const { down, changes } = this.#pods;
-      return { progress: this.#notes.progress, down, changes, ...this.#end };
+      return {
+        progress: this.#notes.progress,
+        down,
+        changes,
+        mesh: this.#mesh?.wishes,
+        ...this.#end,
+      };
     });
     this.#say("waiting for the operator");
     await called.promise;
@@ -117,12 +127,14 @@ export class ClusterRunner {
     await this.#reachAll();
     const reader = new ChainReader(this.#genesis, this.#members);
     await reader.startFrom(this.#urlOf(this.#members[0]?.name ?? "", "rpc") ?? "");
+    this.#mesh = new MeshFaults({ spec, clock, stop: this.#stop });
     const network = new LiveNetwork({
       members,
       reader,
       urlOf: this.#urlOf,
       host: this.#pods,
       faults: this.#faults,
+      outside: this.#mesh,
       keys: readKeyFile(this.#path("loadKey")),
     });
     const replay = `kubectl -n ${namespace} get tcx ${name} -o yaml | kubectl replace --force -f -`;

@@ -17,10 +17,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-const runIn = (folder: string) => {
+const runIn = (folder: string, step: object = STEP) => {
   const { signal } = new AbortController();
   return runOnDevnet({
-    spec: ExperimentSpec.parse({ allowQuorumLoss: true, steps: [STEP] }),
+    spec: ExperimentSpec.parse({ allowQuorumLoss: true, steps: [step] }),
     validators: 1,
     directory: folder,
     timedEntry: "nothing is to be started",
@@ -48,4 +48,9 @@ it("names the folder that cannot be made", async () => {
 
 it("refuses a folder below /proc", async () => {
   await expect(runIn("/proc/report/devnet")).rejects.toMatchObject({ code: "CLI_FILE" });
+});
+
+it("refuses a fault via Chaos Mesh", async () => {
+  const faults = [{ target: { count: 1 }, partition: {}, via: "ChaosMesh" }];
+  await expect(runIn(directory, { ...STEP, faults })).rejects.toThrow("has no Chaos Mesh");
 });

@@ -29,7 +29,7 @@ import type { UrlOf } from "../live/member-host.ts";
 import { NodeFaults } from "../live/node-faults.ts";
 import { timesOf } from "../plan/changes.ts";
 import { checkPlan } from "../plan/check-plan.ts";
-import type { ExperimentSpec } from "../plan/experiment.ts";
+import { type ExperimentSpec, meshFaultsOf } from "../plan/experiment.ts";
 import type { Member } from "../plan/member.ts";
 import { inRegions } from "../plan/targets.ts";
 import { SYSTEM_CLOCK } from "../system-clock.ts";
@@ -149,6 +149,11 @@ export async function runOnDevnet(options: DevnetRunOptions): Promise<Observatio
   const { spec, validators, directory, say } = options;
   if (timesOf(spec.steps, "Join") > 0) {
     const reason = "only the operator lets validators join. Run it with kubectl timecoin chaos run";
+    throw new CodedError("CHAOS_EXPERIMENT", reason);
+  }
+  if (meshFaultsOf(spec).length > 0) {
+    const reason =
+      "a devnet has no Chaos Mesh. Remove via, or run it with kubectl timecoin chaos run";
     throw new CodedError("CHAOS_EXPERIMENT", reason);
   }
   const { nodes, claim } = await choosePorts(

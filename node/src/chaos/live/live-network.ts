@@ -27,7 +27,13 @@ import type { ChainFacts } from "../verdict/observations.ts";
 import type { Reading, RoundTrip } from "../verdict/reading.ts";
 import { quantile } from "../verdict/timeline.ts";
 import type { ChainReader, MemberUrl } from "./chain-reader.ts";
-import { type HostedChange, type MemberHost, TTL_MARGIN_MS, type UrlOf } from "./member-host.ts";
+import {
+  type HostedChange,
+  type MemberHost,
+  type OutsideFaults,
+  TTL_MARGIN_MS,
+  type UrlOf,
+} from "./member-host.ts";
 import { FAULT_PREFIX, isOfExperiment, type NodeFaults } from "./node-faults.ts";
 
 const STATUS_TIMEOUT_MS = 1_000;
@@ -49,6 +55,8 @@ export interface LiveOptions {
   /** The keys of the funded account. */
   readonly keys: KeyPair;
   readonly faults: NodeFaults;
+  /** Only a cluster has them. */
+  readonly outside?: OutsideFaults;
 }
 
 async function ofThoseThatAnswer<T>(
@@ -67,10 +75,12 @@ export class LiveNetwork implements ChaosNetwork {
   readonly #reader: ChainReader;
   readonly #keys: KeyPair;
   readonly #faults: NodeFaults;
+  readonly #outside: OutsideFaults | undefined;
   /** What a fault is called at the nodes. */
   readonly #ids = new Map<Hit, string>();
 
-  constructor({ members, reader, urlOf, host, keys, faults }: LiveOptions) {
+  constructor({ members, reader, urlOf, host, keys, faults, outside }: LiveOptions) {
+    this.#outside = outside;
     this.#keys = keys;
     this.#faults = faults;
     this.#first = members;
@@ -100,6 +110,7 @@ export class LiveNetwork implements ChaosNetwork {
   }
 
   async inject(hit: Hit, forMs: number): Promise<void> {
+    if (hit.fault.via !== undefined) return await this.#outside?.begin(hit);
     this.#ids.set(hit, `${FAULT_PREFIX}${this.#ids.size + 1}`);
     const action = absenceOf(hit.fault);
     const tell = (member: Member): Promise<void> => this.#tell(hit, member, forMs);
@@ -173,6 +184,7 @@ export class LiveNetwork implements ChaosNetwork {
   }
 
   async clear(hit: Hit): Promise<void> {
+    if (hit.fault.via !== undefined) return await this.#outside?.end(hit);
     const end = async (member: Member): Promise<void> => {
       if (absenceOf(hit.fault) !== undefined) return await this.#host.bringBack(member.name);
       await this.#end(hit, member);

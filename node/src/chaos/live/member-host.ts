@@ -4,6 +4,7 @@
 import type { Change } from "../plan/changes.ts";
 import type { Absence } from "../plan/experiment.ts";
 import type { Member } from "../plan/member.ts";
+import type { Hit } from "../plan/prediction.ts";
 
 /** A fault lasts so much longer than its step where the runner is gone. */
 export const TTL_MARGIN_MS = 30_000;
@@ -31,6 +32,13 @@ export interface MemberHost {
   bringBack(name: string): Promise<void>;
   /** The members that were taken away stay away meanwhile. */
   beginChange(change: Change): Promise<HostedChange>;
+}
+
+/** Makes the faults that say `via`. Each call resolves once its maker says that it is done. */
+export interface OutsideFaults {
+  begin(hit: Hit): Promise<void>;
+  /** Also for one that did not begin. */
+  end(hit: Hit): Promise<void>;
 }
 
 /** Where a member listens now. A pod has another address after each start, and none in between. */

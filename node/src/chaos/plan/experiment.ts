@@ -89,7 +89,14 @@ export function absenceOf(fault: Fault): Absence | undefined {
   return fault.disk?.action === "Full" ? "Crash" : fault.process?.action;
 }
 
-const Fault = exactlyOne(FAULT_KINDS, z.strictObject({ target: Target, ...FaultShapes }));
+const via = z
+  .literal("ChaosMesh")
+  .optional()
+  .describe(
+    "In a cluster: Chaos Mesh makes the fault in the kernel, and not the nodes. For a partition from the Rest in Both directions, or a delay of the Egress",
+  );
+
+const Fault = exactlyOne(FAULT_KINDS, z.strictObject({ target: Target, ...FaultShapes, via }));
 export type Fault = z.output<typeof Fault>;
 
 /** Which of its keys a fault sets. */
@@ -118,6 +125,33 @@ const Step = z.strictObject({
   faults: z.array(Fault).min(1).max(MAX_FAULTS).describe("All at the same time"),
 });
 export type Step = z.output<typeof Step>;
+
+/** The faults that Chaos Mesh makes, each with the length of its step. Runner and operator name one by its place here. */
+export const meshFaultsOf = ({ steps }: { readonly steps: readonly Step[] }) =>
+  steps.flatMap((step) =>
+    step.faults.filter((one) => one.via !== undefined).map((fault) => ({ fault, forMs: step.for })),
+  );
+
+/** Only what Chaos Mesh makes as the nodes do, and what can be measured without their own count. */
+function fitsMesh({ partition, network }: Fault): boolean {
+  if (partition !== undefined) return partition.from === "Rest" && partition.direction === "Both";
+  if (network === undefined) return false;
+  const { delay, jitter: _jitter, direction, ...rest } = network;
+  return delay !== undefined && direction === "Egress" && Object.keys(rest).length === 0;
+}
+
+/** Chaos Mesh acts on the pods that are there when the fault begins, so none may come or go. */
+function whyNotByMesh(step: Step, steps: readonly Step[]): string | undefined {
+  const faults = meshFaultsOf({ steps: [step] });
+  if (faults.length === 0) return undefined;
+  if (!faults.every(({ fault }) => fitsMesh(fault)))
+    return "Chaos Mesh makes only a partition from the Rest in Both directions, or a delay and its jitter with direction Egress. Remove via from other faults";
+  if (step.change !== undefined || step.faults.some((fault) => absenceOf(fault) !== undefined))
+    return "a fault via ChaosMesh cannot stand beside a change, or beside a fault that stops a member. Give it a step of its own";
+  return timesOf(steps, "Join") > 0
+    ? "a fault via ChaosMesh cannot be in an experiment with a Join"
+    : undefined;
+}
 
 const permille = (what: string, most: number) => z.int().min(0).max(most).default(0).describe(what);
 
@@ -229,6 +263,8 @@ export const ExperimentSpec = z
     for (const [place, step] of spec.steps.entries()) {
       if (step.faults.some(harmsData) && step.for > MAX_HARM_MS)
         refuse(`steps.${place}.for`, `a Wipe or Damage may last ${MAX_HARM_MS / 1_000} s at most`);
+      const notByMesh = whyNotByMesh(step, spec.steps);
+      if (notByMesh !== undefined) refuse(`steps.${place}`, notByMesh);
       const soFar = spec.steps.slice(0, place + 1);
       if (timesOf(soFar, "Leave") > timesOf(soFar, "Join"))
         refuse(`steps.${place}.change`, "only a validator that an earlier step let join can leave");

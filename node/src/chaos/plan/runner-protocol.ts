@@ -47,6 +47,23 @@ const MemberPod = z.object({
 });
 export type MemberPod = z.output<typeof MemberPod>;
 
+/** So long the runner waits for Chaos Mesh to begin or end a fault. */
+export const MESH_WAIT_MS = 20_000;
+
+/** A fault that Chaos Mesh is to make now (docs/adr/0066). */
+const MeshWish = z.object({
+  /** Counts these faults through the run. */
+  serial: z.int().min(1),
+  /** In meshFaultsOf(spec). The operator takes what is done, and for how long, from there. */
+  place: z.int().min(0),
+  members: z.array(z.string()).max(MAX_VALIDATORS),
+});
+export type MeshWish = z.output<typeof MeshWish>;
+
+/** What Chaos Mesh says of such a fault. `problem` is its last error, or "". */
+const MeshState = z.object({ serial: z.int(), isInjected: z.boolean(), problem: z.string() });
+export type MeshState = z.output<typeof MeshState>;
+
 export const RunnerRequest = z.object({
   /** Exit: the operator has stored the result. */
   order: z.enum(["Run", "Abort", "Exit"]),
@@ -54,6 +71,8 @@ export const RunnerRequest = z.object({
   pods: z.record(z.string(), MemberPod),
   /** All validators that are members now; only for an experiment that lets some join. */
   validators: Assignment.shape.members.optional(),
+  /** One for each object of Chaos Mesh that the run has, until it is gone. */
+  mesh: z.array(MeshState).optional(),
 });
 export type RunnerRequest = z.output<typeof RunnerRequest>;
 
@@ -132,6 +151,7 @@ export const RunnerAnswer = z.object({
   progress: RunProgress,
   down: HeldDown,
   changes: Changes.optional(),
+  mesh: z.array(MeshWish).max(MAX_ROWS).optional(),
   result: RunResult.optional(),
   /** Why there will be no result. `isRefusal`: the experiment does not fit the network, and nothing was done. */
   error: z.object({ isRefusal: z.boolean(), message: z.string() }).optional(),

@@ -216,3 +216,28 @@ describe("predict", () => {
     expect([live(hit(KILL, 2), hit(CUT, 2)), live(last, hit(CUT, 2))]).toEqual([true, false]);
   });
 });
+
+describe("a fault via Chaos Mesh, which no node lists", () => {
+  const via = "ChaosMesh";
+
+  it("has cut only where the links are gone, and is over only where they are back", () => {
+    expect(proof({ ...CUT, via }, { links: 0 })).toEqual([true, true]);
+    expect(proof({ ...CUT, via }, { links: 1 })).toEqual([false, true]);
+    expect(proof({ ...CUT, via }, { links: 0 }, { links: 9 })).toEqual([true, false]);
+  });
+
+  it("has delayed only where each link is slow", () => {
+    const slow = { network: { delay: "100ms", direction: "Egress" }, via } as const;
+    const of = (...all: number[]) => {
+      const from = MEMBERS[0] ?? expect.unreachable();
+      const trips = MEMBERS.slice(1, 4).map((to, place) => {
+        const rttMs = all[place] ?? 2;
+        return { from, to, rttMs, slowestMs: rttMs, pings: 5 };
+      });
+      return reading({ trips });
+    };
+    const hasBitten = (during: Reading) =>
+      injectionOf(hit(slow, 1), { before: of(), during, after: of() }).hasBitten;
+    expect([of(102, 102, 101), of(102, 102, 2), of()].map(hasBitten)).toEqual([true, false, false]);
+  });
+});

@@ -46,6 +46,12 @@ const CUT_PROOF: Proof = {
   isHealed: ({ before, after }) => after.links >= before.links,
 };
 
+/** No node lists a fault of Chaos Mesh. Links that stay cut may be rules that it has left behind. */
+const MESH_CUT_PROOF: Proof = {
+  ...CUT_PROOF,
+  isCleared: ({ before, after }) => after.links >= before.links,
+};
+
 const silentProof = (targets: number): Proof => ({
   metric: "members that sign",
   told: ({ signing }) => `${signing} of ${targets}`,
@@ -80,13 +86,15 @@ const together = (proofs: readonly Proof[]): Proof => ({
 
 function proofOf(hit: Hit, prediction: Prediction): Proof {
   const { fault, members } = hit;
+  // The nodes count nothing of what Chaos Mesh does.
+  const isByMesh = fault.via !== undefined;
   if ((fault.latency ?? fault.network ?? fault.stress) !== undefined)
-    return together([...pingProofs(hit), ...countProofs(hit)]);
+    return together([...pingProofs(hit), ...(isByMesh ? [] : countProofs(hit))]);
   if (signsTwice(fault)) return liarProof(members.length);
   // A chain that stands still has no new certificate that could lack a signature.
   if (fault.byzantine?.behaviour === "Silent" && prediction === "SafeAndLive")
     return silentProof(members.length);
-  if (fault.partition !== undefined) return CUT_PROOF;
+  if (fault.partition !== undefined) return isByMesh ? MESH_CUT_PROOF : CUT_PROOF;
   if (harmsData(fault))
     return harmProof(members.length, fault.disk?.action === "Wipe" ? "Empty" : "Damaged");
   return absenceOf(fault) === undefined ? ownProof(members.length) : awayProof(members.length);

@@ -1,0 +1,65 @@
+// Faults that Chaos Mesh makes (docs/adr/0066). The runner lists those that it wants, the operator keeps an object for
+// each, and its next requests tell what Chaos Mesh says. That only starts the step: the proof is measured as always.
+
+import { CodedError } from "../../types/errors.ts";
+import type { RunClock } from "../chaos-network.ts";
+import type { OutsideFaults } from "../live/member-host.ts";
+import { type ExperimentSpec, meshFaultsOf } from "../plan/experiment.ts";
+import type { Hit } from "../plan/prediction.ts";
+import { MESH_WAIT_MS, type MeshState, type MeshWish } from "../plan/runner-protocol.ts";
+
+const LOOK_MS = 100;
+
+export interface MeshFaultsOptions {
+  /** The faults of its hits are the very objects of this spec. */
+  readonly spec: ExperimentSpec;
+  readonly clock: RunClock;
+  /** Stops the run. It is aborted here where Chaos Mesh does not act: that is no failure of the network. */
+  readonly stop: AbortController;
+}
+
+export class MeshFaults implements OutsideFaults {
+  /** As the operator saw them last. */
+  states: readonly MeshState[] = [];
+  readonly #options: MeshFaultsOptions;
+  readonly #wishes = new Map<Hit, MeshWish>();
+  #serial = 0;
+
+  constructor(options: MeshFaultsOptions) {
+    this.#options = options;
+  }
+
+  get wishes(): MeshWish[] {
+    return [...this.#wishes.values()];
+  }
+
+  async begin(hit: Hit): Promise<void> {
+    const serial = ++this.#serial;
+    const place = meshFaultsOf(this.#options.spec).findIndex(({ fault }) => fault === hit.fault);
+    this.#wishes.set(hit, { serial, place, members: hit.members.map(({ name }) => name) });
+    await this.#until(serial, "begin", (state) => state?.isInjected === true);
+  }
+
+  async end(hit: Hit): Promise<void> {
+    const wish = this.#wishes.get(hit);
+    this.#wishes.delete(hit);
+    if (wish !== undefined) await this.#until(wish.serial, "end", (state) => state === undefined);
+  }
+
+  /** A run that is stopped waits for nothing: the operator deletes the objects. */
+  async #until(serial: number, what: string, holds: (state?: MeshState) => boolean): Promise<void> {
+    const { clock, stop } = this.#options;
+    const endMs = clock.nowMs() + MESH_WAIT_MS;
+    while (!stop.signal.aborted) {
+      const state = this.states.find((one) => one.serial === serial);
+      if (holds(state)) return;
+      if (clock.nowMs() > endMs) {
+        const words = state?.problem ? ` (${state.problem})` : "";
+        const reason = `a fault via Chaos Mesh was not seen to ${what} within ${MESH_WAIT_MS / 1_000} s${words}. Check that Chaos Mesh and the operator run, and see kubectl events`;
+        stop.abort(reason);
+        throw new CodedError("CHAOS_FAULT", reason);
+      }
+      await clock.sleep(LOOK_MS, stop.signal);
+    }
+  }
+}
