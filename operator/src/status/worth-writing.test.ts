@@ -184,7 +184,7 @@ describe("the first status of a member that starts", () => {
 });
 
 describe("the statuses of members in one pass", () => {
-  const due = Array.from({ length: 20 }, (_, place) => place);
+  const due = Array.from({ length: 10 }, (_, place) => place);
   const ready = plan(healthyFacts());
   const starting = plan(withMembers(healthyFacts(), (member) => ({ ...member, pod: undefined })));
 
@@ -192,9 +192,9 @@ describe("the statuses of members in one pass", () => {
     expect(writtenNow(due, ready, NOW_MS)).toEqual(due);
   });
 
-  it("are eight otherwise, and nobody is always left out", () => {
-    const passes = [0, 7, 14].map((laterMs) => writtenNow(due, starting, NOW_MS + laterMs));
-    expect(passes.map(({ length }) => length)).toEqual([8, 8, 8]);
+  it("are four otherwise, and nobody is always left out", () => {
+    const passes = [0, 4, 8].map((laterMs) => writtenNow(due, starting, NOW_MS + laterMs));
+    expect(passes.map(({ length }) => length)).toEqual([4, 4, 4]);
     expect(new Set(passes.flat())).toEqual(new Set(due));
     expect(writtenNow([], starting, NOW_MS)).toEqual([]);
   });

@@ -18,7 +18,7 @@ const COUNT_MS_PER_VALIDATOR = 400;
 /** How long the start of a network may take before each member says what it waits for: 16 s for 4 members, 200 s for 50. */
 const START_MS_PER_MEMBER = 4_000;
 const LONGEST_START_MS = 200_000;
-const STATUSES_A_PASS = 8;
+const STATUSES_A_PASS = 4;
 
 /** Whether `next` should replace `previous` at `nowMs` (epoch). */
 export function networkStatusIsDue(
@@ -40,8 +40,8 @@ export const nodeStatusIsDue = (previous: NodeStatus, next: NodeStatus): boolean
 
 /**
  * Those of the due statuses of members that one pass writes. Each write takes a turn of the client, and the next ruling
- * waits for the pass. So a network that is not Ready writes eight in a pass. A Ready one writes all, before it says so.
- * The time chooses where the eight begin, so members that change all the time keep no other one waiting.
+ * waits for the pass. So a network that is not Ready writes four in a pass. A Ready one writes all, before it says so.
+ * The time chooses where the four begin, so members that change all the time keep no other one waiting.
  */
 export function writtenNow<T>(
   due: readonly T[],
