@@ -31,8 +31,8 @@ export function checkName({ name, spec }: BuildContext["network"], check: Check)
   return `${name}-check-${hash.slice(0, 10)}`;
 }
 
-/** It must fit on a worker that the members have filled. */
-const REQUESTS = { cpu: "10m", memory: "16Mi" };
+/** A pod that checks something must fit on a worker that the members have filled. */
+export const CHECK_REQUESTS = { cpu: "10m", memory: "16Mi" };
 
 export function checkPod(context: BuildContext, check: Check, config: string): Manifest {
   const { network } = context;
@@ -67,7 +67,7 @@ export function checkPod(context: BuildContext, check: Check, config: string): M
             CONFIG_FILE,
             ...(stop ? [`${STOP_FLAG}${stop.height}`] : []),
           ],
-          resources: { requests: REQUESTS, limits: resources.limits },
+          resources: { requests: CHECK_REQUESTS, limits: resources.limits },
           securityContext: CONTAINER_SECURITY,
           terminationMessagePolicy: "FallbackToLogsOnError",
           volumeMounts: [{ name: "etc", mountPath: CONFIG_FOLDER, readOnly: true }],

@@ -71,7 +71,7 @@ async function tellOldCrd(
   { network, object }: Subject,
   { message: fault, resourceVersion = network.resourceVersion }: OldCrd,
 ): Promise<void> {
-  const message = `${fault}. Until then the members keep running, and the operator changes nothing`;
+  const message = `${fault}. Until then the operator changes nothing: members that run go on, and one that a task has stopped stays down`;
   const subject = { network: { ...network, resourceVersion }, object };
   await writeUnjudged(options, subject, { reason: "CrdOutdated", message });
 }

@@ -173,7 +173,9 @@ describe("a restore", () => {
       const before = claimUid();
       await approve({ ...RESTORE, newClaim });
       await tasks.until(() => tasks.workers().length > 0);
-      expect(JSON.stringify(bench.object("Pod", tasks.workers()[0] ?? ""))).not.toContain("2-data");
+      const checker = JSON.stringify(bench.object("Pod", tasks.workers()[0] ?? ""));
+      expect(checker).not.toContain("2-data");
+      expect(checker).toContain('"requests":{"cpu":"10m","memory":"16Mi"}');
       await tasks.failWorker();
       await tasks.reach("Refused");
       expect(tasks.commands()).toEqual([expect.stringMatching(/^chain check /)]);

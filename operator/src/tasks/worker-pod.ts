@@ -5,6 +5,7 @@
 import type { JsonMap, Manifest } from "../api/manifest.ts";
 import { API_VERSION } from "../api/network.ts";
 import { TASK_KIND, type TimeCoinTask } from "../api/task/task.ts";
+import { CHECK_REQUESTS } from "../desired/check-pod.ts";
 import { claim } from "../desired/claim.ts";
 import type { BuildContext } from "../desired/context.ts";
 import { GENESIS_KEY } from "../desired/genesis-config-map.ts";
@@ -110,7 +111,7 @@ export function workerPod(context: BuildContext, task: TimeCoinTask, work: Work)
           imagePullPolicy: network.spec.image.pullPolicy,
           args: argsOf(task, work),
           ...envOf(task, work),
-          resources: template.resources,
+          resources: { ...template.resources, ...(isCheck ? { requests: CHECK_REQUESTS } : {}) },
           securityContext: CONTAINER_SECURITY,
           terminationMessagePolicy: "FallbackToLogsOnError",
           volumeMounts: [
