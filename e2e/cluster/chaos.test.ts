@@ -144,7 +144,8 @@ describe("experiments on a network of four validators", () => {
     const { end, injection } = await completed("long");
     expect(end).toMatch(/^Inconclusive, Aborted: the run was stopped/);
     // The table has 104 ms each way, and no machine can make that shorter.
-    expect(Number.parseFloat(injection?.[0]?.before ?? "")).toBeGreaterThan(200);
+    const [, slowestLinkMs] = / to ([\d.]+) ms/.exec(injection?.[0]?.before ?? "") ?? [];
+    expect(Number(slowestLinkMs)).toBeGreaterThan(200);
     await setLatency(null, 0);
   });
 
