@@ -5,7 +5,6 @@
  */
 
 import type { TimeCoinNetwork } from "../../api/network.ts";
-import { parseNode } from "../../api/node.ts";
 import { isHeldByTask } from "../../api/task/task-permit.ts";
 import type { BuildContext, OperatorSettings } from "../../desired/context.ts";
 import { type Workload, withoutPod } from "../../desired/desired.ts";
@@ -56,6 +55,7 @@ import {
   checkFactsOf,
   claimFactsOf,
   isLeftover,
+  nodeFactsOf,
   podAddressOf,
   podFactsOf,
   restartsOf,
@@ -305,10 +305,7 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
       read.options.collector.answerOf(read.key, member.name, pod?.metadata.uid ?? ""),
       read.options.clock.monotonicMs(),
     ),
-    node:
-      node === undefined
-        ? undefined
-        : { ...parseNode(node), deleting: node.metadata.deletionTimestamp !== undefined },
+    node: node === undefined ? undefined : nodeFactsOf(node),
   };
 }
 
