@@ -216,10 +216,13 @@ export function isLeftover(
   return owner?.kind === NETWORK_KIND && owner.name === network.name && owner.uid !== network.uid;
 }
 
-/** By object. A store replaces an object, and never changes one. */
+/** The key is the object itself. That is safe: a store replaces an object, and never changes one. */
 const parsedNodes = new WeakMap<KubeObject, MemberFacts["node"]>();
 
-/** With 1,000 pods, parsing anew in each pass took an eighth of the operator's CPU time. */
+/**
+ * The facts of a TimeCoinNode. Each version of the object is parsed once.
+ * With 1,000 pods, parsing in every pass took an eighth of the operator's CPU time.
+ */
 export function nodeFactsOf(node: KubeObject): MemberFacts["node"] {
   const deleting = node.metadata.deletionTimestamp !== undefined;
   const facts = parsedNodes.get(node) ?? { ...parseNode(node), deleting };
