@@ -149,3 +149,17 @@ it("keeps few requests open at slow members, and still gets every payment there"
   expect([most, withheld]).toEqual([16, 0]);
   expect(payments.every(({ isAccepted }) => isAccepted)).toBe(true);
 });
+
+it("backs off while no member answers, and gets every payment there afterwards", async () => {
+  let handedOut = 0;
+  class DownLedger extends Ledger {
+    override submit(member: number, transactions: readonly string[]) {
+      handedOut += transactions.length;
+      return this.clock.nowMs() < 25_000 ? Promise.resolve([]) : super.submit(member, transactions);
+    }
+  }
+  const { payments } = await run(new DownLedger(), 500);
+  expect(payments.every(({ isAccepted }) => isAccepted)).toBe(true);
+  // One try every half second would make about 35 of each.
+  expect(handedOut / payments.length).toBeLessThan(10);
+});

@@ -22,6 +22,10 @@ const FOLLOW_MS = 100;
 const AGAIN_MS = 5_000;
 /** A refused payment is handed out again after this time: the member may have lacked the last block. */
 const REFUSED_AGAIN_MS = 500;
+/** So many tries of a payment wait no longer than that: the next member may be up. Each further wait is twice the last. */
+const QUICK_TRIES = 3;
+/** The longest wait. Without a backoff a slow network would get ever more requests. */
+const MOST_AGAIN_MS = 10_000;
 
 /** A payment that is on its way. */
 interface Sent {
@@ -31,6 +35,8 @@ interface Sent {
   readonly rival?: string;
   isAccepted: boolean;
   refusal?: string;
+  /** How often it was handed out. */
+  tries: number;
   /** When it is handed out again; Infinity while it waits for its turn or its answer. */
   againMs: number;
 }
@@ -147,7 +153,14 @@ export class OpenLoop {
   }
 
   #add(signed: SignedPayment, kind: PaymentKind, dueAtMs: number, rival?: string): void {
-    const sent = { signed, kind, dueAtMs, isAccepted: false, againMs: Number.POSITIVE_INFINITY };
+    const sent = {
+      signed,
+      kind,
+      dueAtMs,
+      isAccepted: false,
+      tries: 0,
+      againMs: Number.POSITIVE_INFINITY,
+    };
     const whole: Sent = rival === undefined ? sent : { ...sent, rival };
     this.#sent.push(whole);
     this.#open.set(signed.txid, whole);
@@ -188,7 +201,9 @@ export class OpenLoop {
     if (isAccepted) sent.isAccepted = true;
     // Once refused is enough: it must never become valid.
     else if (refusal !== undefined && sent.kind === "Invalid") this.#open.delete(sent.signed.txid);
-    sent.againMs = nowMs + (isAccepted ? AGAIN_MS : REFUSED_AGAIN_MS);
+    const backoff = 2 ** Math.max(0, ++sent.tries - QUICK_TRIES);
+    const waitMs = backoff * (isAccepted ? AGAIN_MS : REFUSED_AGAIN_MS);
+    sent.againMs = nowMs + Math.min(MOST_AGAIN_MS, waitMs);
   }
 
   /** Puts those whose time has come among the ready ones. */
