@@ -30,6 +30,7 @@ const PASSED: RunResult = {
 let bench: OperatorBench;
 let answer: RunnerAnswer | undefined;
 let orders: RunnerRequest["order"][];
+let lastRequest: RunnerRequest | undefined;
 let aheadMs: number;
 
 beforeEach(async () => {
@@ -73,8 +74,9 @@ const networkStatus = () =>
 const runnerTemplate = () =>
   bench.object("Job", statusOf().job ?? "")?.spec?.["template"] as KubeObject;
 
-function askRunner(_address: string, { order }: RunnerRequest) {
-  orders.push(order);
+function askRunner(_address: string, request: RunnerRequest) {
+  orders.push(request.order);
+  lastRequest = request;
   return Promise.resolve(answer);
 }
 
@@ -110,8 +112,10 @@ describe("an experiment that runs", () => {
   beforeEach(untilRunning);
 
   it("holds a member down, and ends with the runner's verdict and report, also under a new operator", async () => {
+    expect(lastRequest?.withoutReplica).toEqual([]);
     answer = KILLING;
     await beats();
+    expect(lastRequest?.withoutReplica).toEqual(["val-1"]);
     expect(bench.cluster.evicted).toEqual(["demo-val-1-0"]);
     expect(bench.names("Pod")).not.toContain("demo-val-1-0");
     bench.restart();

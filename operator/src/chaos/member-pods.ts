@@ -7,7 +7,7 @@ import { z } from "zod";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { MEMBER_LABEL } from "../desired/labels.ts";
 import type { KubeObject } from "../kube/types.ts";
-import { podAddressOf } from "../reconcile/gather/read.ts";
+import { podAddressOf, workloadFactsOf } from "../reconcile/gather/read.ts";
 import { childrenOf, type Reflectors } from "../reconcile/stores.ts";
 
 const State = z
@@ -47,3 +47,9 @@ export function memberPods(
   });
   return Object.fromEntries(entries);
 }
+
+/** The members whose StatefulSet has no replica, once its controller has seen that. */
+export const withoutReplica = (reflectors: Reflectors, network: TimeCoinNetwork): string[] =>
+  [...childrenOf(reflectors, "StatefulSet", network).values()]
+    .filter((one) => one.spec?.["replicas"] === 0 && workloadFactsOf(one).observed)
+    .map(({ metadata }) => metadata.labels?.[MEMBER_LABEL] ?? "");

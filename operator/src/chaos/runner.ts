@@ -25,7 +25,7 @@ import type { ReconcileOptions } from "../reconcile/options.ts";
 import { readIfThere } from "../reconcile/read-if-there.ts";
 import { keepMeshObjects, meshObjects, meshStateOf } from "./chaos-mesh.ts";
 import { runnerJob, runnerName, runnerPolicy } from "./manifests.ts";
-import { endsOf, memberPods } from "./member-pods.ts";
+import { endsOf, memberPods, withoutReplica } from "./member-pods.ts";
 import { storeReport } from "./report.ts";
 import { finished, inconclusive, type RunState, refused, unfinished } from "./states.ts";
 import { fullNodesOf, validatorsOf } from "./validators.ts";
@@ -117,7 +117,13 @@ export async function followRunner(options: ChaosOptions, run: Run): Promise<Run
   const validators = hasJoins ? validatorsOf(options.reflectors, network) : undefined;
   const objects = await meshObjects(options, chaos);
   const mesh = objects.map(meshStateOf);
-  const request = { order: spec.abort ? "Abort" : "Run", pods, validators, mesh } as const;
+  const request: RunnerRequest = {
+    order: spec.abort ? "Abort" : "Run",
+    pods,
+    withoutReplica: withoutReplica(options.reflectors, network),
+    validators,
+    mesh,
+  };
   const answer = address === undefined ? undefined : await options.askRunner(address, request);
   if (answer === undefined) return withoutAnswer(run, pod, options.clock.epochMs());
   await keepMeshObjects(options, run, objects, answer.mesh);

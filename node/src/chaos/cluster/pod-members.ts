@@ -39,6 +39,8 @@ export class PodMembers implements MemberHost {
   /** Whose pod the open rollout has removed. It does so once for each. */
   readonly #rolled = new Set<string>();
   #pods: RunnerRequest["pods"] | undefined;
+  /** Undefined where an older operator does not tell. */
+  #withoutReplica: RunnerRequest["withoutReplica"];
 
   constructor(options: PodMembersOptions) {
     this.#options = options;
@@ -53,9 +55,10 @@ export class PodMembers implements MemberHost {
   }
 
   /** Takes the pods as the operator sees them now. What happened before the first look does not count. */
-  see(pods: RunnerRequest["pods"], validators: RunnerRequest["validators"] = []): void {
+  see({ pods, withoutReplica, validators = [] }: Omit<RunnerRequest, "order">): void {
     const known = this.#pods ?? pods;
     this.#pods = pods;
+    this.#withoutReplica = withoutReplica;
     const open = this.changes?.open;
     if (open === "Join" || open === "Leave") this.#seeGuests(validators);
     const guests = open === "Leave" ? [] : this.guests.map(({ name }) => name);
@@ -129,11 +132,17 @@ export class PodMembers implements MemberHost {
     if (!this.#crashing.delete(name)) await this.#untilPod(name, "removed");
   }
 
+  /** The operator evicts a pod before it takes the replica away. In between Kubernetes can make a new pod, which is deleted again. */
+  #isPod(name: string, wanted: "removed" | "made"): boolean {
+    if (this.#pods?.[name] !== undefined) return wanted === "made";
+    return wanted === "removed" && (this.#withoutReplica?.includes(name) ?? true);
+  }
+
   /** A cluster that does not act is no failure of the network, so it stops the run. */
   async #untilPod(name: string, wanted: "removed" | "made"): Promise<void> {
     const { clock, stop } = this.#options;
     const endMs = clock.nowMs() + POD_MS;
-    while ((this.#pods?.[name] === undefined) !== (wanted === "removed")) {
+    while (!this.#isPod(name, wanted)) {
       if (clock.nowMs() > endMs) {
         const reason = `the pod of ${name} was not ${wanted} within ${POD_MS / 1_000} s`;
         stop.abort(reason);

@@ -90,12 +90,12 @@ export class ClusterRunner {
       called.resolve();
       dismissed.resolve();
     });
-    const server = await openOperatorPort(({ order, pods, validators, mesh = [] }) => {
+    const server = await openOperatorPort(({ order, mesh = [], ...members }) => {
       clearTimeout(silence);
       silence = setTimeout(() => stop.abort("the operator no longer calls"), SILENCE_MS).unref();
       if (order !== "Run") stop.abort("spec.abort was set");
       if (order === "Exit") dismissed.resolve();
-      this.#pods.see(pods, validators);
+      this.#pods.see(members);
       if (this.#mesh !== undefined) this.#mesh.states = mesh;
       called.resolve();
       const { down, changes } = this.#pods;

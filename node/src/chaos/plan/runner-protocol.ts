@@ -69,6 +69,8 @@ export const RunnerRequest = z.object({
   order: z.enum(["Run", "Abort", "Exit"]),
   /** By member; one without a pod is absent. */
   pods: z.record(z.string(), MemberPod),
+  /** The members for which Kubernetes makes no pod now. Any other gets a new one when its pod is gone. */
+  withoutReplica: z.array(z.string()).optional(),
   /** All validators that are members now; only for an experiment that lets some join. */
   validators: Assignment.shape.members.optional(),
   /** One for each object of Chaos Mesh that the run has, until it is gone. */
