@@ -48,6 +48,8 @@ export interface Mischief {
   readonly hidesRounds?: boolean;
   /** A view change takes 5 s, and at this time all members forget it. */
   readonly restartsAtMs?: number;
+  /** Whoever comes back lacks a link for so long. */
+  readonly linksAfterMs?: number;
   /** The chain stands still while anybody is away. */
   readonly isFragile?: boolean;
 }
@@ -65,6 +67,7 @@ export class ChaosTwin implements ChaosNetwork {
   readonly #disks = new Map<Member, DiskState["found"]>();
   /** They show height 0 once. */
   readonly #emptied = new Set<Member>();
+  readonly #linkedFromMs = new Map<Member, number>();
   #height = 1;
   #lastBlockMs = 0;
 
@@ -78,7 +81,8 @@ export class ChaosTwin implements ChaosNetwork {
     const isMissing = this.#mischief.lacksOne === true && member === this.members.at(-1);
     if (this.#away.has(member) || isMissing) return Promise.resolve(undefined);
     const height = this.#emptied.delete(member) ? 0 : this.#height;
-    return Promise.resolve({ height, isReady: true });
+    const hasAllLinks = this.clock.nowMs() >= (this.#linkedFromMs.get(member) ?? 0);
+    return Promise.resolve({ height, isReady: true, hasAllLinks });
   }
 
   leader(): Promise<string | undefined> {
@@ -102,6 +106,7 @@ export class ChaosTwin implements ChaosNetwork {
     if (this.#mischief.staysAway === true) return Promise.resolve();
     const action = this.#mischief.keepsData === true ? undefined : fault.disk?.action;
     for (const member of members) {
+      this.#linkedFromMs.set(member, this.clock.nowMs() + (this.#mischief.linksAfterMs ?? 0));
       if (action === "Wipe" || this.#mischief.forgets === true) this.#emptied.add(member);
       if (action === "Wipe" || action === "Damage")
         this.#disks.set(member, action === "Wipe" ? "Empty" : "Damaged");

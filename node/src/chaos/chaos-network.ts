@@ -13,6 +13,8 @@ export interface MemberStatus {
   readonly height: number;
   /** It has caught up, and nothing keeps it from signing. */
   readonly isReady: boolean;
+  /** It is a validator, and has a link to each other one. */
+  readonly hasAllLinks: boolean;
 }
 
 /** Payments that are being offered. */

@@ -47,6 +47,20 @@ describe("an experiment", () => {
     expect(seen.steps.map(({ repetition }) => repetition)).toEqual([1, 2, 3]);
   });
 
+  it.each([
+    [8_000, 8, 0],
+    [60_000, 21, 2],
+  ])(
+    "waits for a link that takes %i ms, but not for ever",
+    async (linksAfterMs, seconds, notes) => {
+      const { seen, said } = await run({ steps: [{ ...CRASH, repeat: 2 }] }, { linksAfterMs });
+      const [first, second] = seen.steps;
+      const pauseMs = (second?.startedAtMs ?? 0) - (first?.endedAtMs ?? 0);
+      expect(Math.round(pauseMs / 1_000)).toBe(seconds);
+      expect(said.filter((line) => line.includes("is missing at node-"))).toHaveLength(notes);
+    },
+  );
+
   it("is inconclusive where the faults did nothing", async () => {
     const { verdict } = await run({}, { isInert: true });
     expect(verdict.outcome).toBe("Inconclusive");

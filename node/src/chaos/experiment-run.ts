@@ -26,6 +26,8 @@ import { Watcher } from "./watcher.ts";
 const LOOK_MS = 50;
 /** Nothing of a fault shows any more after so long. */
 const CLEARED_WITHIN_MS = 20_000;
+/** Twice the longest wait of a node between two dials. */
+const LINKED_WITHIN_MS = 20_000;
 const MEASURE_AGAIN_MS = 1_000;
 
 export interface BegunStep extends Pick<StepFacts, "name" | "repetition" | "prediction"> {
@@ -159,6 +161,7 @@ class ExperimentRun {
     const awaited = network.members.filter((member) => !ejected.includes(member));
     const backMs = await this.#untilBack(awaited, held.endedAtMs);
     const injections = await this.#proofs(hits, before, during);
+    await this.#untilLinked(awaited.filter((member) => backMs[member.name] !== undefined));
     const oneWayMs = Math.max(...during.map(({ rttMs }) => rttMs || 0)) / 2;
     const facts = { name, repetition, prediction, ...held, injections, oneWayMs, backMs };
     listener?.ended(facts);
@@ -214,6 +217,20 @@ class ExperimentRun {
       await this.#sleep(LOOK_MS);
     }
     return backMs;
+  }
+
+  /** A restarted member signs before all its links stand. A link that is still missing would add to the next fault. */
+  async #untilLinked(members: readonly Member[]): Promise<void> {
+    const { stop, say } = this.#options;
+    const endMs = this.#watcher.nowMs() + LINKED_WITHIN_MS;
+    const lacking = () => members.filter((member) => this.#watcher.lacksLink(member));
+    while (lacking().length > 0 && !stop.aborted) {
+      if (this.#watcher.nowMs() >= endMs) {
+        const names = lacking().map(({ name }) => name);
+        return say(`going on, although a link to a validator is missing at ${names.join(", ")}`);
+      }
+      await this.#sleep(LOOK_MS);
+    }
   }
 
   /** Links that were cut are made anew, and evidence finds its block: that takes a moment. */

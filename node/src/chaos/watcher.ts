@@ -5,9 +5,11 @@ import type { ChaosNetwork, MemberStatus, RunClock } from "./chaos-network.ts";
 import type { Member } from "./plan/member.ts";
 import type { HeightSeen } from "./verdict/observations.ts";
 
-const LEAST_PERIOD_MS = 100;
-/** Asking costs the machine that the members run on. */
-const PERIOD_PER_MEMBER_MS = 20;
+/**
+ * Between two looks at one member. Asking costs the machine that the members run on, and a large network needs all of
+ * it. Examples: 100 ms for 4 members, 320 ms for 16, and 2.5 s for 50, which is one look every 50 ms.
+ */
+const periodMsOf = (members: number): number => Math.max(100, 20 * members, members ** 2);
 
 interface Look extends MemberStatus {
   readonly atMs: number;
@@ -21,6 +23,8 @@ export class Watcher {
   readonly #startMs: number;
   readonly #over = new AbortController();
   readonly #last = new Map<string, Look>();
+  /** The members that have shown all their links at some time. */
+  readonly #hadAllLinks = new Set<string>();
   readonly #following: Promise<void>[] = [];
 
   constructor(network: ChaosNetwork, clock: RunClock) {
@@ -57,6 +61,11 @@ export class Watcher {
     return look.height > before && look.height >= this.headHeight - 1;
   }
 
+  /** It has had a link to each validator, and lacks one now. */
+  lacksLink({ name }: Member): boolean {
+    return this.#hadAllLinks.has(name) && this.#last.get(name)?.hasAllLinks === false;
+  }
+
   /** Called while the member is down. */
   noteWipe({ name }: Member): void {
     this.heights[name]?.push({ atMs: this.nowMs(), height: 0, isWiped: true });
@@ -70,7 +79,7 @@ export class Watcher {
   async #follow(member: Member, place: number): Promise<void> {
     const { signal } = this.#over;
     const members = this.#network.members.length;
-    const periodMs = Math.max(LEAST_PERIOD_MS, members * PERIOD_PER_MEMBER_MS);
+    const periodMs = periodMsOf(members);
     await this.#clock.sleep((periodMs * place) / members, signal);
     while (!signal.aborted) {
       const status = await this.#network.status(member);
@@ -83,6 +92,7 @@ export class Watcher {
     const atMs = this.nowMs();
     const { height } = status;
     this.#last.set(name, { ...status, atMs });
+    if (status.hasAllLinks) this.#hadAllLinks.add(name);
     const seen = this.heights[name] ?? [];
     if (seen.at(-1)?.height !== height) seen.push({ atMs, height });
     if (this.head.length === 0 || height > this.headHeight) this.head.push({ atMs, height });

@@ -41,6 +41,8 @@ const STATUS_TIMEOUT_MS = 1_000;
 const MAX_STATUS_BYTES = 256 * 1024;
 /** A frozen member, or the address of a pod that is gone, answers nothing. The payment then goes to the next one. */
 const LOAD_TIMEOUT_MS = 2_000;
+/** Many members on one machine answer late. A request that is given up has cost as much, and the next needs a new connection. */
+const TIMEOUT_MS_PER_MEMBER = 200;
 
 /** The order to wipe or damage a disk must still hold when a slow cluster has made the new pod. */
 const START_MS = 120_000;
@@ -96,8 +98,12 @@ export class LiveNetwork implements ChaosNetwork {
   async status(member: Member): Promise<MemberStatus | undefined> {
     const status = await this.#nodeStatus(member);
     if (status === undefined) return undefined;
-    const { height, sync, self } = status;
-    return { height, isReady: sync.state === "caughtUp" && self.notSigning === null };
+    const { height, sync, self, peers, validators } = status;
+    return {
+      height,
+      isReady: sync.state === "caughtUp" && self.notSigning === null,
+      hasAllLinks: self.validator && peers.validators >= validators.count - 1,
+    };
   }
 
   async leader(): Promise<string | undefined> {
@@ -205,10 +211,10 @@ export class LiveNetwork implements ChaosNetwork {
 
   async measure(hit: Hit): Promise<Reading> {
     const { fault, members } = hit;
-    const statuses = await Promise.all(members.map((member) => this.#nodeStatus(member)));
-    const others = this.members.filter((member) => !members.includes(member));
-    const witnesses = await Promise.all(others.map((member) => this.#nodeStatus(member)));
-    const seen = witnesses.find((status) => status !== undefined)?.validators;
+    // A paused member wakes soon after its step, and would answer whoever has waited.
+    const timeoutMs = absenceOf(fault) === "Pause" ? STATUS_TIMEOUT_MS : undefined;
+    const statuses = await Promise.all(members.map((one) => this.#nodeStatus(one, timeoutMs)));
+    const seen = fault.byzantine === undefined ? undefined : await this.#witnessed(members);
     const ejected = seen?.ejected.map(({ publicKey }) => publicKey) ?? [];
     const isInside = absenceOf(fault) === undefined;
     const trips = isInside ? await this.#roundTrips(hit) : [];
@@ -233,6 +239,13 @@ export class LiveNetwork implements ChaosNetwork {
         ? await ofThoseThatAnswer(running, (name) => this.#faults.disk(name))
         : [],
     };
+  }
+
+  /** What the first member that answers, and is no target, says of the validators. */
+  async #witnessed(targets: readonly Member[]): Promise<NodeStatus["validators"] | undefined> {
+    const others = this.members.filter((member) => !targets.includes(member));
+    const asked = others.map((member) => this.#nodeStatus(member, STATUS_TIMEOUT_MS));
+    return (await Promise.all(asked)).find((status) => status !== undefined)?.validators;
   }
 
   /** What a target has counted of the faults that it was told for this hit, as far as it has them. */
@@ -269,7 +282,7 @@ export class LiveNetwork implements ChaosNetwork {
         () =>
           this.#urlOf(name, "rpc"),
     );
-    const network = new RpcLoadNetwork(urls, LOAD_TIMEOUT_MS);
+    const network = new RpcLoadNetwork(urls, this.#bySize(LOAD_TIMEOUT_MS));
     const url = this.#rpcUrls()[0]?.url ?? "";
     return await startLoad({ ...plan, url, network, keys: this.#keys, clock: SYSTEM_CLOCK });
   }
@@ -282,11 +295,18 @@ export class LiveNetwork implements ChaosNetwork {
     return await this.#reader.read(this.#rpcUrls(), aboveHeight);
   }
 
-  async #nodeStatus(member: Member): Promise<NodeStatus | undefined> {
+  #bySize(leastMs: number): number {
+    return Math.max(leastMs, TIMEOUT_MS_PER_MEMBER * this.members.length);
+  }
+
+  async #nodeStatus(
+    member: Member,
+    timeoutMs = this.#bySize(STATUS_TIMEOUT_MS),
+  ): Promise<NodeStatus | undefined> {
     const url = this.#urlOf(member.name, "ops");
     if (url === undefined) return undefined;
     try {
-      const signal = AbortSignal.timeout(STATUS_TIMEOUT_MS);
+      const signal = AbortSignal.timeout(timeoutMs);
       const response = await fetch(`${url}/status`, { signal, redirect: "error" });
       const text = await boundedText(response, url, MAX_STATUS_BYTES);
       const status = NodeStatusSchema.parse(JSON.parse(text));
