@@ -23,4 +23,5 @@ export interface Benchmark {
   readonly measure: (say: Say, scale: number) => Promise<Measurement>;
 }
 
-export const seconds = (ms: number): string => `${(ms / 1_000).toFixed(ms < 10_000 ? 2 : 0)} s`;
+export const seconds = (ms: number): string =>
+  Number.isNaN(ms) ? "(not measured)" : `${(ms / 1_000).toFixed(ms < 10_000 ? 2 : 0)} s`;

@@ -72,10 +72,11 @@ async function latencyRow(run: Run, oneWayMs: number, scale: number): Promise<Ro
   });
 }
 
+/** Fifty validators that start again need all of two cores, so the load is only there to show what is lost. */
 const crashes = (step: Omit<Step, "name">): ExperimentInput => ({
   baseline: "5s",
   deadline: "40m",
-  load: { ratePerSecond: 10 },
+  load: { ratePerSecond: 2 },
   steps: [{ name: "crash", ...step }],
 });
 
@@ -89,7 +90,7 @@ async function crashRows(run: Run, scale: number): Promise<readonly Row[]> {
   const repeat = Math.max(2, Math.round(55 * scale));
   const rolling = await run(
     "rolling",
-    crashes({ for: "8s", repeat, faults: [{ target: { count: 1 }, ...KILL }] }),
+    crashes({ for: "6s", repeat, faults: [{ target: { count: 1 }, ...KILL }] }),
   );
   const spanMs = (rolling.steps.at(-1)?.startedAtMs ?? 0) - (rolling.steps[0]?.startedAtMs ?? 0);
   const paceMs = spanMs / (rolling.steps.length - 1);
@@ -230,15 +231,20 @@ export const CLUSTER_BARS: readonly Benchmark[] = [
   {
     name: "chaos.random",
     bar: "25 seeds in a row Passed",
-    what: "e2e/scenarios/random.ts on 4 validators, from a seed of the present minute on",
-    measure: onNetworks((withNetwork, scale) => {
+    what: "e2e/scenarios/random.ts on two networks of 4 validators side by side, from a seed of the present minute on",
+    measure: onNetworks(async (withNetwork, scale) => {
       const seeds = Array.from(
         { length: 25 },
         (_, place) => Math.floor(Date.now() / 60_000) + place,
       );
-      return withNetwork(4, (run) =>
-        inTurn(shareOf(scale, seeds), (seed) => randomRow(run, seed, scale)),
-      );
+      const halves = [...Map.groupBy(shareOf(scale, seeds), (seed) => seed % 2).values()];
+      const rowsOf = (half: readonly number[], place: number) =>
+        withNetwork(
+          4,
+          (run) => inTurn(half, (seed) => randomRow(run, seed, scale)),
+          `half-${place}`,
+        );
+      return (await Promise.all(halves.map(rowsOf))).flat();
     }),
   },
 ];

@@ -21,8 +21,12 @@ const FEW = 16;
 /** A run that gave no report has no steps. */
 export type Ran = Pick<Report, "outcome" | "reasons" | "steps"> & Partial<Report>;
 export type Run = (name: string, spec: ExperimentInput) => Promise<Ran>;
-/** Makes a network, lets `use` run experiments on it, and removes it. */
-export type WithNetwork = <T>(validators: number, use: (run: Run) => Promise<T>) => Promise<T>;
+/** Makes a network, lets `use` run experiments on it, and removes it. Networks that run side by side need names. */
+export type WithNetwork = <T>(
+  validators: number,
+  use: (run: Run) => Promise<T>,
+  name?: string,
+) => Promise<T>;
 
 export const onChaosCluster = <T>(
   say: Say,
@@ -32,22 +36,23 @@ export const onChaosCluster = <T>(
   onCluster(
     NAME,
     (kube, product) =>
-      use(async (validators, useRun) => {
+      use(async (validators, useRun, network = NAME) => {
         requireRoom(await roomOf(kube), { validators, fullNodes: 0 });
-        const volumes = kube.cluster.isKind
-          ? await PreparedVolumes.make(kube, validators)
-          : undefined;
+        const volumes =
+          kube.cluster.isKind && validators > FEW
+            ? await PreparedVolumes.make(kube, validators)
+            : undefined;
         try {
           say(`starting ${validators} validators`);
-          await kube.apply(networkOf(product, validators, volumes !== undefined));
-          await until(kube, `tcn/${NAME}`, "Ready", START_MS);
+          await kube.apply(networkOf(network, product, validators, volumes !== undefined));
+          await until(kube, `tcn/${network}`, "Ready", START_MS);
           return await useRun(async (name, spec) => {
-            const ran = await run(kube, name, spec);
+            const ran = await run(kube, name, { ...spec, networkRef: { name: network } });
             say(`${name}: ${[ran.outcome, ...ran.reasons].join("; ")}`);
             return ran;
           });
         } finally {
-          await kube.run(["delete", "tcn", NAME, "--ignore-not-found", "--cascade=foreground"], {
+          await kube.run(["delete", "tcn", network, "--ignore-not-found", "--cascade=foreground"], {
             timeoutMs: START_MS,
           });
           await volumes?.remove();
@@ -56,13 +61,18 @@ export const onChaosCluster = <T>(
     request,
   );
 
-function networkOf(product: InstalledProduct, validators: number, isPrepared: boolean): object {
+function networkOf(
+  name: string,
+  product: InstalledProduct,
+  validators: number,
+  isPrepared: boolean,
+): object {
   const pace =
     validators > FEW
       ? { blockInterval: "2s", emptyBlockInterval: "2s" }
       : { emptyBlockInterval: "1s" };
-  return smallNetwork(NAME, product, {
-    chain: { id: NAME, profile: "Devnet", genesis: { create: { ...pace, faultInjection: true } } },
+  return smallNetwork(name, product, {
+    chain: { id: name, profile: "Devnet", genesis: { create: { ...pace, faultInjection: true } } },
     validators: { replicas: validators, keys: { deletionPolicy: "Delete" } },
     chaos: { policy: "AllowQuorumLoss" },
     logLevel: "warn",
@@ -87,7 +97,7 @@ interface Status {
   readonly conditions?: readonly { readonly type: string; readonly message: string }[];
 }
 
-async function run(kube: KubeAccess, name: string, spec: ExperimentInput): Promise<Ran> {
+async function run(kube: KubeAccess, name: string, spec: object): Promise<Ran> {
   await kube.apply({
     apiVersion: "timecoin.dev/v1alpha1",
     kind: "TimeCoinChaos",
