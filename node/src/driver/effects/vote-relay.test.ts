@@ -126,6 +126,19 @@ describe("a commit certificate in a mesh", () => {
     expect(shown() - before).toBe(1);
   });
 
+  it("waits in a large set, also where a validator is down", () => {
+    const network = started("mesh", 32);
+    network.untilHeight(1);
+    network.at(31).crash();
+    const running = network.nodes.slice(0, 31);
+    network.untilHeight(4, ...running);
+    const shown = running.map(({ metrics }) =>
+      metrics.value("p2p_messages_total", { direction: "out", type: "certificate" }),
+    );
+    // Without the wait each shows each block's to 30 others.
+    expect(Math.max(...shown)).toBeLessThan(30);
+  });
+
   it("goes to everybody at once where every vote is needed", () => {
     expect(shownBeside(2)).toBe(6);
   });

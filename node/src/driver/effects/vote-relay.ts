@@ -164,7 +164,7 @@ export class VoteRelay {
     const waitMs = Math.max(OWN_DECISION_MS, allToAllMs(core.context.validators));
     const timer = clock.startTimer(waitMs, () => this.#showWaiting());
     this.#waiting = { certificate, timer };
-    if (isRelayed || !this.#isWholeMesh() || this.#mayLeaveBehind()) this.#showWaiting();
+    if (isRelayed || !this.#mayWait()) this.#showWaiting();
     else this.#showNextLeader(certificate);
   }
 
@@ -194,6 +194,17 @@ export class VoteRelay {
     }
   }
 
+  /**
+   * Whether the others are likely to decide from the votes. A large set may be overloaded, and often lacks a member. It
+   * waits wherever this node has links to a quorum (docs/adr/0045).
+   */
+  #mayWait(): boolean {
+    const { core, peers } = this.#options;
+    const { length } = core.context.validators;
+    if (length > MESH_VALIDATORS) return peers.validators().length + 1 >= quorumPower(length);
+    return this.#isWholeMesh() && !this.#mayLeaveBehind();
+  }
+
   /** As far as is known here. */
   #isWholeMesh(): boolean {
     const { core, peers, reach } = this.#options;
@@ -203,13 +214,12 @@ export class VoteRelay {
   /**
    * Whether a validator may be kept in this height, although all links work. Where the others that voted are no quorum
    * without this node, one late precommit keeps it. Where two blocks were prevoted in a round, faulty validators are
-   * at work, and may have shown it other precommits. A large set waits all the same: it may be overloaded
-   * (docs/adr/0045).
+   * at work, and may have shown it other precommits.
    */
   #mayLeaveBehind(): boolean {
     const { core } = this.#options;
     const { validators } = core.context;
-    if (core.faultyPower === 0 || validators.length > MESH_VALIDATORS) return false;
+    if (core.faultyPower === 0) return false;
     return core.othersPower < quorumPower(totalPowerOf(validators)) || core.hasSplitRound;
   }
 
