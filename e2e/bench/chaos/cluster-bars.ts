@@ -87,7 +87,7 @@ async function crashRows(run: Run, scale: number): Promise<readonly Row[]> {
     crashes({ for: length, faults: [{ target: { size: "MaxTolerated" }, ...KILL }] }),
   );
   // The next kill waits until the last victim is back, so the pace is measured.
-  const repeat = Math.max(2, Math.round(55 * scale));
+  const repeat = Math.max(2, Math.round(34 * scale));
   const rolling = await run(
     "rolling",
     crashes({ for: "6s", repeat, faults: [{ target: { count: 1 }, ...KILL }] }),
@@ -95,7 +95,8 @@ async function crashRows(run: Run, scale: number): Promise<readonly Row[]> {
   const spanMs = (rolling.steps.at(-1)?.startedAtMs ?? 0) - (rolling.steps[0]?.startedAtMs ?? 0);
   const paceMs = spanMs / (rolling.steps.length - 1);
   const all = await run("all", {
-    ...crashes({ for: length, faults: [{ target: { all: true }, ...KILL }] }),
+    // Long enough for Kubernetes to remove all pods, so that the time afterwards is that of their start.
+    ...crashes({ for: lengthAt(scale, 45), faults: [{ target: { all: true }, ...KILL }] }),
     allowQuorumLoss: true,
     // Only the first block has a limit of 60 s, and the last member has not.
     recovery: { within: "5m" },
