@@ -193,3 +193,18 @@ it.each([
     expect(members[0]?.blocks.map(({ isCertified }) => isCertified)).toEqual(certified);
   },
 );
+
+it.each([
+  ["invents blocks without end", 2 ** 40, answerTo],
+  [
+    "never tells one state",
+    5,
+    (question: Question, head: number, reward: bigint) =>
+      answerTo(question, head + Number(question.method === "getvalidators"), reward),
+  ],
+])("gives up on a member that %s", async (_what, head, answer) => {
+  const urls = [await rpcAt(head, 0n, answer), await rpcAt(5)];
+  const places = twinMembers(2).map((member, place) => ({ member, url: urls[place] ?? "" }));
+  const { members } = await new ChainReader(genesis, twinMembers(2)).read(places, 1);
+  expect(members.map(({ member }) => member.name)).toEqual(["node-2"]);
+});

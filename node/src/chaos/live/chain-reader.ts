@@ -9,6 +9,7 @@ import { verifySignature } from "../../crypto/verify/verify.ts";
 import { type Genesis, genesisHashOf } from "../../genesis.ts";
 import { BURNED_PART } from "../../ledger/block-members.ts";
 import { PRECOMMIT } from "../../types/chain.ts";
+import { CodedError } from "../../types/errors.ts";
 import { bondOfTier, tierOfBond } from "../../types/tiers.ts";
 import type { Member } from "../plan/member.ts";
 import { askAll, listOf, type Question } from "../rpc-batch.ts";
@@ -42,6 +43,8 @@ type Block = z.output<typeof Block>;
 const FIRST_PAYING_HEIGHT = 3;
 /** For a member that is behind, the rewards of so many blocks before the run are looked up. */
 const MAX_LAG_BLOCKS = 1_000;
+const BLOCKS_AT_ONCE = 1_000;
+const STATE_TRIES = 100;
 
 const Satoshi = z.object({ satoshi: z.string().transform((text) => BigInt(text)) });
 const Info = z.object({ blocks: z.int(), stateroot: z.string(), supply: Satoshi, feePot: Satoshi });
@@ -171,20 +174,37 @@ export class ChainReader {
     from: number,
   ): Promise<MemberFacts & { readonly state: State }> {
     const state = await this.#state(url);
-    const commits = await askAll(url, heights("getcommit", from, state.height), Commit);
-    const hashes = await askAll(url, heights("getblockhash", from, state.height), z.string());
-    const blocks = commits.map((commit, place): BlockFact => {
+    const blocks: BlockFact[] = [];
+    for (let first = from; first <= state.height; first += BLOCKS_AT_ONCE) {
+      // Otherwise a liar could invent blocks for ever.
+      if (first > from && blocks.at(-1)?.isCertified !== true)
+        throw new CodedError("RPC_BAD_ANSWER", `${url}: block ${first - 1} has no certificate`);
+      const last = Math.min(state.height, first + BLOCKS_AT_ONCE - 1);
+      blocks.push(...(await this.#blocks(url, first, last, state)));
+    }
+    return { member, blocks, state };
+  }
+
+  async #blocks(
+    url: string,
+    from: number,
+    to: number,
+    state: State,
+  ): Promise<readonly BlockFact[]> {
+    const commits = await askAll(url, heights("getcommit", from, to), Commit);
+    const hashes = await askAll(url, heights("getblockhash", from, to), z.string());
+    return commits.map((commit, place): BlockFact => {
       const hash = hashes[place] ?? "";
-      const isCertified = commit.blockhash === hash && this.#isQuorum(commit, state);
+      const isAsked = commit.height === from + place && commit.blockhash === hash;
+      const isCertified = isAsked && this.#isQuorum(commit, state);
       const signers = commit.signers.map(({ publicKey }) => publicKey);
       return { height: commit.height, hash, isCertified, round: commit.round, signers };
     });
-    return { member, blocks, state };
   }
 
   /** Both answers must be of one block; where one came between them, they are asked again. */
   async #state(url: string): Promise<State> {
-    for (;;) {
+    for (let tries = 0; tries < STATE_TRIES; tries++) {
       const questions = ["getblockchaininfo", "getvalidators"].map((method) => ({
         method,
         params: [],
@@ -205,6 +225,10 @@ export class ChainReader {
         terms: validators.members,
       };
     }
+    throw new CodedError(
+      "RPC_BAD_ANSWER",
+      `${url}: its state and its validators are never of one height`,
+    );
   }
 
   /** Of the set of that height. Every validator has one vote. */
