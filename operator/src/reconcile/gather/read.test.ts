@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { podFactsOf, runsAnything } from "./read.ts";
+import { nodeFactsOf, podFactsOf, runsAnything } from "./read.ts";
 
 it("does not take an injected sidecar for the node", () => {
   const containers = [
@@ -23,4 +23,11 @@ it.each([
   const status = { containerStatuses: [{ name: "timed", state, lastState, restartCount: 2 }] };
   const pod = { apiVersion: "v1", kind: "Pod", metadata: {}, status };
   expect(podFactsOf(pod).restarts).toBe(restarts);
+});
+
+it("parses each version of a TimeCoinNode once", () => {
+  const node = { apiVersion: "timecoin.dev/v1alpha1", kind: "TimeCoinNode", metadata: {} };
+  expect(nodeFactsOf(node)).toBe(nodeFactsOf(node));
+  const deleted = { ...node, metadata: { deletionTimestamp: "2026-01-01T00:00:00Z" } };
+  expect([node, deleted].map((each) => nodeFactsOf(each)?.deleting)).toEqual([false, true]);
 });
