@@ -194,6 +194,18 @@ describe("the node's image", () => {
     expect((await docker(args, { timeoutMs: WAIT_MS })).stdout.trim()).toBe("1");
   });
 
+  it("obeys SIGTERM as process 1 before it has a handler of its own", async () => {
+    // The signal comes when the program begins to load the daemon.
+    const hook = `import { registerHooks } from "node:module";
+      registerHooks({ resolve(name, context, next) {
+        if (name.includes("run-command")) process.kill(1, "SIGTERM");
+        return next(name, context);
+      } });`;
+    const options = `NODE_OPTIONS=--import=data:text/javascript,${encodeURIComponent(hook)}`;
+    const run = docker(["run", "--rm", "-e", options, image], { timeoutMs: WAIT_MS });
+    await expect(run).rejects.toThrow("143");
+  });
+
   it("names its version and commit, its user, and no shell in its entry point", async () => {
     const { stdout } = await docker(["image", "inspect", image], { timeoutMs: 30_000 });
     const [{ Config: config }] = JSON.parse(stdout) as [

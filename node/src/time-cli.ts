@@ -5,12 +5,14 @@ import { randomBytes } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { callersDirectory } from "./adapters/callers-directory.ts";
+import { obeySigtermAsFirstProcess } from "./adapters/first-process.ts";
 import { onOutputLost } from "./adapters/standard-output.ts";
 import { EXIT_CODES } from "./cli/exit-codes.ts";
 import { runCli } from "./cli/program.ts";
 import { VERSION } from "./cli/version.ts";
 import { ERRORS } from "./types/errors.ts";
 
+obeySigtermAsFirstProcess();
 const directory = callersDirectory(process.env);
 if (directory !== undefined) process.chdir(directory);
 let isOutputLost = false;

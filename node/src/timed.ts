@@ -7,6 +7,7 @@ import { enableCompileCache } from "node:module";
 import { fileURLToPath } from "node:url";
 import { Command, CommanderError } from "commander";
 import { callersDirectory } from "./adapters/callers-directory.ts";
+import { obeySigtermAsFirstProcess } from "./adapters/first-process.ts";
 import { onOutputLost } from "./adapters/standard-output.ts";
 import { buildVersion } from "./daemon/build-version.ts";
 import { leaveLastWord } from "./daemon/ending/last-word.ts";
@@ -57,6 +58,7 @@ function report(error: unknown): number {
   return refused;
 }
 
+obeySigtermAsFirstProcess();
 const directory = callersDirectory(process.env);
 if (directory !== undefined) process.chdir(directory);
 // A node that runs logs through its own stream, and goes on where nobody reads it.
