@@ -7,6 +7,8 @@ import type { FinalSince, LoadNetwork, Submission } from "./load-network.ts";
 
 /** Blocks that are read at once. */
 const MOST_BLOCKS = 50;
+/** A member that has no new block at so many reads in a row may be cut off. */
+const MOST_IDLE_READS = 20;
 
 const Block = z.object({ tx: listOf(z.string()) });
 const Refusal = z.object({ error: z.object({ data: z.object({ code: z.string() }).optional() }) });
@@ -25,8 +27,9 @@ type CurrentUrl = () => string | undefined;
 export class RpcLoadNetwork implements LoadNetwork {
   readonly #urls: readonly CurrentUrl[];
   readonly #timeoutMs: number | undefined;
-  /** The member that is asked for blocks; the next one where it gives no answer. */
+  /** The member that is asked for blocks; the next one where it gives no answer, or has no news for long. */
   #reader = 0;
+  #idleReads = 0;
 
   constructor(urls: readonly CurrentUrl[], timeoutMs?: number) {
     this.#timeoutMs = timeoutMs;
@@ -52,6 +55,8 @@ export class RpcLoadNetwork implements LoadNetwork {
       const url = this.#url(this.#reader);
       const count = [{ method: "getblockcount", params: [] }];
       const [head = 0] = await askAll(url, count, z.int(), this.#timeoutMs);
+      this.#idleReads = head > height ? 0 : this.#idleReads + 1;
+      if (this.#idleReads > 0 && this.#idleReads % MOST_IDLE_READS === 0) this.#reader++;
       const to = Math.min(head, height + MOST_BLOCKS);
       const questions = Array.from({ length: Math.max(0, to - height) }, (_, n) => ({
         method: "getblock",
