@@ -1,7 +1,7 @@
 // An experiment from its file to its verdict, on real daemons: with the program that users call, and its exit codes.
 
 import { execFile } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -66,12 +66,17 @@ it("kills, delays, cuts off and freezes members, and says Passed", async () => {
   expect(read("junit.xml")).toContain('failures="0" errors="0"');
   expect(read("chart.svg")).toContain("</svg>");
   expect(existsSync(join(directory, "good", "devnet"))).toBe(false);
+  // This verdict must not stand for a later run that has none.
+  await chaos("no experiment", "good");
+  expect(readdirSync(join(directory, "good"))).toEqual([]);
 });
 
 it("says Failed where the network does not do what was asked of it", async () => {
   const { status } = await chaos(`${EXPERIMENT}slo: {finalityP99: 1ms}`, "bad");
   expect(status).toBe(1);
   expect(existsSync(join(directory, "bad", "devnet", "node-1", "node.log"))).toBe(true);
+  const kept = readdirSync(join(directory, "bad"), { recursive: true, encoding: "utf8" });
+  expect(kept.filter((path) => /-key|token|accounts\//.test(path))).toEqual([]);
 });
 
 it("starts nothing for an experiment that it refuses", async () => {

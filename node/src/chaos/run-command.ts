@@ -1,7 +1,7 @@
 // `time-cli chaos run`: from the file of an experiment to the folder with its report. Loaded only when it is called:
 // time-cli itself stays small.
 
-import { rmSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { stopOnSignals } from "../devnet/stop-on-signals.ts";
 import { removeDevnet, runOnDevnet } from "./devnet/run-on-devnet.ts";
@@ -36,23 +36,32 @@ function replayOf({ file, validators, env }: ChaosRunOptions, seed: number): str
   return `${program} chaos run ${argument} --devnet --validators ${validators} --seed ${seed}`;
 }
 
+const DEVNET = "devnet";
+
+/**
+ * An earlier Passed must not stand for this run, should it have no verdict. Any other report has its devnet beside it.
+ * That one stays, and no run begins in its folder.
+ */
+function removePassedReport(directory: string): void {
+  if (existsSync(join(directory, DEVNET))) return;
+  for (const file of REPORT_FILES.map((name) => join(directory, name)).filter(existsSync))
+    rmSync(file);
+}
+
 /** @throws CodedError of the file, the experiment or the devnet; a verdict is never an error. */
 export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult> {
   const { validators, timedEntry, env, randomBytes, say } = options;
+  if (options.out !== undefined) removePassedReport(options.out);
   const { name, spec: written } = await readExperiment(options.file, options.seed);
   const spec = { ...written, seed: options.seed ?? written.seed };
   const startedAt = new Date(options.nowMs()).toISOString();
   const directory = resolve(options.out ?? reportDirectory(name, startedAt));
-  const devnet = join(directory, "devnet");
+  const devnet = join(directory, DEVNET);
   const run: RunName = { name, seed: spec.seed, startedAt, replay: replayOf(options, spec.seed) };
-  // The verdict of an earlier run must not stand for this one, should it have none.
-  const onAccepted = (): void => {
-    for (const old of REPORT_FILES) rmSync(join(directory, old), { force: true });
-  };
   const signals = stopOnSignals();
   try {
     const network = { spec, validators, directory: devnet, timedEntry, env, randomBytes };
-    const seen = await runOnDevnet({ ...network, say, signals, onAccepted });
+    const seen = await runOnDevnet({ ...network, say, signals });
     const { report, files } = reportFilesOf(run, spec, seen);
     for (const file of REPORT_FILES) writeFileSync(join(directory, file), files[file]);
     // The logs are of use only where something went wrong.

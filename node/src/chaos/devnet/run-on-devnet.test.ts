@@ -28,7 +28,6 @@ const runIn = (folder: string, step: object = STEP) => {
     randomBytes: (sizeBytes) => new Uint8Array(sizeBytes),
     say: () => undefined,
     signals: { stop: signal, now: signal },
-    onAccepted: () => expect.unreachable("the run was accepted"),
   });
 };
 

@@ -49,8 +49,6 @@ export interface DevnetRunOptions extends StarterOptions {
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   readonly say: (line: string) => void;
   readonly signals: Pick<StopSignals, "stop" | "now">;
-  /** Called once nothing speaks against the run any more, before anything is started. */
-  readonly onAccepted: () => void;
   /** Stands between the run and its network, to try whether a verdict can fail. */
   readonly mutate?: (network: ChaosNetwork) => ChaosNetwork;
 }
@@ -140,6 +138,16 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
   }
 }
 
+/** Pipelines publish the folder of a report. */
+function removeSecrets(directory: string, { nodes, accounts }: DevnetPlan): void {
+  const { validatorKey, nodeKey, adminToken, accountKey } = devnetPaths(directory);
+  const files = [
+    ...nodes.flatMap(({ name }) => [validatorKey(name), nodeKey(name), adminToken(name)]),
+    ...accounts.map(({ name }) => accountKey(name)),
+  ];
+  for (const file of files) rmSync(file, { force: true });
+}
+
 /**
  * Makes the network, runs the experiment, and ends every process.
  * @throws CodedError CHAOS_EXPERIMENT, CHAOS_TARGET, CHAOS_QUORUM, DEVNET_NO_BLOCK, PORT_IN_USE,
@@ -166,11 +174,12 @@ export async function runOnDevnet(options: DevnetRunOptions): Promise<Observatio
     const members = nodes.map(({ name }) => ({ name, publicKey: name, nodeId: name, power: 1 }));
     orThrow(checkPlan(spec, inRegions(spec, members)));
     const plan = writePlan(options, nodes);
-    options.onAccepted();
-    return await runOn(options, plan).catch((error: unknown) => {
-      say(`the logs of the devnet: ${directory}`);
-      throw error;
-    });
+    return await runOn(options, plan)
+      .catch((error: unknown) => {
+        say(`the logs of the devnet: ${directory}`);
+        throw error;
+      })
+      .finally(() => removeSecrets(directory, plan));
   } finally {
     claim.release();
   }
