@@ -48,6 +48,10 @@ export interface Mischief {
   readonly hidesRounds?: boolean;
   /** A view change takes 5 s, and at this time all members forget it. */
   readonly restartsAtMs?: number;
+  /** The member of this name says that all is well, and nobody else gets its votes. */
+  readonly muteOne?: string;
+  /** Whoever is away counts as ejected. */
+  readonly ejects?: boolean;
   /** Whoever comes back lacks a link for so long. */
   readonly linksAfterMs?: number;
   /** The chain stands still while anybody is away. */
@@ -82,7 +86,13 @@ export class ChaosTwin implements ChaosNetwork {
     if (this.#away.has(member) || isMissing) return Promise.resolve(undefined);
     const height = this.#emptied.delete(member) ? 0 : this.#height;
     const hasAllLinks = this.clock.nowMs() >= (this.#linkedFromMs.get(member) ?? 0);
-    return Promise.resolve({ height, isReady: true, hasAllLinks });
+    const { muteOne } = this.#mischief;
+    const signers = this.members
+      .filter((one) => !this.#away.has(one) && (one.name !== muteOne || one === member))
+      .map(({ publicKey }) => publicKey);
+    const ejected =
+      this.#mischief.ejects === true ? [...this.#away].map(({ publicKey }) => publicKey) : [];
+    return Promise.resolve({ height, isReady: true, hasAllLinks, signers, ejected });
   }
 
   leader(): Promise<string | undefined> {

@@ -232,20 +232,20 @@ export const CLUSTER_BARS: readonly Benchmark[] = [
   {
     name: "chaos.random",
     bar: "25 seeds in a row Passed",
-    what: "e2e/scenarios/random.ts on two networks of 4 validators side by side, from a seed of the present minute on",
+    what: "e2e/scenarios/random.ts on three networks of 4 validators side by side, from a seed of the present minute on",
     measure: onNetworks(async (withNetwork, scale) => {
       const seeds = Array.from(
         { length: 25 },
         (_, place) => Math.floor(Date.now() / 60_000) + place,
       );
-      const halves = [...Map.groupBy(shareOf(scale, seeds), (seed) => seed % 2).values()];
-      const rowsOf = (half: readonly number[], place: number) =>
+      const parts = [...Map.groupBy(shareOf(scale, seeds), (seed) => seed % 3).values()];
+      const rowsOf = (part: readonly number[], place: number) =>
         withNetwork(
           4,
-          (run) => inTurn(half, (seed) => randomRow(run, seed, scale)),
-          `half-${place}`,
+          (run) => inTurn(part, (seed) => randomRow(run, seed, scale)),
+          `part-${place}`,
         );
-      return (await Promise.all(halves.map(rowsOf))).flat();
+      return (await Promise.all(parts.map(rowsOf))).flat();
     }),
   },
 ];

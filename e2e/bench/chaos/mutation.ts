@@ -47,7 +47,6 @@ async function run(
       randomBytes,
       say,
       signals: { stop: never, now: never },
-      onAccepted: () => undefined,
       mutate: (network) => around(network, changes(network)),
     });
     return { spec, seen, verdict: judge(spec, seen) };
@@ -68,14 +67,12 @@ const failedBy = (check: string, what: string, { outcome, checks }: Verdict): Ro
 
 const EVERY_FAULT: readonly (readonly Fault[])[] = [
   [
-    ...at(1, [
-      KILL,
-      { process: { action: "PodDelete" } },
-      { process: { action: "Pause" } },
-      { disk: { action: "Full" } },
-    ]),
-    ...at(2, [{ disk: { action: "Wipe" } }]),
+    ...at(1, [KILL]),
+    ...at(2, [{ process: { action: "PodDelete" } }]),
+    ...at(3, [{ process: { action: "Pause" } }]),
+    ...at(4, [{ disk: { action: "Full" } }]),
   ],
+  at(2, [{ disk: { action: "Wipe" } }]),
   [
     ...at(1, [{ disk: { action: "Damage" } }]),
     ...at(2, [

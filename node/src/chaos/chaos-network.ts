@@ -15,6 +15,10 @@ export interface MemberStatus {
   readonly isReady: boolean;
   /** It is a validator, and has a link to each other one. */
   readonly hasAllLinks: boolean;
+  /** Validator keys in its last certificates. */
+  readonly signers: readonly string[];
+  /** Validator keys that evidence in its chain has convicted. */
+  readonly ejected: readonly string[];
 }
 
 /** Payments that are being offered. */

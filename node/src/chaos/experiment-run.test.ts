@@ -61,6 +61,26 @@ describe("an experiment", () => {
     },
   );
 
+  it("is failed where a member says that it signs, and nobody else sees that", async () => {
+    const faults = [{ target: { members: ["node-1"] }, stress: { cpuPercent: 10 } }];
+    const { verdict } = await run({ steps: [{ ...CRASH, faults }] }, { muteOne: "node-3" });
+    expect(verdict.reasons[0]).toMatch(/^CatchUp: node-3 did not come back/);
+  });
+
+  it.each([
+    [true, "Pass"],
+    [false, "Fail"],
+  ])("lets a liar stay away only where it was ejected: %s", async (ejects, result) => {
+    const faults = [{ target: { count: 1 }, byzantine: { behaviour: "Nil" } } as const];
+    const { verdict } = await run({ steps: [{ ...CRASH, faults }] }, { staysAway: true, ejects });
+    expect(verdict.checks.find(({ name }) => name === "CatchUp")?.result).toBe(result);
+  });
+
+  it("names the time that it has waited for a member", async () => {
+    const { verdict } = await run({ recovery: { within: "5s" } }, { staysAway: true });
+    expect(verdict.reasons[0]).toMatch(/did not come back, allowed 5s$/);
+  });
+
   it("is inconclusive where the faults did nothing", async () => {
     const { verdict } = await run({}, { isInert: true });
     expect(verdict.outcome).toBe("Inconclusive");

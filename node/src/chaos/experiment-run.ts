@@ -118,7 +118,7 @@ class ExperimentRun {
           if (!(error instanceof CodedError)) throw error;
           this.#cutShort = `step ${step.name} could not be run: ${reasonOf(error)}`;
           // Whoever is still away by its faults would be held against the network.
-          await this.#untilBack(this.#options.network.members, this.#watcher.nowMs());
+          await this.#untilBack(this.#watcher.nowMs());
           return;
         }
       }
@@ -157,13 +157,14 @@ class ExperimentRun {
     say(`${name}${turn}: ${what} faults at ${names.join(", ")}`);
     listener?.began({ index: spec.steps.indexOf(step), name, repetition, hits, prediction });
     const { during, ...held } = await this.#hold(step, hits, prediction);
-    const ejected = targetsOf(hits.filter(({ fault }) => ejectsTargets(fault)));
-    const awaited = network.members.filter((member) => !ejected.includes(member));
-    const backMs = await this.#untilBack(awaited, held.endedAtMs);
+    const lying = targetsOf(hits.filter(({ fault }) => ejectsTargets(fault)));
+    const backMs = await this.#untilBack(held.endedAtMs, lying);
     const injections = await this.#proofs(hits, before, during);
-    await this.#untilLinked(awaited.filter((member) => backMs[member.name] !== undefined));
+    const isAway = (member: Member) => lying.includes(member) || backMs[member.name] === undefined;
+    await this.#untilLinked(network.members.filter((member) => !isAway(member)));
+    const liars = lying.map((member) => member.name);
     const oneWayMs = Math.max(...during.map(({ rttMs }) => rttMs || 0)) / 2;
-    const facts = { name, repetition, prediction, ...held, injections, oneWayMs, backMs };
+    const facts = { name, repetition, prediction, ...held, injections, liars, oneWayMs, backMs };
     listener?.ended(facts);
     return facts;
   }
@@ -196,23 +197,27 @@ class ExperimentRun {
 
   /** No data is harmed unless every member has just shown the newest block. */
   async #requireAllCopies(): Promise<void> {
-    const backMs = await this.#untilBack(this.#options.network.members, this.#watcher.nowMs());
+    const backMs = await this.#untilBack(this.#watcher.nowMs());
     const away = Object.keys(backMs).filter((name) => backMs[name] === undefined);
     if (away.length === 0) return;
     const reason = `${away.join(", ")} did not show the newest block, so no disk is harmed`;
     throw new CodedError("CHAOS_FAULT", reason);
   }
 
-  /** How long each member took; all are waited for, as a fault may hit more than its targets. */
-  async #untilBack(members: readonly Member[], sinceMs: number): Promise<StepFacts["backMs"]> {
-    const { spec, stop } = this.#options;
+  /** How long each member took; all are waited for, as a fault may hit more than its targets. A liar is back, or ejected. */
+  async #untilBack(sinceMs: number, liars: readonly Member[] = []): Promise<StepFacts["backMs"]> {
+    const { spec, stop, network } = this.#options;
+    const { members } = network;
+    const isSettled = (member: Member): boolean =>
+      this.#watcher.isBackSince(member, sinceMs) ||
+      (liars.includes(member) && this.#watcher.isEjected(member));
     const backMs: Record<string, number | undefined> = {};
     for (const { name } of members) backMs[name] = undefined;
     const isAway = ({ name }: { readonly name: string }): boolean => backMs[name] === undefined;
     while (members.some(isAway) && !stop.aborted) {
       const passedMs = this.#watcher.nowMs() - sinceMs;
       for (const member of members.filter(isAway))
-        if (this.#watcher.isBackSince(member, sinceMs)) backMs[member.name] = passedMs;
+        if (isSettled(member)) backMs[member.name] = passedMs;
       if (passedMs > spec.recovery.within) break;
       await this.#sleep(LOOK_MS);
     }

@@ -25,6 +25,8 @@ export class Watcher {
   readonly #last = new Map<string, Look>();
   /** The members that have shown all their links at some time. */
   readonly #hadAllLinks = new Set<string>();
+  /** By validator key: the last height at which another member had its signature. */
+  readonly #signedAt = new Map<string, number>();
   readonly #following: Promise<void>[] = [];
 
   constructor(network: ChaosNetwork, clock: RunClock) {
@@ -53,12 +55,21 @@ export class Watcher {
     return this.head.at(-1)?.height ?? 0;
   }
 
-  /** It signs again and has the newest block, and the chain has gone on since then. */
+  /** It has the newest block, the chain has gone on since then, and another member has seen it sign. */
   isBackSince(member: Member, sinceMs: number): boolean {
     const look = this.#last.get(member.name);
     const before = this.head.findLast(({ atMs }) => atMs <= sinceMs)?.height ?? 0;
     if (look === undefined || look.atMs <= sinceMs || !look.isReady) return false;
-    return look.height > before && look.height >= this.headHeight - 1;
+    const needsNoWitness = member.power === 0 || this.#network.members.length === 1;
+    const signs = needsNoWitness || (this.#signedAt.get(member.publicKey) ?? 0) > before;
+    return signs && look.height > before && look.height >= this.headHeight - 1;
+  }
+
+  /** As another member says. */
+  isEjected({ name, publicKey }: Member): boolean {
+    return [...this.#last].some(
+      ([teller, look]) => teller !== name && look.ejected.includes(publicKey),
+    );
   }
 
   /** It has had a link to each validator, and lacks one now. */
@@ -88,10 +99,12 @@ export class Watcher {
     }
   }
 
-  #see({ name }: Member, status: MemberStatus): void {
+  #see({ name, publicKey }: Member, status: MemberStatus): void {
     const atMs = this.nowMs();
     const { height } = status;
     this.#last.set(name, { ...status, atMs });
+    for (const key of status.signers.filter((one) => one !== publicKey))
+      this.#signedAt.set(key, Math.max(height, this.#signedAt.get(key) ?? 0));
     if (status.hasAllLinks) this.#hadAllLinks.add(name);
     const seen = this.heights[name] ?? [];
     if (seen.at(-1)?.height !== height) seen.push({ atMs, height });

@@ -8,7 +8,9 @@ import { invariant } from "../types/errors.ts";
 export const MAX_FAULT_MS = 3_600_000;
 /** Whoever watches a process takes it for dead when it stands still for longer. */
 const MAX_PAUSE_MS = 60_000;
-const MAX_SKEW_MS = 86_400_000;
+export const MAX_SKEW_MS = 86_400_000;
+/** For the answer to a ping that measures a link: longer than the round trip of any network that a chain lives in. */
+export const PING_WAIT_MS = 3_000;
 export const MAX_DELAY_MS = 10_000;
 /** How soon TCP sends again what was lost, at the least; twice as long each time. */
 export const SENT_AGAIN_MS = 200;

@@ -4,6 +4,7 @@
 
 import { decodeFrame, encodeFrame, frameTypeOf } from "../codec/frames.ts";
 import type { Clock, Timer } from "../ports.ts";
+import { PING_WAIT_MS } from "./fault-spec.ts";
 
 export interface MeasuredLink {
   /** Node id of the peer. */
@@ -24,8 +25,6 @@ const MIN_GAP_MS = 7;
 /** All members measure at once, and may share a machine. So the more they are, the slower each one pings. */
 const GAP_MS_PER_LINK = 0.4;
 const MAX_SENDING_MS = 2_000;
-/** Longer than the round trip of any network that a chain lives in. */
-const MAX_WAIT_MS = 3_000;
 /** The driver counts its own pings from 1. */
 const FIRST_NONCE = 2 ** 31;
 const NONCES = 2 ** 31;
@@ -84,7 +83,7 @@ export class LinkProbe {
     for (const id of peerIds) this.#links.set(id, { samplesMs: [], heard: false });
     await this.#pingAll(peerIds);
     if (this.#open.size > 0)
-      await this.#pause(MAX_WAIT_MS, (answered) => (this.#answered = answered));
+      await this.#pause(PING_WAIT_MS, (answered) => (this.#answered = answered));
     const nowMs = this.#options.clock.monotonicMs();
     const open = Map.groupBy(this.#open.values(), ({ peerId }) => peerId);
     return Array.from(this.#links, ([id, { samplesMs, heard }]) => {

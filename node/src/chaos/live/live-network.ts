@@ -103,6 +103,8 @@ export class LiveNetwork implements ChaosNetwork {
       height,
       isReady: sync.state === "caughtUp" && self.notSigning === null,
       hasAllLinks: self.validator && peers.validators >= validators.count - 1,
+      signers: validators.signedRecently,
+      ejected: validators.ejected.map(({ publicKey }) => publicKey),
     };
   }
 

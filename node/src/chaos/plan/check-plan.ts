@@ -2,8 +2,10 @@
 // experiment say so where they are more than the network tolerates? Pure.
 
 import { faultyPower } from "../../crypto/certificate.ts";
+import { PING_WAIT_MS } from "../../faults/fault-spec.ts";
 import { fail, ok, type Result } from "../../types/errors.ts";
 import { membersAfter, whyNoRoom } from "./changes.ts";
+import { formatDuration } from "./duration.ts";
 import {
   absenceOf,
   type ExperimentSpec,
@@ -36,9 +38,11 @@ export function hitsOf(
   const hits: Hit[] = [];
   const busy = new Set<Member>();
   const places = [...step.faults.entries()];
-  // Whoever must be told a fault is chosen later, among those who still run.
+  // A member that is away can have no other fault. So those go first that take members away and leave no choice.
   const rank = ([, fault]: (typeof places)[number]): number =>
-    absenceOf(fault) === undefined ? 2 : Number(harmsData(fault));
+    absenceOf(fault) === undefined
+      ? 2
+      : Number((fault.target.members ?? fault.target.leader) === undefined);
   const ordered = places.toSorted((a, b) => rank(a) - rank(b));
   for (const [index, fault] of ordered) {
     const place = placeOf(step, repetition, index);
@@ -47,11 +51,11 @@ export function hitsOf(
       seed: spec.seed,
       place,
       leader,
+      busy,
       sparesGuests: step.change === "Leave",
     };
     const isInside = absenceOf(fault) === undefined;
-    const mustAnswer = isInside || harmsData(fault);
-    const chosen = chooseTargets(fault.target, mustAnswer ? { ...choice, busy } : choice);
+    const chosen = chooseTargets(fault.target, choice);
     if (!chosen.ok) return { ...chosen, reason: `step ${step.name}: ${chosen.reason}` };
     const hit = { fault, members: chosen.value };
     if (isInside && hit.members.every((one) => nodeFaultsOf(hit, one, members).length === 0)) {
@@ -94,6 +98,26 @@ function tooManyHarmed(step: Step, hits: readonly Hit[], members: readonly Membe
   return fail("CHAOS_QUORUM", reason);
 }
 
+/** Two skews add up, and may cancel each other. Each would still count as proved. */
+function twoClocks({ name }: Step, hits: readonly Hit[]) {
+  const skewed = hits
+    .filter(({ fault }) => fault.clock !== undefined)
+    .flatMap((hit) => hit.members);
+  const twice = skewed.find((member, place) => skewed.indexOf(member) < place);
+  if (twice === undefined) return undefined;
+  return fail("CHAOS_TARGET", `step ${name}: two clock faults hit ${twice.name}`);
+}
+
+/** A delay is proved by pings, and a node waits only so long for an answer. */
+function tooSlowToProve({ name }: Step, hits: readonly Hit[]) {
+  const addedMs = ({ fault: { network }, members }: Hit): number =>
+    (network?.delay ?? 0) * (network?.direction === "Both" ? 2 : 1) * Math.min(2, members.length);
+  const longestMs = Math.max(...hits.map(addedMs));
+  if (longestMs < PING_WAIT_MS) return undefined;
+  const reason = `step ${name}: a round trip would take ${formatDuration(longestMs)} longer. Only less than ${formatDuration(PING_WAIT_MS)} can be measured, so choose a shorter delay`;
+  return fail("CHAOS_EXPERIMENT", reason);
+}
+
 /** Members that may lead when a step begins, as far as it matters: beside other faults it does who it is. */
 function leadersOf({ faults }: Step, members: readonly Member[]): readonly Member[] {
   const matters = faults.length > 1 && faults.some(({ target }) => target.leader !== undefined);
@@ -122,7 +146,7 @@ export function checkedHits(step: Step, repetition: number, draw: Draw): Result<
   const { spec, members } = draw;
   const hits = hitsOf(step, repetition, draw);
   if (!hits.ok) return hits;
-  for (const rule of [tooManyLiars, tooManyHarmed, noRoomForChange]) {
+  for (const rule of [tooManyLiars, tooManyHarmed, noRoomForChange, twoClocks, tooSlowToProve]) {
     const refused = rule(step, hits.value, members);
     if (refused !== undefined) return refused;
   }

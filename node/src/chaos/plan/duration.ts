@@ -4,6 +4,8 @@ import * as z from "zod";
 
 const UNITS_MS = { ms: 1, s: 1_000, m: 60_000 } as const;
 const PATTERN = /^([1-9][0-9]{0,6})(ms|s|m)$/;
+const HOW_TO_WRITE =
+  "must be a duration: a whole number above 0 with ms, s or m, such as 1500ms or 60m";
 
 function durationMs(text: string): number {
   const [, count = "", unit = "ms"] = PATTERN.exec(text) ?? [];
@@ -12,12 +14,7 @@ function durationMs(text: string): number {
 
 /** A duration that is a number of milliseconds once it is read. */
 export const duration = (what: string) =>
-  z
-    .string()
-    .max(10)
-    .regex(PATTERN, "must be a duration such as 250ms, 60s or 15m")
-    .transform(durationMs)
-    .describe(what);
+  z.string(HOW_TO_WRITE).max(10).regex(PATTERN, HOW_TO_WRITE).transform(durationMs).describe(what);
 
 /** A duration that may be negative, such as -2s. */
 export const signedDuration = (what: string) =>

@@ -2,7 +2,7 @@
 // peers named. Pure; part of experiment.ts.
 
 import * as z from "zod";
-import { MAX_DELAY_MS, FAULT_KINDS as NODE_FAULTS } from "../../faults/fault-spec.ts";
+import { MAX_DELAY_MS, MAX_SKEW_MS, FAULT_KINDS as NODE_FAULTS } from "../../faults/fault-spec.ts";
 import { duration, signedDuration } from "./duration.ts";
 import { LatencyMap } from "./regions.ts";
 
@@ -69,6 +69,10 @@ export const FaultShapes = {
     .describe("The targets' links are cut"),
   clock: z
     .strictObject({ skew: signedDuration("The targets' clocks are ahead by so much, or behind") })
+    .refine(({ skew }) => Math.abs(skew) <= MAX_SKEW_MS, {
+      message: "must be at most a day",
+      path: ["skew"],
+    })
     .optional()
     .describe("The targets' clocks are wrong"),
   disk: z

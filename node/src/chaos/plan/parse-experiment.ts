@@ -1,6 +1,6 @@
 // An experiment as people write it: a whole TimeCoinChaos object, or its spec alone. Pure.
 
-import { parse } from "yaml";
+import { parse, YAMLParseError } from "yaml";
 import * as z from "zod";
 import { fail, faultsOf, ok, type Result, reasonOf } from "../../types/errors.ts";
 import { ExperimentSpec } from "./experiment.ts";
@@ -54,6 +54,11 @@ export function parseExperiment(text: string, name: string): Result<Experiment> 
   try {
     return experimentOf(parse(text), name);
   } catch (cause) {
+    if (cause instanceof YAMLParseError && cause.code === "MULTIPLE_DOCS")
+      return fail(
+        "CHAOS_EXPERIMENT",
+        "it has several YAML documents. Give each experiment a file of its own",
+      );
     return fail("CHAOS_EXPERIMENT", reasonOf(cause));
   }
 }

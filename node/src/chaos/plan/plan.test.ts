@@ -2,11 +2,13 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { twinMembers } from "../../../test/chaos-twin.ts";
 import { faultyPower } from "../../crypto/certificate.ts";
-import { checkPlan, hitsOf } from "./check-plan.ts";
+import { orThrow } from "../../types/errors.ts";
+import { checkedHits, checkPlan, hitsOf } from "./check-plan.ts";
 import { formatDuration } from "./duration.ts";
 import type { Target } from "./experiment.ts";
 import { powerOf } from "./member.ts";
 import { parseExperiment } from "./parse-experiment.ts";
+import { targetsOf } from "./prediction.ts";
 import { chooseTargets } from "./targets.ts";
 
 const SPEC = `
@@ -37,6 +39,9 @@ describe("parseExperiment", () => {
 
   it.each([
     ["- [", "CHAOS_EXPERIMENT"],
+    [`${SPEC}---${SPEC}`, "several YAML documents"],
+    [SPEC.replace("1500ms", "5"), "steps.0.for: must be a duration"],
+    [SPEC.replace("process: {action: Kill}", "clock: {skew: 2000m}"), "at most a day"],
     ["kind: Pod", "apiVersion"],
     ["kind: TimeCoinChaos\nmetadata: {name: ../../a}", "metadata.name: must be lowercase"],
     [`${SPEC}spec: 1`, "Unrecognized key"],
@@ -114,10 +119,15 @@ describe("checkPlan", () => {
   });
 
   it("refuses what takes the quorum away only where a certain member leads", () => {
-    const crash = "process: {action: Kill}";
-    const both = `leader: Current}, ${crash}}, {target: {members: [node-1]`;
-    expect(check(both, 4)).toBe("CHAOS_QUORUM: step crash hits 2 of 4 votes at once");
-    expect(check(both, 7)).toBe("ok");
+    const faults = ["leader: Current", "members: [node-1]"].map(
+      (who) => `{target: {${who}}, partition: {}}`,
+    );
+    const text = `{steps: [{name: cut, for: 1s, faults: [${faults.join()}]}]}`;
+    const { spec } = orThrow(parseExperiment(text, "file"));
+    expect(checkPlan(spec, twinMembers(4))).toMatchObject({
+      reason: "step cut hits 2 of 4 votes at once",
+    });
+    expect(checkPlan(spec, twinMembers(7)).ok).toBe(true);
   });
 
   it("gives a member that is killed no second fault, and chooses others", () => {
@@ -176,5 +186,38 @@ describe("full nodes", () => {
 
   it("cannot lead", () => {
     expect(refusal(SPEC.replace("leader:", "role: FullNode, leader:"))).toContain("has no vote");
+  });
+});
+
+describe("faults that would share or lack a proof", () => {
+  function checked(faults: string, seed = 1) {
+    const text = `{seed: ${seed}, allowQuorumLoss: true, steps: [{name: a, for: 1s, faults: [${faults}]}]}`;
+    const { spec } = orThrow(parseExperiment(text, "file"));
+    const members = twinMembers(4);
+    return spec.steps.map((step) =>
+      checkedHits(step, 1, { spec, members, leader: "key of node-1" }),
+    )[0];
+  }
+  const first = "target: {members: [node-1]}";
+
+  it("kill and pause different members, whatever the seed", () => {
+    const faults =
+      "{target: {count: 1}, process: {action: Kill}}, {target: {leader: Current}, process: {action: Pause}}";
+    for (let seed = 0; seed < 20; seed++) {
+      const hits = checked(faults, seed);
+      expect(hits?.ok && targetsOf(hits.value)).toHaveLength(2);
+    }
+  });
+
+  it.each([
+    [`{${first}, process: {action: Kill}}, {${first}, process: {action: Pause}}`, "no other fault"],
+    [
+      `{${first}, clock: {skew: 1m}}, {${first}, clock: {skew: -1m}}`,
+      "two clock faults hit node-1",
+    ],
+    [`{${first}, network: {delay: 2s}}`, "would take 4s longer"],
+    ["{target: {all: true}, network: {delay: 1500ms, direction: Egress}}", "would take 3s longer"],
+  ])("are refused: %s", (faults, reason) => {
+    expect(checked(faults)).toMatchObject({ reason: expect.stringContaining(reason) as string });
   });
 });

@@ -24,10 +24,9 @@ function noFork({ chain }: Observations): Check {
   return noneOf("NoFork", faults, chain.members.length > 1 ? blocks.length : 0);
 }
 
-/** Validator keys of those that a fault told to lie. */
+/** Validator keys of those that a fault told to sign what can convict them. */
 function liarsOf({ steps, members }: Observations): ReadonlySet<string> {
-  const injections = steps.flatMap((step) => step.injections);
-  const told = injections.filter(({ kind }) => kind === "byzantine").flatMap((one) => one.members);
+  const told = steps.flatMap(({ liars = [] }) => liars);
   return new Set(members.filter(({ name }) => told.includes(name)).map((one) => one.publicKey));
 }
 

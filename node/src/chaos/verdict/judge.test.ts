@@ -219,8 +219,21 @@ describe("the verdict", () => {
     if (first === undefined) throw new Error("there are no blocks");
     const contents = [{ ...first, convicted: ["key of node-3"] }, ...rest];
     const seen = { ...good, chain: { ...good.chain, contents } };
-    const told = { ...seen, steps: [{ ...step, injections: [crash, lie] }] };
-    expect(judge(SPEC, told).outcome).toBe("Passed");
+    const told = (liars: string[]) => ({
+      ...seen,
+      steps: [{ ...step, injections: [crash, lie], liars }],
+    });
+    expect(judge(SPEC, told(["node-3"])).outcome).toBe("Passed");
+    // It was only told to be silent, for example.
+    expect(judge(SPEC, told([])).reasons[0]).toMatch(/^NoDoubleSign/);
+  });
+
+  it("is Inconclusive where the load ran out of coins, although the chain was to go on", () => {
+    const load = { payments: good.load?.payments ?? [], withheld: 7 };
+    expect(judge(SPEC, { ...good, load })).toMatchObject({
+      outcome: "Inconclusive",
+      reasons: [expect.stringContaining("7 payments were not sent")],
+    });
   });
 });
 

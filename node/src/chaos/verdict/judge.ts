@@ -52,6 +52,15 @@ function changeFinished({ steps }: Observations): readonly Check[] {
   return [noneOf("ChangeFinished", faults, all.filter(({ made }) => made > 0).length)];
 }
 
+/** A chain that may stand still uses up the coins of any load. */
+function tooLittleLoad({ steps, load }: Observations): readonly string[] {
+  const mayHalt = steps.some(({ prediction }) => prediction === "SafeMayHalt");
+  if (mayHalt || load === undefined || load.withheld === 0) return [];
+  return [
+    `the load was below its rate: ${load.withheld} payments were not sent, as all coins were on their way`,
+  ];
+}
+
 /** Where the experiment itself went wrong. */
 function doubtsOf({ steps, cutShort }: Observations, spec: ExperimentSpec): readonly string[] {
   const planned = spec.steps.reduce((sum, { repeat }) => sum + repeat, 0);
@@ -109,6 +118,7 @@ export function judge(spec: ExperimentSpec, seen: Observations): Verdict {
   const reasons = [
     ...failed.map(({ name, observed, limit }) => `${name}: ${observed}, allowed ${limit}`),
     ...doubtsOf(seen, spec),
+    ...tooLittleLoad(seen),
     ...unmeasured.map((check) => `${check.name}: ${whyUnmeasured(check)}`),
   ];
   const outcome = failed.length > 0 ? "Failed" : reasons.length > 0 ? "Inconclusive" : "Passed";

@@ -92,6 +92,8 @@ export interface StepFacts {
   readonly endedAtMs: number;
   readonly prediction: Prediction;
   readonly injections: readonly Injection[];
+  /** The members that were told a lie for which they can be convicted. */
+  readonly liars?: readonly string[];
   readonly change?: ChangeFacts | undefined;
   /** How long each view change took while the faults lasted; none where the chain was allowed to stand still. */
   readonly viewChangesMs: readonly number[];

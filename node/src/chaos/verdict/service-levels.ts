@@ -139,7 +139,8 @@ export function serviceChecks(seen: Observations, spec: ExperimentSpec): readonl
       ? []
       : [within("BlockIntervalP99", quantile(waits, 0.99), blockIntervalP99, waits.length)]),
     ...resumed(seen, recovery.within),
-    catchUp(seen, slo.catchUp),
+    // Nobody is waited for longer than that.
+    catchUp(seen, Math.min(slo.catchUp, recovery.within)),
     ...viewChange(seen, slo.viewChange),
     ...finality(seen, halts, spec),
   ];
