@@ -69,17 +69,14 @@ describe("the node's image", () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  const start = async (name: string): Promise<StartedTestContainer> => {
+  const daemonOf = (name: string): GenericContainer => {
     const paths = devnetPaths(directory);
     const file = (source: string, target: string) => ({
       content: readFileSync(source),
       target: `/etc/timecoin/${target}`,
       mode: 0o444,
     });
-    return await new GenericContainer(image)
-      .withName(`timecoin-${name}-${process.pid}`)
-      .withNetwork(network)
-      .withNetworkAliases(name)
+    return new GenericContainer(image)
       .withUser(`${NODE_USER}:${NODE_USER}`)
       .withCopyContentToContainer([
         file(paths.genesis, "genesis.json"),
@@ -94,11 +91,17 @@ describe("the node's image", () => {
         TIMECOIN_OPS_HOST: "0.0.0.0",
       })
       .withCommand(["run", "--config", "/etc/timecoin/node/config.yaml", "--init"])
+      .withStartupTimeout(WAIT_MS);
+  };
+
+  const start = (name: string): Promise<StartedTestContainer> =>
+    daemonOf(name)
+      .withName(`timecoin-${name}-${process.pid}`)
+      .withNetwork(network)
+      .withNetworkAliases(name)
       .withExposedPorts(PORTS.ops)
       .withWaitStrategy(Wait.forHttp("/startupz", PORTS.ops).forStatusCode(200))
-      .withStartupTimeout(WAIT_MS)
       .start();
-  };
 
   const containerOf = (index: number): StartedTestContainer => {
     const container = containers[index];
@@ -194,16 +197,22 @@ describe("the node's image", () => {
     expect((await docker(args, { timeoutMs: WAIT_MS })).stdout.trim()).toBe("1");
   });
 
-  it("obeys SIGTERM as process 1 before it has a handler of its own", async () => {
+  it("stops for a SIGTERM that comes while it loads its code", async () => {
     // The signal comes when the program begins to load the daemon.
     const hook = `import { registerHooks } from "node:module";
       registerHooks({ resolve(name, context, next) {
         if (name.includes("run-command")) process.kill(1, "SIGTERM");
         return next(name, context);
       } });`;
-    const options = `NODE_OPTIONS=--import=data:text/javascript,${encodeURIComponent(hook)}`;
-    const run = docker(["run", "--rm", "-e", options, image], { timeoutMs: WAIT_MS });
-    await expect(run).rejects.toThrow("143");
+    // It is in another network, so it meets none of the four.
+    const early = await daemonOf("node-1")
+      .withEnvironment({
+        NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(hook)}`,
+      })
+      .withWaitStrategy(Wait.forLogMessage("node stopped"))
+      .start();
+    containers.push(early);
+    expect(await exitCodeOf(NODES)).toBe("0");
   });
 
   it("names its version and commit, its user, and no shell in its entry point", async () => {
