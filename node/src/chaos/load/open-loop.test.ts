@@ -124,6 +124,18 @@ it("hands out again what a member took and lost", async () => {
   expect(ledger.clock.nowMs()).toBeLessThan(30_000);
 });
 
+it("never hands a payment to the same member twice in a row", async () => {
+  const takers = new Map<string, number[]>();
+  class NotingLedger extends Ledger {
+    override submit(member: number, transactions: readonly string[]) {
+      for (const hex of transactions) takers.set(hex, [...(takers.get(hex) ?? []), member]);
+      return super.submit(member, transactions);
+    }
+  }
+  await run(new NotingLedger(Number.POSITIVE_INFINITY), 500);
+  expect(new Set(Array.from(takers.values(), String))).toEqual(new Set(["0", "1,0"]));
+});
+
 it("offers bursts besides its rate", async () => {
   const { payments } = await run(new Ledger(), 400, { burst: { every: 4_010, payments: 100 } });
   const atOnce = [...Map.groupBy(payments, ({ dueAtMs }) => dueAtMs)].filter(

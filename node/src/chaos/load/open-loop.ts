@@ -37,6 +37,8 @@ interface Sent {
   refusal?: string;
   /** How often it was handed out. */
   tries: number;
+  /** Who got it last. */
+  member?: number;
   /** When it is handed out again; Infinity while it waits for its turn or its answer. */
   againMs: number;
 }
@@ -78,7 +80,8 @@ export class OpenLoop {
   readonly #loops: readonly Promise<void>[];
   #withheld = 0;
   #due = 0;
-  #turn = 0;
+  /** Who got the last new payment. */
+  #turn = -1;
   #height: number;
 
   constructor(options: OpenLoopOptions) {
@@ -167,16 +170,25 @@ export class OpenLoop {
     this.#ready.push(whole);
   }
 
-  /** To the members in turn, so that the two of a pair go to different ones. */
+  /**
+   * New payments go to the members in turn, so that the two of a pair go to different ones. A payment that goes out
+   * again goes to the member after its last one, so that it meets each of them.
+   */
   #handOut(): void {
     while (this.#ready.length > 0) {
       const free = [...this.#asked.keys()].filter(
         (member) => this.#asked[member] !== MOST_REQUESTS,
       );
       if (free.length === 0) return;
-      const due = this.#ready.splice(0, free.length * MOST_IN_BATCH);
-      for (const [member, lot] of Map.groupBy(due, () => free[this.#turn++ % free.length] ?? 0))
-        this.#send(member, lot);
+      const lots = new Map<number, Sent[]>();
+      for (const sent of this.#ready.splice(0, free.length * MOST_IN_BATCH)) {
+        const open = free.filter((member) => lots.get(member)?.length !== MOST_IN_BATCH);
+        const member = open.find((one) => one > (sent.member ?? this.#turn)) ?? open[0] ?? 0;
+        if (sent.member === undefined) this.#turn = member;
+        sent.member = member;
+        lots.set(member, [...(lots.get(member) ?? []), sent]);
+      }
+      for (const [member, lot] of lots) this.#send(member, lot);
     }
   }
 
