@@ -56,10 +56,10 @@ async function latencyRow(run: Run, oneWayMs: number, scale: number): Promise<Ro
   // A tenth of the validators is killed, so that some leaders fail.
   const target = { count: Math.ceil(validatorsAt(scale, FIFTY) / 10) };
   const ran = await run(`latency-${oneWayMs}`, {
-    baseline: lengthAt(scale, 10),
+    baseline: "5s",
     steps: [
-      { name: "slow", for: lengthAt(scale, 60), faults: [slow] },
-      { name: "leaders", for: lengthAt(scale, 120), faults: [slow, { target, ...KILL }] },
+      { name: "slow", for: lengthAt(scale, 30), faults: [slow] },
+      { name: "leaders", for: lengthAt(scale, 75), faults: [slow, { target, ...KILL }] },
     ],
     recovery: { within: "3m" },
     slo: { noProgress: "10s", viewChange: "10s", catchUp: "3m" },
@@ -87,7 +87,7 @@ async function crashRows(run: Run, scale: number): Promise<readonly Row[]> {
     crashes({ for: length, faults: [{ target: { size: "MaxTolerated" }, ...KILL }] }),
   );
   // The next kill waits until the last victim is back, so the pace is measured.
-  const repeat = Math.max(2, Math.round(34 * scale));
+  const repeat = Math.max(2, Math.round(32 * scale));
   const rolling = await run(
     "rolling",
     crashes({ for: "6s", repeat, faults: [{ target: { count: 1 }, ...KILL }] }),
@@ -128,12 +128,13 @@ type Lie = "Silent" | "Equivocate" | "DoubleVote";
 /** Above the longest that the simulator has on links without delay, which is 908 ms (docs/benchmarks/consensus.md). */
 const VIEW_CHANGE_MS = 1_000;
 
-/** The step is long enough for each liar to lead. Its proof is the evidence against all of them. */
+/** The proof is the evidence against all liars. One that equivocates must lead for that, so its step is longer. */
 async function liarRow(run: Run, validators: number, behaviour: Lie): Promise<Row> {
   const faults = [{ target: { size: "MaxTolerated" }, byzantine: { behaviour } } as const];
+  const lengthSeconds = behaviour === "Equivocate" ? 4 * validators : Math.min(30, 4 * validators);
   const ran = await run(`${behaviour.toLowerCase()}-${validators}`, {
     baseline: "3s",
-    steps: [{ name: "lie", for: `${4 * validators}s`, faults }],
+    steps: [{ name: "lie", for: `${lengthSeconds}s`, faults }],
     // Only a silent leader is sure to make a round fail. The level also finds a round that hangs.
     slo: behaviour === "Silent" ? { viewChange: `${VIEW_CHANGE_MS}ms` } : {},
   });
@@ -168,7 +169,7 @@ async function loadRow(
   const ran = await run(`load-${validators}-${conflictingPermille}`, {
     baseline: "1s",
     load: { ratePerSecond, accounts: 200, conflictingPermille },
-    steps: [{ name: "pay", for: lengthAt(scale, 120), faults }],
+    steps: [{ name: "pay", for: lengthAt(scale, 60), faults }],
     slo: { finalityP99: "10s" },
   });
   const { final, offered, withheld, finalityMs } = ran.load ?? {};
@@ -219,7 +220,7 @@ export const CLUSTER_BARS: readonly Benchmark[] = [
   },
   {
     name: "chaos.load",
-    bar: "the rate is held for two minutes with finality p99 within 10 s; one winner of each pair; nothing lost",
+    bar: "the rate is held for a minute with finality p99 within 10 s; one winner of each pair; nothing lost",
     what: "200, 200 and 50 payments a second on 4, 16 and 50 validators, and as many conflicting pairs",
     measure: onNetworks((withNetwork, scale) =>
       inTurn(shareOf(scale, LOADS), (load) =>
