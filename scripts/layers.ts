@@ -186,6 +186,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   "node/src/timed.ts": [
     "node/src/types",
     "node/src/adapters/callers-directory.ts",
+    "node/src/adapters/first-process.ts",
     "node/src/adapters/standard-output.ts",
     "node/src/daemon",
     "node/src/devnet",
@@ -193,6 +194,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
   "node/src/time-cli.ts": [
     "node/src/types",
     "node/src/adapters/callers-directory.ts",
+    "node/src/adapters/first-process.ts",
     "node/src/adapters/standard-output.ts",
     "node/src/cli",
   ],
