@@ -50,6 +50,8 @@ export interface Mischief {
   readonly restartsAtMs?: number;
   /** The member of this name says that all is well, and nobody else gets its votes. */
   readonly muteOne?: string;
+  /** So many of the first measurements get no answer. */
+  readonly missesReadings?: number;
   /** Whoever is away counts as ejected. */
   readonly ejects?: boolean;
   /** Whoever comes back lacks a link for so long. */
@@ -72,6 +74,7 @@ export class ChaosTwin implements ChaosNetwork {
   /** They show height 0 once. */
   readonly #emptied = new Set<Member>();
   readonly #linkedFromMs = new Map<Member, number>();
+  #readings = 0;
   #height = 1;
   #lastBlockMs = 0;
 
@@ -147,7 +150,7 @@ export class ChaosTwin implements ChaosNetwork {
     const disks = members
       .filter((one) => !this.#away.has(one))
       .map((one) => ({ found: this.#disks.get(one) ?? "Whole", lostBlocks: 0 }));
-    const answering = disks.length;
+    const answering = ++this.#readings > (this.#mischief.missesReadings ?? 0) ? disks.length : 0;
     const rttMs = answering > 0 ? 1 : 500;
     const honest = { signing: answering, convicted: 0, acting: this.#stressed.size, faulty: 0 };
     const tallies = members.map(() => [{ counts: { cpuPercent: this.#stressed.size } }]);

@@ -76,6 +76,16 @@ describe("an experiment", () => {
     expect(verdict.checks.find(({ name }) => name === "CatchUp")?.result).toBe(result);
   });
 
+  it.each([
+    [4, "Passed"],
+    [5, "Inconclusive"],
+  ])(
+    "with a target that misses %i questions before its fault is %s",
+    async (missesReadings, outcome) => {
+      expect((await run({}, { missesReadings })).verdict.outcome).toBe(outcome);
+    },
+  );
+
   it("names the time that it has waited for a member", async () => {
     const { verdict } = await run({ recovery: { within: "5s" } }, { staysAway: true });
     expect(verdict.reasons[0]).toMatch(/did not come back, allowed 5s$/);

@@ -29,6 +29,7 @@ const CLEARED_WITHIN_MS = 20_000;
 /** Twice the longest wait of a node between two dials. */
 const LINKED_WITHIN_MS = 20_000;
 const MEASURE_AGAIN_MS = 1_000;
+const TRIES_BEFORE = 5;
 
 export interface BegunStep extends Pick<StepFacts, "name" | "repetition" | "prediction"> {
   readonly index: number;
@@ -149,7 +150,7 @@ class ExperimentRun {
     const hits = orThrow(checkedHits(step, repetition, { spec, members, leader }));
     const prediction = predict(hits, members);
     if (step.faults.some(harmsData)) await this.#requireAllCopies();
-    const before = await this.#measure(hits);
+    const before = await this.#measureBefore(hits);
     const names = targetsOf(hits).map(({ name }) => name);
     const turn = step.repeat === 1 ? "" : ` ${repetition} of ${step.repeat}`;
     const what =
@@ -264,6 +265,18 @@ class ExperimentRun {
       const isOver = stop.aborted || this.#watcher.nowMs() - sinceMs >= limitMs;
       const isProved = injections.every(({ hasBitten, isCleared }) => hasBitten && isCleared);
       if (isOver || (isProved && isHealed)) return injections;
+      await this.#sleep(MEASURE_AGAIN_MS);
+    }
+  }
+
+  /** On a busy machine a sound member misses a question now and then. One that stays silent makes the run Inconclusive. */
+  async #measureBefore(hits: readonly Hit[]): Promise<readonly Reading[]> {
+    for (let tries = 1; ; tries++) {
+      const readings = await this.#measure(hits);
+      const allAnswer = hits.every(
+        (hit, place) => readings[place]?.answering === hit.members.length,
+      );
+      if (allAnswer || tries === TRIES_BEFORE) return readings;
       await this.#sleep(MEASURE_AGAIN_MS);
     }
   }
