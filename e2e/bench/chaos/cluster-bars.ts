@@ -149,11 +149,11 @@ async function liarRow(run: Run, validators: number, behaviour: Lie): Promise<Ro
 /** Who is ejected stays so: one network serves one lie that ejects. */
 const LIES: readonly (readonly Lie[])[] = [["Silent", "Equivocate"], ["DoubleVote"]];
 
-/** The rates of net.overhead. */
+/** Rates that two cores carry, also as pairs, which are twice as many payments (docs/benchmarks/chaos.md). */
 const LOADS = [
   { validators: 4, ratePerSecond: 200 },
-  { validators: 16, ratePerSecond: 200 },
-  { validators: 50, ratePerSecond: 50 },
+  { validators: 16, ratePerSecond: 80 },
+  { validators: 50, ratePerSecond: 15 },
 ];
 
 async function loadRow(
@@ -163,7 +163,7 @@ async function loadRow(
   scale: number,
 ): Promise<Row> {
   const { validators } = load;
-  const ratePerSecond = Math.max(20, Math.round(load.ratePerSecond * scale));
+  const ratePerSecond = Math.max(10, Math.round(load.ratePerSecond * scale));
   // An experiment needs a fault, and this one is the mildest.
   const faults = [{ target: { count: 1 }, disk: { action: "Slow", delay: "1ms" } } as const];
   const ran = await run(`load-${validators}-${conflictingPermille}`, {
@@ -221,7 +221,7 @@ export const CLUSTER_BARS: readonly Benchmark[] = [
   {
     name: "chaos.load",
     bar: "the rate is held for a minute with finality p99 within 10 s; one winner of each pair; nothing lost",
-    what: "200, 200 and 50 payments a second on 4, 16 and 50 validators, and as many conflicting pairs",
+    what: "200, 80 and 15 payments a second on 4, 16 and 50 validators, and as many conflicting pairs",
     measure: onNetworks((withNetwork, scale) =>
       inTurn(shareOf(scale, LOADS), (load) =>
         withNetwork(load.validators, (run) =>

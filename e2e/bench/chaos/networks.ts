@@ -15,7 +15,7 @@ const NAME = "chaos-bench";
 const START_MS = 1_200_000;
 /** Longer than any experiment here waits for its permit and runs. */
 const VERDICT_MS = 5_400_000;
-/** More validators than these get a block every two seconds, as in e2e/networks/stress-50.yaml. */
+/** So many validators get a block each second, also under a load. More get one every two seconds, as in e2e/networks/stress-50.yaml. */
 const FEW = 16;
 
 /** A run that gave no report has no steps. */
@@ -70,7 +70,7 @@ function networkOf(
   const pace =
     validators > FEW
       ? { blockInterval: "2s", emptyBlockInterval: "2s" }
-      : { emptyBlockInterval: "1s" };
+      : { emptyBlockInterval: "1s", ...(validators === FEW ? { blockInterval: "1s" } : {}) };
   return smallNetwork(name, product, {
     chain: { id: name, profile: "Devnet", genesis: { create: { ...pace, faultInjection: true } } },
     validators: { replicas: validators, keys: { deletionPolicy: "Delete" } },
