@@ -120,6 +120,18 @@ export class CoreView {
     return signersOf(this.#state().rounds.get(round)?.prevotes.votes ?? [], blockHash);
   }
 
+  /** The proposal that is held of this round, and the indices of those that prevoted another block there. */
+  dissentIn(
+    round: Round,
+  ): { readonly proposal: ProposalMessage; readonly voters: readonly number[] } | undefined {
+    const { proposal, prevotes } = this.#state().rounds.get(round) ?? {};
+    if (proposal === undefined || prevotes === undefined) return undefined;
+    const voters = prevotes.values
+      .filter(({ nil, hash }) => !nil && !equalBytes(hash, proposal.proposal.blockHash))
+      .flatMap(({ hash }) => signersOf(prevotes.votes, hash));
+    return { proposal, voters };
+  }
+
   /** Power that prevoted nil in this round. */
   nilPower(round: Round): number {
     const prevotes = this.#state().rounds.get(round)?.prevotes;

@@ -131,6 +131,13 @@ export class Effects {
     outbound.toValidators(proposalFrame(message, chain, compactFromBytes));
   }
 
+  #showDissenter(): void {
+    const { votes, outbound, chain, compactFromBytes } = this.#options;
+    const shown = votes.forDissenter();
+    if (shown !== undefined)
+      outbound.to(shown.peerId, proposalFrame(shown.proposal, chain, compactFromBytes));
+  }
+
   #vote(effect: Extract<Effect, { type: "signVote" }>): void {
     const vote = this.#options.signing.vote(effect);
     if (vote === undefined) return;
@@ -171,6 +178,7 @@ export class Effects {
     if (name === "newRound") {
       metrics.gauge("consensus_round", round);
       if (round > 0) metrics.count("consensus_rounds_total", { reason });
+      if (round === 1) this.#showDissenter();
     }
     log.debug({ height, round, reason }, name);
   }

@@ -159,8 +159,8 @@ interface Scene {
   readonly height: number;
 }
 
-/** The leader of the next height is a puppet that has sent a good proposal to all, or to the last an untimely one. */
-function proposed(lastIsLate = false): Scene {
+/** The leader of the next height is a puppet that has sent a good proposal to all, or to the last one with another time. */
+function proposed(lastInMs?: number): Scene {
   const network = new DriverNetwork({
     consensus: { voteRelay: "leader" },
     parameters: { emptyBlockIntervalMs: 20_000 },
@@ -177,14 +177,14 @@ function proposed(lastIsLate = false): Scene {
       evidence: [],
     }).block;
   const block = built(50);
-  const late = built(60_000);
+  const other = lastInMs === undefined ? block : built(lastInMs);
   leader.crash();
   const peer = network.loosePeer(leaderIndex);
   network.until("the peer is linked", () => peer.links.length === 3, 5_000);
   const others = network.nodes.filter((node) => node !== leader);
   const message = network.proposalOf(block, 0);
   for (const [place, node] of others.entries()) {
-    const proposal = lastIsLate && place === 2 ? network.proposalOf(late, 0) : message;
+    const proposal = place === 2 ? network.proposalOf(other, 0) : message;
     peer.send(node, { type: "proposal", proposal });
   }
   const startedAtMs = network.clock.monotonicMs();
@@ -213,7 +213,7 @@ describe("a relaying leader that", () => {
   });
 
   it("shows one another block, and votes nil, costs a few delays: the others show their votes", () => {
-    const scene = proposed(true);
+    const scene = proposed(60_000);
     const { network, peer, leaderIndex, height, others } = scene;
     const nil = { type: PREVOTE, height, round: 0, blockHash: new Uint8Array(32) } as const;
     const prevotes = () => prevotesHeard(peer).filter(({ round }) => round === 0).length;
@@ -228,6 +228,13 @@ describe("a relaying leader that", () => {
     expect(network.clock.monotonicMs() - votedAtMs).toBeLessThan(10);
     network.untilHeight(height + 2, ...others);
     network.checkSafety();
+  });
+
+  it("proposes two good blocks, and never votes, is convicted", () => {
+    const { network, others, height } = proposed(51);
+    network.untilHeight(height + 2, ...others);
+    const blocks = others[0]?.commits.map(({ block }) => block) ?? [];
+    expect(blocks.flatMap(({ evidence }) => evidence)).toHaveLength(1);
   });
 
   it("shows the polka to one only, or the commit to none, costs no more", () => {

@@ -22,7 +22,7 @@ import { isNil } from "../../consensus/tally.ts";
 import { quorumPower, totalPowerOf } from "../../crypto/certificate.ts";
 import type { Clock, Metrics, Timer } from "../../ports.ts";
 import { type Certificate, type Height, PREVOTE } from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
+import type { ProposalMessage, Vote } from "../../types/consensus.ts";
 import { allToAllMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
@@ -53,6 +53,7 @@ export interface VoteRelayOptions {
     | "faultyPower"
     | "hasSplitRound"
     | "polkaOf"
+    | "dissentIn"
   >;
 }
 
@@ -134,6 +135,20 @@ export class VoteRelay {
     if (certificate === undefined) return;
     this.#polkaHeight = context.height;
     outbound.toValidators({ type: "certificate", certificate });
+  }
+
+  /**
+   * After round 0 has failed: its proposal, and the link of one validator that prevoted another block. That one then
+   * has two proposals of the leader, which are evidence. In a mesh the leader's own votes give it away; relayed, it
+   * shows them to nobody. Each node picks by its own index, so that faulty voters do not get all copies.
+   */
+  forDissenter(): { readonly peerId: string; readonly proposal: ProposalMessage } | undefined {
+    const { core, peers } = this.#options;
+    const dissent = this.#isOn(core.context) ? core.dissentIn(0) : undefined;
+    if (dissent === undefined) return undefined;
+    const index = dissent.voters[(core.context.self ?? 0) % dissent.voters.length];
+    const link = peers.validators().find(({ validatorIndex }) => validatorIndex === index);
+    return link && { peerId: link.peer.id, proposal: dissent.proposal };
   }
 
   /** A peer that speaks of a height has decided the one before. A liar only loses the certificates meant for it. */
