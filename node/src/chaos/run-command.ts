@@ -39,8 +39,8 @@ function replayOf({ file, validators, env }: ChaosRunOptions, seed: number): str
 const DEVNET = "devnet";
 
 /**
- * An earlier Passed must not stand for this run, should it have no verdict. Any other report has its devnet beside it.
- * That one stays, and no run begins in its folder.
+ * This run may end without a verdict. Then nobody must take an earlier Passed for its result. A report that is not
+ * Passed has a folder `devnet` beside it. It stays, and no run begins there.
  */
 function removePassedReport(directory: string): void {
   if (existsSync(join(directory, DEVNET))) return;

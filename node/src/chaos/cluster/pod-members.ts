@@ -133,7 +133,7 @@ export class PodMembers implements MemberHost {
   }
 
   /** The operator evicts a pod before it takes the replica away. In between Kubernetes can make a new pod, which is deleted again. */
-  #isPod(name: string, wanted: "removed" | "made"): boolean {
+  #hasPodBeen(name: string, wanted: "removed" | "made"): boolean {
     if (this.#pods?.[name] !== undefined) return wanted === "made";
     return wanted === "removed" && (this.#withoutReplica?.includes(name) ?? true);
   }
@@ -142,7 +142,7 @@ export class PodMembers implements MemberHost {
   async #untilPod(name: string, wanted: "removed" | "made"): Promise<void> {
     const { clock, stop } = this.#options;
     const endMs = clock.nowMs() + POD_MS;
-    while (!this.#isPod(name, wanted)) {
+    while (!this.#hasPodBeen(name, wanted)) {
       if (clock.nowMs() > endMs) {
         const reason = `the pod of ${name} was not ${wanted} within ${POD_MS / 1_000} s`;
         stop.abort(reason);

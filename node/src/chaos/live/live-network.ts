@@ -1,5 +1,5 @@
-// A network of running nodes as experiments see it, on this machine or in a cluster. Their host kills and pauses them;
-// everything else is asked of the nodes, as any client would.
+// A network of running nodes as experiments see it, on this machine or in a cluster. Their host kills and pauses them.
+// Everything else goes through the nodes' status, RPC and admin ports.
 
 import * as z from "zod";
 import { boundedText } from "../../cli/rpc-client.ts";
@@ -41,7 +41,7 @@ const STATUS_TIMEOUT_MS = 1_000;
 const MAX_STATUS_BYTES = 256 * 1024;
 /** A frozen member, or the address of a pod that is gone, answers nothing. The payment then goes to the next one. */
 const LOAD_TIMEOUT_MS = 2_000;
-/** Many members on one machine answer late. A request that is given up has cost as much, and the next needs a new connection. */
+/** Many members on one machine answer late. A timeout saves them no work, and the next request needs a new connection. */
 const TIMEOUT_MS_PER_MEMBER = 200;
 
 /** The order to wipe or damage a disk must still hold when a slow cluster has made the new pod. */

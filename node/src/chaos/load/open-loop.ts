@@ -22,7 +22,7 @@ const FOLLOW_MS = 100;
 const AGAIN_MS = 5_000;
 /** A refused payment is handed out again after this time: the member may have lacked the last block. */
 const REFUSED_AGAIN_MS = 500;
-/** So many tries of a payment wait no longer than that: the next member may be up. Each further wait is twice the last. */
+/** The first tries of a payment use the waits above, as the next member may be up. After them each wait doubles. */
 const QUICK_TRIES = 3;
 /** The longest wait. Without a backoff a slow network would get ever more requests. */
 const MOST_AGAIN_MS = 10_000;

@@ -38,7 +38,7 @@ export function hitsOf(
   const hits: Hit[] = [];
   const busy = new Set<Member>();
   const places = [...step.faults.entries()];
-  // A member that is away can have no other fault. So those go first that take members away and leave no choice.
+  // A member that is away can have no other fault. So faults that stop members choose first, and of them those with fixed targets.
   const rank = ([, fault]: (typeof places)[number]): number =>
     absenceOf(fault) === undefined
       ? 2
@@ -105,7 +105,10 @@ function twoClocks({ name }: Step, hits: readonly Hit[]) {
     .flatMap((hit) => hit.members);
   const twice = skewed.find((member, place) => skewed.indexOf(member) < place);
   if (twice === undefined) return undefined;
-  return fail("CHAOS_TARGET", `step ${name}: two clock faults hit ${twice.name}`);
+  return fail(
+    "CHAOS_TARGET",
+    `step ${name}: two clock faults hit ${twice.name}. Give them different targets`,
+  );
 }
 
 /** A delay is proved by pings, and a node waits only so long for an answer. */

@@ -92,7 +92,7 @@ export interface StepFacts {
   readonly endedAtMs: number;
   readonly prediction: Prediction;
   readonly injections: readonly Injection[];
-  /** The members that were told a lie for which they can be convicted. */
+  /** The members that a fault told to lie in a way that can convict them. */
   readonly liars?: readonly string[];
   readonly change?: ChangeFacts | undefined;
   /** How long each view change took while the faults lasted; none where the chain was allowed to stand still. */

@@ -139,8 +139,8 @@ export class VoteRelay {
 
   /**
    * After round 0 has failed: its proposal, and the link of one validator that prevoted another block. That one then
-   * has two proposals of the leader, which are evidence. In a mesh the leader's own votes give it away; relayed, it
-   * shows them to nobody. Each node picks by its own index, so that faulty voters do not get all copies.
+   * has two proposals of the leader, which are evidence. In a mesh the leader's two votes are evidence already. With
+   * a relay nobody receives them. Each node picks by its own index, so that faulty voters do not get all copies.
    */
   forDissenter(): { readonly peerId: string; readonly proposal: ProposalMessage } | undefined {
     const { core, peers } = this.#options;
