@@ -10,7 +10,7 @@ import type { ConsensusTimers } from "../core/timers.ts";
 import { allToAllMs } from "../peers/all-to-all.ts";
 import type { Forwarding } from "../peers/forwarding.ts";
 import type { Outbound } from "../peers/outbound.ts";
-import { proposalFrame } from "../peers/proposal-frame.ts";
+import { isSmall, proposalFrame } from "../peers/proposal-frame.ts";
 import type { Reach } from "../peers/reach.ts";
 import type { DriverPool } from "../peers/transactions/tx-relay.ts";
 import type { Timing } from "../timing/timing.ts";
@@ -134,8 +134,11 @@ export class Effects {
   #showDissenter(): void {
     const { votes, outbound, chain, compactFromBytes } = this.#options;
     const shown = votes.forDissenter();
-    if (shown !== undefined)
-      outbound.to(shown.peerId, proposalFrame(shown.proposal, chain, compactFromBytes));
+    if (shown === undefined) return;
+    const frame = proposalFrame(shown.proposal, chain, compactFromBytes);
+    // A large invalid block has no compact form. Its leader could make every node send all of it.
+    if (frame.type === "compactProposal" || isSmall(shown.proposal, compactFromBytes))
+      outbound.to(shown.peerId, frame);
   }
 
   #vote(effect: Extract<Effect, { type: "signVote" }>): void {

@@ -4,11 +4,11 @@
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type LoosePeer } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { decodeFrame } from "../../codec/frames.ts";
+import { decodeFrame, type Message } from "../../codec/frames.ts";
 import { leaderOf } from "../../consensus/proposer.ts";
-import { certificateOf } from "../../consensus/tally.ts";
+import { certificateOf, isNil } from "../../consensus/tally.ts";
 import { blockHashOf } from "../../crypto/ids.ts";
-import { PREVOTE } from "../../types/chain.ts";
+import { type Block, PRECOMMIT, PREVOTE, type VoteType } from "../../types/chain.ts";
 import type { Vote } from "../../types/consensus.ts";
 import { invariant } from "../../types/errors.ts";
 
@@ -254,4 +254,94 @@ describe("a relaying leader that", () => {
     const block = first.store.block(scene.height)?.block;
     expect(block === undefined ? undefined : blockHashOf(block.header)).toEqual(blockHash);
   });
+});
+
+describe("a node whose own timeouts are long", () => {
+  const NIL = new Uint8Array(32);
+
+  /** One real node of four. Two others are puppets, of which the first leads the height that has just begun. */
+  function alone(compactFromBytes = 16_384) {
+    const network = new DriverNetwork({
+      consensus: {
+        voteRelay: "leader",
+        timeoutProposeMs: 5_000,
+        timeoutVoteMs: 3_000,
+        compactFromBytes,
+      },
+      parameters: { emptyBlockIntervalMs: 20_000 },
+    });
+    network.start();
+    network.untilHeight(2);
+    network.run(1_000);
+    const index = leaderOf(network.at(0).node.driver.core.context, 0);
+    const first = network.nodes.findIndex((_, i) => network.setIndexOf(i) === index);
+    const node = network.at((first + 2) % 4);
+    const candidates = network.checked(network.at(first), [network.payment(0, 5)]);
+    for (const other of network.nodes) if (other !== node) other.crash();
+    const indices = [first, (first + 1) % 4];
+    const puppets = indices.map((one) => network.loosePeer(one));
+    network.until("the height begins", () => node.node.driver.core.step === "propose", 30_000);
+    const { block } = node.node.chain.build(0, network.clock.nowMs(), { candidates, evidence: [] });
+    const header = { ...block.header, proposer: network.leaderKey(node, 0) };
+    const { height } = header;
+    const send = (place: number, message: Message): void => {
+      puppets[place]?.send(node, message);
+      network.run(20);
+    };
+    return {
+      block: { ...block, header },
+      propose: (proposed: Block) =>
+        send(0, { type: "proposal", proposal: network.proposalOf(proposed, 0) }),
+      vote: (place: number, type: VoteType, blockHash: Uint8Array) => {
+        const vote = network.voteOf(indices[place] ?? 0, { type, height, round: 0, blockHash });
+        send(place, { type: "vote", vote });
+      },
+      /** What the puppet that does not lead has got of this height. */
+      heard: (): readonly string[] =>
+        (puppets[1]?.heard ?? []).flatMap((message) => {
+          if (message.type === "proposal" || message.type === "compactProposal")
+            return [message.type];
+          if (message.type !== "vote" || message.vote.height !== height) return [];
+          const { type, blockHash } = message.vote;
+          return [
+            `${type === PREVOTE ? "prevote" : "precommit"} ${isNil(blockHash) ? "nil" : "block"}`,
+          ];
+        }),
+    };
+  }
+
+  it("prevotes nil as soon as more than f have", () => {
+    const { vote, heard } = alone();
+    vote(0, PREVOTE, NIL);
+    expect(heard()).toEqual([]);
+    vote(1, PREVOTE, NIL);
+    expect(heard()).toContain("prevote nil");
+  });
+
+  it("shows its prevote as soon as more than f have, and then follows their nil precommits", () => {
+    const { block, propose, vote, heard } = alone();
+    propose(block);
+    vote(0, PREVOTE, blockHashOf(block.header));
+    expect(heard()).toEqual([]);
+    vote(1, PREVOTE, NIL);
+    vote(0, PRECOMMIT, NIL);
+    expect(heard()).toEqual(["prevote block"]);
+    vote(1, PRECOMMIT, NIL);
+    expect(heard()).toEqual(["prevote block", "precommit nil"]);
+  });
+
+  it.each([
+    [16_384, true],
+    [1, false],
+  ])(
+    "passes an invalid block on to a dissenter only where it is below %i bytes",
+    (limit, isSent) => {
+      const { block, propose, vote, heard } = alone(limit);
+      propose({ ...block, header: { ...block.header, stateRoot: new Uint8Array(32).fill(2) } });
+      vote(1, PREVOTE, new Uint8Array(32).fill(1));
+      vote(0, PREVOTE, new Uint8Array(32).fill(3));
+      expect(heard()).toContain("precommit nil");
+      expect(heard().includes("proposal")).toBe(isSent);
+    },
+  );
 });

@@ -8,6 +8,12 @@ import { toHex } from "../../codec/hex.ts";
 import type { ProposalMessage } from "../../types/consensus.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 
+/** Whether it is sent whole by its size. */
+export function isSmall({ block }: ProposalMessage, compactFromBytes: number): boolean {
+  const sizeBytes = block.transactions.reduce((sum, tx) => sum + transactionSizeBytes(tx), 0);
+  return block.transactions.length === 0 || sizeBytes < compactFromBytes;
+}
+
 /**
  * The message to send. Below `compactFromBytes` of transactions (16 KiB by default, about what a link
  * carries before it must wait for an acknowledgement) a whole proposal is as quick, and never needs
@@ -19,11 +25,7 @@ export function proposalFrame(
   compactFromBytes: number,
 ): Message {
   const { block, proposal } = message;
-  const { transactions } = block;
-  const sizeBytes = transactions.reduce((sum, tx) => sum + transactionSizeBytes(tx), 0);
-  if (transactions.length === 0 || sizeBytes < compactFromBytes) {
-    return { type: "proposal", proposal: message };
-  }
+  if (isSmall(message, compactFromBytes)) return { type: "proposal", proposal: message };
   const witnessIds = chain.witnessIdsOf(toHex(proposal.blockHash));
   // After a restart the block may not have been judged again: then it goes whole.
   if (witnessIds === undefined) return { type: "proposal", proposal: message };
