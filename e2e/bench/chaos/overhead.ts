@@ -1,39 +1,74 @@
-// chaos.overhead: the throughput of four compiled daemons with and without `faultInjection`, while no fault holds. The
-// two take turns, and their medians are compared. Processes and no cluster: that would add more noise than 2 %.
+// chaos.overhead: four compiled daemons with `faultInjection` against four without, while no fault holds.
+//
+// Runs one after the other differ by a tenth on a shared machine, which hides 2 %. So both networks run at the same
+// time and get the same payments, at an even rate that nearly fills two cores. The processor limits their throughput,
+// so it is compared as payments for each second of CPU time that the daemons took.
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { PAYMENT_TRIALS } from "../comparison/payments.ts";
+import type { Chain, Contender, Transactions } from "../comparison/chain.ts";
+import { total } from "../comparison/counters.ts";
+import { OfferedLoad } from "../comparison/offered-load.ts";
 import { timecoin } from "../comparison/timecoin.ts";
 import { median } from "../comparison/trial.ts";
+import { withChain } from "../comparison/with-chain.ts";
 import { measurementOf, missed } from "./rows.ts";
 
-const PAIRS = 7;
-const SECONDS = 20;
+const PAIRS = 6;
+const PAYMENTS = 8_000;
+/** For each network. Under a flood the work for a payment differs from run to run by a tenth, too. */
+const TX_PER_SEC = 400;
+const SETTLE_MS = 1_000;
+const LONGEST_SECONDS = 180;
+const LOOK_MS = 200;
+
+const cpuMsOf = ({ nodes }: Chain): number => total(nodes.map((node) => node.cpuMs()));
+
+/** Payments for each second of CPU time. Throws where they do not all become final. */
+async function throughputOf(chain: Chain, transactions: Transactions): Promise<number> {
+  const endMs = performance.now() + LONGEST_SECONDS * 1_000;
+  let height = await chain.height();
+  const beforeMs = cpuMsOf(chain);
+  const offer = { txPerSec: TX_PER_SEC, seconds: LONGEST_SECONDS };
+  await new OfferedLoad(chain, transactions).send(offer);
+  let final = 0;
+  while (final < transactions.count) {
+    if (performance.now() > endMs)
+      throw new Error(`only ${final} of ${transactions.count} payments became final`);
+    if (height < (await chain.height())) final += (await transactions.placesIn(++height)).length;
+    else await sleep(LOOK_MS);
+  }
+  return final / ((cpuMsOf(chain) - beforeMs) / 1_000);
+}
+
+/** The throughput of two networks at the same time. `isFirst` says which of them has `faultInjection`. */
+function sideBySide(ours: Contender, isFirst: boolean, payments: number): Promise<number[]> {
+  const withNetwork = <T>(faultInjection: boolean, use: (chain: Chain) => Promise<T>) =>
+    withChain(ours, { validators: 4, blockMs: 1_000, faultInjection }, SETTLE_MS, use);
+  return withNetwork(isFirst, (first) =>
+    withNetwork(!isFirst, async (second) => {
+      const ofFirst = await first.transactions(payments);
+      const ofSecond = await second.transactions(payments);
+      return await Promise.all([throughputOf(first, ofFirst), throughputOf(second, ofSecond)]);
+    }),
+  );
+}
+
+const percent = (share: number): string => (100 * share).toFixed(1);
 
 async function measure(say: Say, scale: number): Promise<Measurement> {
   const ours = timecoin(compiledDaemon());
-  const trial = PAYMENT_TRIALS.find(({ name }) => name === "throughput");
-  const seconds = Math.max(5, Math.round(SECONDS * scale));
-  const [plain, idle]: [number[], number[]] = [[], []];
+  const shares: number[] = [];
   for (let pair = 0; pair < Math.ceil(PAIRS * scale); pair++) {
-    // Each goes first in every other pair.
-    for (const faultInjection of [pair % 2 === 0, pair % 2 === 1]) {
-      const create: typeof ours.create = (conditions) =>
-        ours.create({ ...conditions, faultInjection });
-      const figures = await trial?.measure({
-        contender: { ...ours, create },
-        validators: 4,
-        seconds,
-        txPerSec: undefined,
-      });
-      const rate = Math.round(figures?.["throughput"] ?? Number.NaN);
-      (faultInjection ? idle : plain).push(rate);
-      say(`${faultInjection ? "with" : "without"} fault injection: ${rate} a second`);
-    }
+    const isFirst = pair % 2 === 0;
+    const both = await sideBySide(ours, isFirst, Math.ceil(PAYMENTS * scale));
+    const [idle = Number.NaN, plain = Number.NaN] = isFirst ? both : both.toReversed();
+    shares.push(idle / plain);
+    say(`payments a CPU second: ${idle.toFixed(0)} with faults idle, ${plain.toFixed(0)} without`);
   }
-  const share = median(idle) / median(plain);
-  const seen = `${(100 * share).toFixed(1)} % of the throughput; with: ${idle.join(", ")}; without: ${plain.join(", ")}`;
+  const share = median(shares);
+  const seen = `${percent(share)} % of the throughput; the pairs: ${shares.map(percent).join(", ")}`;
   const misses = missed({ "it costs more than 2 %": share >= 0.98 });
   return measurementOf([{ name: "idle fault injection", seen, misses }], scale);
 }
@@ -41,6 +76,6 @@ async function measure(say: Say, scale: number): Promise<Measurement> {
 export const OVERHEAD_BAR: Benchmark = {
   name: "chaos.overhead",
   bar: "throughput within 2 %",
-  what: "four daemons with fault injection loaded and idle, against four without",
+  what: "four daemons with fault injection loaded and idle, beside four without",
   measure,
 };
