@@ -261,6 +261,7 @@ export const ROOMS: Readonly<Record<string, readonly string[]>> = {
     "operator/src/plan",
     "operator/src/reconcile",
     "operator/src/kube",
+    "node/src/adapters/first-process.ts",
     "node/src/adapters/log-format.ts",
   ],
   "operator/src/plugin": [

@@ -2,6 +2,7 @@
  * The program: settings, signals, exit codes. 0 after an ordered end, 1 where something broke;
  * the kubelet starts it again either way.
  */
+import { obeySigtermAsFirstProcess } from "@timecoin/node/first-process";
 import { logFormat } from "@timecoin/node/log-format";
 import { pino } from "pino";
 import { parseConfig } from "./config.ts";
@@ -10,6 +11,7 @@ import { type Endpoint, kubeEndpoint, podEndpoint } from "./kube/connection/endp
 import { buildOperator } from "./operator.ts";
 import { ownIdentity, startAnew } from "./start-anew.ts";
 
+obeySigtermAsFirstProcess();
 const config = parseConfig(process.argv.slice(2), process.env);
 const format = logFormat(config.logLevel, ["data", "stringData", "headers"]);
 const logger = pino({ ...format, base: { instance: config.instance } });
