@@ -52,6 +52,12 @@ export interface Mischief {
   readonly muteOne?: string;
   /** So many of the first measurements get no answer. */
   readonly missesReadings?: number;
+  /** The measurements with these numbers fail, counted from 1. */
+  readonly failsReadings?: readonly number[];
+  /** A PodDelete takes so long to begin, and its members are away from the first moment. */
+  readonly removalMs?: number;
+  /** The member of this name signs no block after the first fault. Its older signatures are listed for three blocks. */
+  readonly tiredOne?: string;
   /** Whoever is away counts as ejected. */
   readonly ejects?: boolean;
   /** Whoever comes back lacks a link for so long. */
@@ -75,6 +81,7 @@ export class ChaosTwin implements ChaosNetwork {
   readonly #emptied = new Set<Member>();
   readonly #linkedFromMs = new Map<Member, number>();
   #readings = 0;
+  #firstFaultHeight = Number.POSITIVE_INFINITY;
   #height = 1;
   #lastBlockMs = 0;
 
@@ -89,9 +96,10 @@ export class ChaosTwin implements ChaosNetwork {
     if (this.#away.has(member) || isMissing) return Promise.resolve(undefined);
     const height = this.#emptied.delete(member) ? 0 : this.#height;
     const hasAllLinks = this.clock.nowMs() >= (this.#linkedFromMs.get(member) ?? 0);
-    const { muteOne } = this.#mischief;
+    const { muteOne, tiredOne } = this.#mischief;
     const signers = this.members
       .filter((one) => !this.#away.has(one) && (one.name !== muteOne || one === member))
+      .filter(({ name }) => name !== tiredOne || this.#height - 3 < this.#firstFaultHeight)
       .map(({ publicKey }) => publicKey);
     const ejected =
       this.#mischief.ejects === true ? [...this.#away].map(({ publicKey }) => publicKey) : [];
@@ -103,14 +111,16 @@ export class ChaosTwin implements ChaosNetwork {
     return Promise.resolve(this.members[this.#height % this.members.length]?.publicKey);
   }
 
-  inject({ fault, members }: Hit): Promise<void> {
+  async inject({ fault, members }: Hit): Promise<void> {
     this.#advance();
+    this.#firstFaultHeight = Math.min(this.#firstFaultHeight, this.#height);
     this.log.push(`+ ${members.map(({ name }) => name).join(" ")}`);
     const hit = fault.stress === undefined ? this.#away : this.#stressed;
     if (this.#mischief.isInert !== true) for (const member of members) hit.add(member);
     if (this.#mischief.isRefused === true)
-      return Promise.reject(new CodedError("CHAOS_FAULT", "it does not answer"));
-    return Promise.resolve();
+      throw new CodedError("CHAOS_FAULT", "it does not answer");
+    if (fault.process?.action === "PodDelete")
+      await this.clock.sleep(this.#mischief.removalMs ?? 0, new AbortController().signal);
   }
 
   clear({ fault, members }: Hit): Promise<void> {
@@ -151,8 +161,15 @@ export class ChaosTwin implements ChaosNetwork {
       .filter((one) => !this.#away.has(one))
       .map((one) => ({ found: this.#disks.get(one) ?? "Whole", lostBlocks: 0 }));
     const answering = ++this.#readings > (this.#mischief.missesReadings ?? 0) ? disks.length : 0;
+    if (this.#mischief.failsReadings?.includes(this.#readings) === true)
+      return Promise.reject(new CodedError("CHAOS_FAULT", "it does not answer"));
     const rttMs = answering > 0 ? 1 : 500;
-    const honest = { signing: answering, convicted: 0, acting: this.#stressed.size, faulty: 0 };
+    const honest = {
+      signing: answering,
+      convicted: 0,
+      acting: this.#stressed.size + this.#away.size,
+      faulty: 0,
+    };
     const tallies = members.map(() => [{ counts: { cpuPercent: this.#stressed.size } }]);
     return Promise.resolve({
       answering,

@@ -76,7 +76,7 @@ async function latencyRow(run: Run, oneWayMs: number, scale: number): Promise<Ro
 const crashes = (step: Omit<Step, "name">): ExperimentInput => ({
   baseline: "5s",
   deadline: "40m",
-  load: { ratePerSecond: 2 },
+  load: { ratePerSecond: 1 },
   steps: [{ name: "crash", ...step }],
 });
 
@@ -88,10 +88,11 @@ async function crashRows(run: Run, scale: number): Promise<readonly Row[]> {
   );
   // The next kill waits until the last victim is back, so the pace is measured.
   const repeat = Math.max(2, Math.round(32 * scale));
-  const rolling = await run(
-    "rolling",
-    crashes({ for: "6s", repeat, faults: [{ target: { count: 1 }, ...KILL }] }),
-  );
+  const rolling = await run("rolling", {
+    ...crashes({ for: "6s", repeat, faults: [{ target: { count: 1 }, ...KILL }] }),
+    // A restart would wait for the processor that the load takes.
+    load: undefined,
+  });
   const spanMs = (rolling.steps.at(-1)?.startedAtMs ?? 0) - (rolling.steps[0]?.startedAtMs ?? 0);
   const paceMs = spanMs / (rolling.steps.length - 1);
   const all = await run("all", {

@@ -49,7 +49,7 @@ describe("an experiment", () => {
 
   it.each([
     [8_000, 8, 0],
-    [60_000, 21, 2],
+    [60_000, 23, 2],
   ])(
     "waits for a link that takes %i ms, but not for ever",
     async (linksAfterMs, seconds, notes) => {
@@ -85,6 +85,42 @@ describe("an experiment", () => {
       expect((await run({}, { missesReadings })).verdict.outcome).toBe(outcome);
     },
   );
+
+  it.each([
+    [[1, 3], "Passed"],
+    [[2, 3], "Inconclusive"],
+  ])(
+    "where the measurements %j fail, a long allowed halt is %s",
+    async (failsReadings, outcome) => {
+      const steps = [{ ...CRASH, for: "40s", faults: [{ target: { count: 2 }, partition: {} }] }];
+      const { verdict } = await run({ steps, allowQuorumLoss: true }, { failsReadings });
+      expect(verdict.outcome).toBe(outcome);
+    },
+  );
+
+  it("remembers its liars where their step breaks off", async () => {
+    const target = { members: ["node-2"] };
+    const faults = [{ target, byzantine: { behaviour: "DoubleVote" } } as const];
+    const { seen } = await run({ steps: [{ ...CRASH, faults }] }, { failsReadings: [2, 3] });
+    expect(seen).toMatchObject({ steps: [], liars: ["node-2"] });
+  });
+
+  it("takes no signature from before a halt as a sign that a member is back", async () => {
+    const steps = [{ ...CRASH, faults: [{ ...CRASH.faults[0], target: { all: true as const } }] }];
+    const { verdict } = await run({ steps, allowQuorumLoss: true }, { tiredOne: "node-3" });
+    expect(verdict.reasons[0]).toMatch(/^CatchUp: node-3 did not come back/);
+  });
+
+  it("allows the halt from the first pod on, and begins a pause after the last", async () => {
+    const faults = [
+      { target: { members: ["node-1"] }, process: { action: "Pause" as const } },
+      { target: { members: ["node-2", "node-3"] }, process: { action: "PodDelete" as const } },
+    ];
+    const input = { steps: [{ ...CRASH, faults }], allowQuorumLoss: true };
+    const { verdict, log } = await run(input, { removalMs: 30_000 });
+    expect(verdict).toMatchObject({ outcome: "Passed", reasons: [] });
+    expect(log.slice(0, 2)).toEqual(["+ node-2 node-3", "+ node-1"]);
+  });
 
   it("names the time that it has waited for a member", async () => {
     const { verdict } = await run({ recovery: { within: "5s" } }, { staysAway: true });

@@ -8,7 +8,13 @@ import { runChange } from "./change-run.ts";
 import type { ChaosNetwork, RunClock, RunningLoad } from "./chaos-network.ts";
 import { checkedHits, checkPlan } from "./plan/check-plan.ts";
 import { formatDuration } from "./plan/duration.ts";
-import { type ExperimentSpec, ejectsTargets, harmsData, type Step } from "./plan/experiment.ts";
+import {
+  absenceOf,
+  type ExperimentSpec,
+  ejectsTargets,
+  harmsData,
+  type Step,
+} from "./plan/experiment.ts";
 import type { Member } from "./plan/member.ts";
 import { downBy, type Hit, type Prediction, predict, targetsOf } from "./plan/prediction.ts";
 import { RoundWatch } from "./round-watch.ts";
@@ -29,7 +35,7 @@ const CLEARED_WITHIN_MS = 20_000;
 /** Twice the longest wait of a node between two dials. */
 const LINKED_WITHIN_MS = 20_000;
 const MEASURE_AGAIN_MS = 1_000;
-const TRIES_BEFORE = 5;
+const TRIES = 5;
 
 export interface BegunStep extends Pick<StepFacts, "name" | "repetition" | "prediction"> {
   readonly index: number;
@@ -43,6 +49,9 @@ export interface StepListener {
 
 const whyStopped = ({ reason }: AbortSignal): string =>
   typeof reason === "string" ? `the run was stopped: ${reason}` : "the run was stopped";
+
+const beginsSlowly = ({ fault }: Hit): boolean =>
+  absenceOf(fault) === "PodDelete" || absenceOf(fault) === "Crash";
 
 export interface RunOptions {
   readonly spec: ExperimentSpec;
@@ -65,6 +74,9 @@ class ExperimentRun {
   readonly #watcher: Watcher;
   readonly #steps: StepFacts[] = [];
   #cutShort: string | undefined;
+  #liars: readonly Member[] = [];
+  /** Faults have begun, and the facts of their step are not complete. */
+  #isInStep = false;
 
   constructor(options: RunOptions) {
     this.#options = options;
@@ -91,12 +103,13 @@ class ExperimentRun {
       head: watcher.head,
       heights: watcher.heights,
       steps: this.#steps,
+      liars: this.#liars.map(({ name }) => name),
       crashes: network.crashes(),
       chain: await network.chain((watcher.head[0]?.height ?? 1) - 1),
       load,
       endedAtMs,
       cutShort: stop.aborted ? whyStopped(stop) : this.#cutShort,
-      isStopped: stop.aborted,
+      isStopped: stop.aborted || this.#isInStep,
     };
   }
 
@@ -157,15 +170,17 @@ class ExperimentRun {
       step.change === undefined ? `${formatDuration(step.for)} of` : `a ${step.change} under`;
     say(`${name}${turn}: ${what} faults at ${names.join(", ")}`);
     listener?.began({ index: spec.steps.indexOf(step), name, repetition, hits, prediction });
+    this.#liars = targetsOf(hits.filter(({ fault }) => ejectsTargets(fault)));
+    this.#isInStep = true;
     const { during, ...held } = await this.#hold(step, hits, prediction);
-    const lying = targetsOf(hits.filter(({ fault }) => ejectsTargets(fault)));
-    const backMs = await this.#untilBack(held.endedAtMs, lying);
+    const backMs = await this.#untilBack(held.endedAtMs);
     const injections = await this.#proofs(hits, before, during);
-    const isAway = (member: Member) => lying.includes(member) || backMs[member.name] === undefined;
+    const isAway = (member: Member) =>
+      this.#liars.includes(member) || backMs[member.name] === undefined;
     await this.#untilLinked(network.members.filter((member) => !isAway(member)));
-    const liars = lying.map((member) => member.name);
     const oneWayMs = Math.max(...during.map(({ rttMs }) => rttMs || 0)) / 2;
-    const facts = { name, repetition, prediction, ...held, injections, liars, oneWayMs, backMs };
+    const facts = { name, repetition, prediction, ...held, injections, oneWayMs, backMs };
+    this.#isInStep = false;
     listener?.ended(facts);
     return facts;
   }
@@ -176,7 +191,10 @@ class ExperimentRun {
     const watcher = this.#watcher;
     const rounds = new RoundWatch({ ...this.#options, watcher, down: downBy(hits) });
     try {
-      await allOf(hits.map((hit) => network.inject(hit, step.for)));
+      const injectedFromMs = watcher.nowMs();
+      // A fault inside a node counts its time from its own start, so it begins after those that take long to begin.
+      for (const part of [hits.filter(beginsSlowly), hits.filter((hit) => !beginsSlowly(hit))])
+        await allOf(part.map((hit) => network.inject(hit, step.for)));
       const startedAtMs = watcher.nowMs();
       let change: ChangeFacts | undefined;
       if (step.change === undefined) await this.#sleep(step.for);
@@ -188,7 +206,8 @@ class ExperimentRun {
         this.#measure(hits),
         prediction === "SafeAndLive" ? rounds.facts() : { viewChangesMs: [] },
       ]);
-      return { startedAtMs, endedAtMs: watcher.nowMs(), change, ...ofRounds, during };
+      const endedAtMs = watcher.nowMs();
+      return { injectedFromMs, startedAtMs, endedAtMs, change, ...ofRounds, during };
     } finally {
       for (const member of targetsOf(hits.filter(({ fault }) => fault.disk?.action === "Wipe")))
         watcher.noteWipe(member);
@@ -206,12 +225,12 @@ class ExperimentRun {
   }
 
   /** How long each member took; all are waited for, as a fault may hit more than its targets. A liar is back, or ejected. */
-  async #untilBack(sinceMs: number, liars: readonly Member[] = []): Promise<StepFacts["backMs"]> {
+  async #untilBack(sinceMs: number): Promise<StepFacts["backMs"]> {
     const { spec, stop, network } = this.#options;
     const { members } = network;
     const isSettled = (member: Member): boolean =>
       this.#watcher.isBackSince(member, sinceMs) ||
-      (liars.includes(member) && this.#watcher.isEjected(member));
+      (this.#liars.includes(member) && this.#watcher.isEjected(member));
     const backMs: Record<string, number | undefined> = {};
     for (const { name } of members) backMs[name] = undefined;
     const isAway = ({ name }: { readonly name: string }): boolean => backMs[name] === undefined;
@@ -230,6 +249,7 @@ class ExperimentRun {
     const { stop, say } = this.#options;
     const endMs = this.#watcher.nowMs() + LINKED_WITHIN_MS;
     const lacking = () => members.filter((member) => this.#watcher.lacksLink(member));
+    if (lacking().length > 0) say("waiting until the members have all their links again");
     while (lacking().length > 0 && !stop.aborted) {
       if (this.#watcher.nowMs() >= endMs) {
         const names = lacking().map(({ name }) => name);
@@ -276,13 +296,25 @@ class ExperimentRun {
       const allAnswer = hits.every(
         (hit, place) => readings[place]?.answering === hit.members.length,
       );
-      if (allAnswer || tries === TRIES_BEFORE) return readings;
+      if (allAnswer || tries === TRIES) return readings;
       await this.#sleep(MEASURE_AGAIN_MS);
     }
   }
 
   #measure(hits: readonly Hit[]): Promise<readonly Reading[]> {
-    return Promise.all(hits.map((hit) => this.#options.network.measure(hit)));
+    return Promise.all(hits.map((hit) => this.#measureOne(hit)));
+  }
+
+  /** @throws CodedError where the admin API of a target misses two questions in a row. */
+  async #measureOne(hit: Hit): Promise<Reading> {
+    const { network } = this.#options;
+    try {
+      return await network.measure(hit);
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+      await this.#sleep(MEASURE_AGAIN_MS);
+      return await network.measure(hit);
+    }
   }
 
   #sleep(durationMs: number): Promise<void> {

@@ -11,6 +11,9 @@ import type { HeightSeen } from "./verdict/observations.ts";
  */
 const periodMsOf = (members: number): number => Math.max(100, 20 * members, members ** 2);
 
+/** A member lists who signed one of so many last blocks. */
+const RECENT_BLOCKS = 3;
+
 interface Look extends MemberStatus {
   readonly atMs: number;
 }
@@ -25,7 +28,7 @@ export class Watcher {
   readonly #last = new Map<string, Look>();
   /** The members that have shown all their links at some time. */
   readonly #hadAllLinks = new Set<string>();
-  /** By validator key: the last height at which another member had its signature. */
+  /** By validator key: another member has its signature of this height, or of a later one. */
   readonly #signedAt = new Map<string, number>();
   readonly #following: Promise<void>[] = [];
 
@@ -103,8 +106,9 @@ export class Watcher {
     const atMs = this.nowMs();
     const { height } = status;
     this.#last.set(name, { ...status, atMs });
+    const oldest = height - RECENT_BLOCKS + 1;
     for (const key of status.signers.filter((one) => one !== publicKey))
-      this.#signedAt.set(key, Math.max(height, this.#signedAt.get(key) ?? 0));
+      this.#signedAt.set(key, Math.max(oldest, this.#signedAt.get(key) ?? 0));
     if (status.hasAllLinks) this.#hadAllLinks.add(name);
     const seen = this.heights[name] ?? [];
     if (seen.at(-1)?.height !== height) seen.push({ atMs, height });

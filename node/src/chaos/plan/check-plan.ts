@@ -113,9 +113,15 @@ function twoClocks({ name }: Step, hits: readonly Hit[]) {
 
 /** A delay is proved by pings, and a node waits only so long for an answer. */
 function tooSlowToProve({ name }: Step, hits: readonly Hit[]) {
-  const addedMs = ({ fault: { network }, members }: Hit): number =>
-    (network?.delay ?? 0) * (network?.direction === "Both" ? 2 : 1) * Math.min(2, members.length);
-  const longestMs = Math.max(...hits.map(addedMs));
+  const addedMs = ({ fault: { network } }: Hit): number =>
+    (network?.delay ?? 0) * (network?.direction === "Both" ? 2 : 1);
+  const addedAt = (member: Member): number =>
+    hits.reduce((sum, hit) => sum + (hit.members.includes(member) ? addedMs(hit) : 0), 0);
+  // The slowest link is that between the two slowest members.
+  const [first = 0, second = 0] = targetsOf(hits)
+    .map(addedAt)
+    .toSorted((a, b) => b - a);
+  const longestMs = first + second;
   if (longestMs < PING_WAIT_MS) return undefined;
   const reason = `step ${name}: a round trip would take ${formatDuration(longestMs)} longer. Only less than ${formatDuration(PING_WAIT_MS)} can be measured, so choose a shorter delay`;
   return fail("CHAOS_EXPERIMENT", reason);

@@ -148,6 +148,10 @@ function whyNotByMesh(step: Step, steps: readonly Step[]): string | undefined {
     return "Chaos Mesh makes only a partition from the Rest in Both directions, or a delay and its jitter with direction Egress. Remove via from other faults";
   if (step.change !== undefined || step.faults.some((fault) => absenceOf(fault) !== undefined))
     return "a fault via ChaosMesh cannot stand beside a change, or beside a fault that stops a member. Give it a step of its own";
+  const isOnLinks = ({ network, latency, partition }: Fault): boolean =>
+    (network ?? latency ?? partition) !== undefined;
+  if (step.faults.some((fault) => fault.via === undefined && isOnLinks(fault)))
+    return "a fault via ChaosMesh cannot be told from a network, latency or partition fault of the nodes beside it. Give it a step of its own";
   return timesOf(steps, "Join") > 0
     ? "a fault via ChaosMesh cannot be in an experiment with a Join"
     : undefined;

@@ -216,6 +216,10 @@ describe("faults that would share or lack a proof", () => {
       "two clock faults hit node-1",
     ],
     [`{${first}, network: {delay: 2s}}`, "would take 4s longer"],
+    [
+      `{${first}, network: {delay: 1s}}, {target: {all: true}, network: {delay: 300ms}}`,
+      "would take 3200ms longer",
+    ],
     ["{target: {all: true}, network: {delay: 1500ms, direction: Egress}}", "would take 3s longer"],
   ])("are refused: %s", (faults, reason) => {
     expect(checked(faults)).toMatchObject({ reason: expect.stringContaining(reason) as string });

@@ -25,9 +25,8 @@ function noFork({ chain }: Observations): Check {
 }
 
 /** Validator keys of those that a fault told to sign what can convict them. */
-function liarsOf({ steps, members }: Observations): ReadonlySet<string> {
-  const told = steps.flatMap(({ liars = [] }) => liars);
-  return new Set(members.filter(({ name }) => told.includes(name)).map((one) => one.publicKey));
+function liarsOf({ liars = [], members }: Observations): ReadonlySet<string> {
+  return new Set(members.filter(({ name }) => liars.includes(name)).map((one) => one.publicKey));
 }
 
 /** Members that signed two blocks in one round, or that a block convicts, without having been told to lie. */

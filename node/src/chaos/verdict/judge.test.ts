@@ -122,6 +122,16 @@ const MUTATIONS: readonly (readonly [check: string, mutate: () => Observations])
   ],
   ["InvalidRefused", () => withPayment("bad", { isAccepted: true })],
   ["Progress during crash", () => withoutBlocks(5_000, 25_200)],
+  [
+    "Progress during crash",
+    // The first look after the start finds a block that was decided before it.
+    () => {
+      const { head } = withoutBlocks(4_900, 25_200);
+      const place = head.findIndex(({ atMs }) => atMs >= 25_200);
+      const late = { atMs: 5_050, height: (head[place - 1]?.height ?? 0) + 1 };
+      return { ...good, head: head.toSpliced(place, 0, late) };
+    },
+  ],
   ["NoProgress", () => withoutBlocks(5_500, 22_000)],
   ["BlockIntervalP99", () => ({ ...good, endedAtMs: good.endedAtMs + 3_000 })],
   [
@@ -221,7 +231,8 @@ describe("the verdict", () => {
     const seen = { ...good, chain: { ...good.chain, contents } };
     const told = (liars: string[]) => ({
       ...seen,
-      steps: [{ ...step, injections: [crash, lie], liars }],
+      steps: [{ ...step, injections: [crash, lie] }],
+      liars,
     });
     expect(judge(SPEC, told(["node-3"])).outcome).toBe("Passed");
     // It was only told to be silent, for example.

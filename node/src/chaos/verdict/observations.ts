@@ -86,14 +86,14 @@ export interface StepFacts {
   readonly name: string;
   /** From 1 on. */
   readonly repetition: number;
+  /** The first fault was about to begin. To remove many pods can take a minute. */
+  readonly injectedFromMs?: number;
   /** All faults were in. */
   readonly startedAtMs: number;
   /** They were about to be ended. */
   readonly endedAtMs: number;
   readonly prediction: Prediction;
   readonly injections: readonly Injection[];
-  /** The members that a fault told to lie in a way that can convict them. */
-  readonly liars?: readonly string[];
   readonly change?: ChangeFacts | undefined;
   /** How long each view change took while the faults lasted; none where the chain was allowed to stand still. */
   readonly viewChangesMs: readonly number[];
@@ -137,6 +137,8 @@ export interface Observations {
   /** Of each member, by its name. */
   readonly heights: Readonly<Record<string, readonly HeightSeen[]>>;
   readonly steps: readonly StepFacts[];
+  /** The members that a fault told to lie in a way that can convict them, also in a step that broke off. */
+  readonly liars?: readonly string[];
   /** Members that ended by themselves, and how. */
   readonly crashes: readonly string[];
   readonly chain: ChainFacts;
@@ -144,6 +146,6 @@ export interface Observations {
   readonly endedAtMs: number;
   /** Why the run ended before its time, if it did. */
   readonly cutShort: string | undefined;
-  /** Somebody stopped it: what was still to come is nobody's fault. */
+  /** Somebody stopped it, or a step broke off under its faults: what was still to come is nobody's fault. */
   readonly isStopped: boolean;
 }

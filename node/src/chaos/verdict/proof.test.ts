@@ -55,8 +55,10 @@ describe("a fault", () => {
     [KILL, { answering: 0 }, {}, [true, true]],
     // A member that was started again and stays away has a fault of its own.
     [KILL, { answering: 1 }, { answering: 1 }, [false, true]],
-    [SILENT, { signing: 0 }, {}, [true, true]],
-    [SILENT, { signing: 1 }, { signing: 0, faulty: 1 }, [false, false]],
+    [SILENT, { signing: 0, acting: 2 }, {}, [true, true]],
+    // Another fault has taken its signatures away.
+    [SILENT, { signing: 0 }, {}, [false, true]],
+    [SILENT, { signing: 1, acting: 2 }, { signing: 0, faulty: 1 }, [false, false]],
     [LIAR, {}, { convicted: 2 }, [true, true]],
     [LIAR, {}, { convicted: 1, faulty: 1 }, [false, false]],
     [CLOCK, { acting: 2 }, {}, [true, true]],

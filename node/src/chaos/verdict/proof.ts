@@ -55,7 +55,9 @@ const MESH_CUT_PROOF: Proof = {
 const silentProof = (targets: number): Proof => ({
   metric: "members that sign",
   told: ({ signing }) => `${signing} of ${targets}`,
-  hasBitten: ({ before, during }) => before.signing === targets && during.signing === 0,
+  // A partition beside it takes the signatures away, too. So the nodes must also have counted what they kept back.
+  hasBitten: ({ before, during }) =>
+    before.signing === targets && during.signing === 0 && during.acting === targets,
   isCleared: isListedNoMore,
   isHealed: ({ after }) => after.signing === targets,
 });

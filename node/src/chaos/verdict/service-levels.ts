@@ -31,13 +31,15 @@ function within(name: string, observedMs: number, limitMs: number, samples: numb
 const waitsOf = (times: readonly number[], halts: readonly Span[]): readonly number[] =>
   times.slice(1).map((toMs, place) => lengthOutside({ fromMs: times[place] ?? toMs, toMs }, halts));
 
+/** A block that is seen so soon after the start of a fault may have been decided before it. */
+const SEEN_LATE_MS = 250;
+
 /** Blocks that came while the faults of a step lasted. */
-const blocksDuring = ({ head }: Observations, { startedAtMs, endedAtMs }: StepFacts): number => {
-  const heights = head
-    .filter(({ atMs }) => atMs > startedAtMs && atMs <= endedAtMs)
-    .map(({ height }) => height);
-  const before = head.findLast(({ atMs }) => atMs <= startedAtMs)?.height ?? 0;
-  return Math.max(0, (heights.at(-1) ?? before) - before);
+const blocksDuring = ({ head }: Observations, step: StepFacts): number => {
+  const heightAt = (timeMs: number): number =>
+    head.findLast(({ atMs }) => atMs <= timeMs)?.height ?? 0;
+  const fromMs = step.startedAtMs + SEEN_LATE_MS;
+  return Math.max(0, heightAt(step.endedAtMs) - heightAt(fromMs));
 };
 
 /** A step too short for a block to be late proves nothing where none came. */

@@ -38,7 +38,7 @@ export function allowedHalts(seen: Observations, recoveryMs: number): readonly S
     .map((step) => {
       const latestMs = step.endedAtMs + recoveryMs;
       const toMs = Math.min(resumedAtMs(seen, step) ?? latestMs, latestMs);
-      return { fromMs: step.startedAtMs, toMs };
+      return { fromMs: step.injectedFromMs ?? step.startedAtMs, toMs };
     });
 }
 
