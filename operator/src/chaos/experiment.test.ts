@@ -159,6 +159,15 @@ describe("an experiment that runs", () => {
       return { ...network, status: { ...network.status, experiment } };
     });
 
+  it("takes a member's replica before it evicts the next one", async () => {
+    answer = { ...RUNNING, down: [...KILLING.down, { member: "val-2", action: "Kill" }] };
+    bench.lines.length = 0;
+    await beats();
+    // Each has two lines: its eviction, and its StatefulSet.
+    const acts = bench.lines.flatMap(({ member }) => member ?? []);
+    expect(acts).toEqual(["val-1", "val-1", "val-2", "val-2"]);
+  });
+
   it("deletes no pod while the budget cannot be written", async () => {
     bench.forbid("apply", /poddisruptionbudgets/);
     answer = KILLING;

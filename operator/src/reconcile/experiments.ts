@@ -3,7 +3,7 @@
  * members that the permit holds down. The run itself is the affair of chaos/.
  */
 import { addressOf } from "@timecoin/node/address";
-import { RUNNER_FILES } from "@timecoin/node/chaos-runner";
+import { type HeldDown, RUNNER_FILES } from "@timecoin/node/chaos-runner";
 import { toHex } from "@timecoin/node/codec/hex";
 import { addressNetworkOf } from "@timecoin/node/genesis";
 import { formatSeed } from "@timecoin/node/key-file";
@@ -16,7 +16,7 @@ import { isConflict, isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { heldDown } from "../plan/experiments.ts";
-import type { Decision } from "../plan/plan.ts";
+import { applyOne, type Work } from "./apply.ts";
 import { fileIn } from "./custody/key-custody.ts";
 import { wouldComeBack } from "./evict.ts";
 import { contextOf, type Gathered } from "./gather/gather.ts";
@@ -73,39 +73,54 @@ export async function loadAddress(
 }
 
 /**
- * Before the StatefulSet loses its replica: its controller would delete the pod with the full grace period. The pass
- * that wrote the permit has taken these members out of the disruption budget.
+ * Takes the members down that the permit holds down, one after the other. The pass that wrote the permit has taken them
+ * out of the disruption budget.
+ *
+ * The pod is evicted first: without a replica the StatefulSet would delete it with the full grace period. The replica
+ * goes right after that. Otherwise a new pod could start while the others are still being evicted.
  */
 export async function takeDown(
   options: ReconcileOptions,
   gathered: Gathered,
-  { experiment }: Decision,
+  { decision, object }: Work,
+): Promise<void> {
+  const written = (decision.experiment?.down ?? []).filter(({ member }) =>
+    heldDown(gathered.facts.network).includes(member),
+  );
+  for (const down of written) {
+    await evictFor(options, gathered, decision.experiment, down);
+    const workload = gathered.workloads.get(down.member);
+    if (workload !== undefined && decision.applyWorkloads.includes(down.member))
+      await applyOne(options, object, workload.statefulSet);
+  }
+}
+
+async function evictFor(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  experiment: Work["decision"]["experiment"],
+  { member, action }: HeldDown[number],
 ): Promise<void> {
   const { network, members } = gathered.facts;
-  const written = (experiment?.down ?? []).filter(({ member }) =>
-    heldDown(network).includes(member),
-  );
-  for (const { member, action } of written) {
-    const pod = members.find((each) => each.member.name === member)?.pod;
-    if (pod === undefined || pod.deleting) continue;
-    // It ends the pass: the StatefulSet must keep its replica, too.
-    if (!(await wouldComeBack(options, gathered, member)))
-      throw new Error(`the claim, key or genesis of ${member} is being deleted, so its pod stays`);
-    const ref = { namespace: network.namespace, name: pod.name };
-    try {
-      const act = {
-        what: `evict pod ${ref.namespace}/${ref.name}`,
-        intent: `${pod.uid}/${experiment?.uid}`,
-      };
-      await options.attempts.run(act, () =>
-        options.http.evict(ref, { uid: pod.uid, ...(action === "Kill" ? KILL : {}) }),
-      );
-    } catch (error) {
-      if (!isNotFound(error) && !isConflict(error)) throw error;
-    }
-    const reason = `${action} of experiment ${experiment?.name}`;
-    options.journal.did("evicted a pod", { network: gathered.key, member, reason });
+  const pod = members.find((each) => each.member.name === member)?.pod;
+  if (pod === undefined || pod.deleting) return;
+  // It ends the pass: the StatefulSet must keep its replica, too.
+  if (!(await wouldComeBack(options, gathered, member)))
+    throw new Error(`the claim, key or genesis of ${member} is being deleted, so its pod stays`);
+  const ref = { namespace: network.namespace, name: pod.name };
+  try {
+    const act = {
+      what: `evict pod ${ref.namespace}/${ref.name}`,
+      intent: `${pod.uid}/${experiment?.uid}`,
+    };
+    await options.attempts.run(act, () =>
+      options.http.evict(ref, { uid: pod.uid, ...(action === "Kill" ? KILL : {}) }),
+    );
+  } catch (error) {
+    if (!isNotFound(error) && !isConflict(error)) throw error;
   }
+  const reason = `${action} of experiment ${experiment?.name}`;
+  options.journal.did("evicted a pod", { network: gathered.key, member, reason });
 }
 
 /** No workload is applied while the spec is refused, unreadable or paused. Members that were held down get their replica back all the same. */

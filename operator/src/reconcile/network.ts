@@ -155,13 +155,10 @@ async function act(options: ReconcileOptions, gathered: Gathered, work: Work): P
   await attempt("reserve keys", () => keepReservations(options, gathered));
   const hasToken = await attempt("make the admin token", () => keepChaosSecret(options, gathered));
   const mayStop = (await applyShared(options, gathered, work)) && hasToken;
-  // A member that an experiment could not evict keeps its replica.
-  const isDown = mayStop && (await refusals.isDone(takeDown(options, gathered, decision)));
-  // So does one that only the status holds down: anybody may have written that.
-  const goesDown = (name: string) =>
-    isDown && decision.experiment?.down.some(({ member }) => member === name) === true;
+  if (mayStop) await refusals.isDone(takeDown(options, gathered, work));
+  // A member that was not taken down keeps its replica. Its eviction may have failed, and anybody may write a status.
   const applyWorkloads = decision.applyWorkloads.filter(
-    (name) => goesDown(name) || !heldDown(facts.network).includes(name),
+    (name) => !heldDown(facts.network).includes(name),
   );
   const unwritten = await applyMembers(options, gathered, {
     ...work,

@@ -132,7 +132,7 @@ export class PodMembers implements MemberHost {
     if (!this.#crashing.delete(name)) await this.#untilPod(name, "removed");
   }
 
-  /** The operator evicts a pod before it takes the replica away. In between Kubernetes can make a new pod, which is deleted again. */
+  /** The operator evicts a pod before it takes the replica away. In between, rarely, Kubernetes can make a new pod, which is deleted again. */
   #hasPodBeen(name: string, wanted: "removed" | "made"): boolean {
     if (this.#pods?.[name] !== undefined) return wanted === "made";
     return wanted === "removed" && (this.#withoutReplica?.includes(name) ?? true);
