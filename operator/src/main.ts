@@ -8,7 +8,6 @@ import { pino } from "pino";
 import { parseConfig } from "./config.ts";
 import { startHttpServer } from "./http-server.ts";
 import { type Endpoint, kubeEndpoint, podEndpoint } from "./kube/connection/endpoint.ts";
-import { buildOperator } from "./operator.ts";
 import { ownIdentity, startAnew } from "./start-anew.ts";
 
 obeySigtermAsFirstProcess();
@@ -32,6 +31,8 @@ async function findEndpoint(): Promise<Endpoint> {
 }
 
 async function main(): Promise<void> {
+  // Loaded only now, so that a SIGTERM during its loading is not lost.
+  const { buildOperator } = await import("./operator.ts");
   const endpoint = await findEndpoint();
   const identity = ownIdentity(config.instance);
   const operator = buildOperator({ config, endpoint, logger, onLost, identity });

@@ -82,7 +82,7 @@ export async function loadAddress(
 export async function takeDown(
   options: ReconcileOptions,
   gathered: Gathered,
-  { decision, object }: Work,
+  { decision, object, refusals }: Work,
 ): Promise<void> {
   const written = (decision.experiment?.down ?? []).filter(({ member }) =>
     heldDown(gathered.facts.network).includes(member),
@@ -91,7 +91,7 @@ export async function takeDown(
     await evictFor(options, gathered, decision.experiment, down);
     const workload = gathered.workloads.get(down.member);
     if (workload !== undefined && decision.applyWorkloads.includes(down.member))
-      await applyOne(options, object, workload.statefulSet);
+      await refusals.isDone(applyOne(options, object, workload.statefulSet));
   }
 }
 
