@@ -7,6 +7,8 @@ import { newRng, type Rng } from "../../node/sim/world/rng.ts";
 
 const STEPS = 10;
 const MOST_SECONDS = 12;
+/** After a sudden delay some rounds fail until the timeouts have grown. A step without a block would prove nothing. */
+const ADAPT_SECONDS = 8;
 
 const few = on({ size: "MaxTolerated" });
 const everybody = on({ all: true });
@@ -31,7 +33,11 @@ export function experiment(seed: number): ExperimentInput {
   const rng = newRng(seed, "experiment");
   const load = { ratePerSecond: 20, conflictingPermille: 50, invalidPermille: 50 };
   const builder = new ExperimentBuilder({ seed, baseline: "3s", load });
-  for (let step = 1; step <= STEPS; step++)
-    builder.step(`step-${step}`, `${3 + rng.int(MOST_SECONDS - 2)}s`, rng.pick(DRAWS)(rng));
+  for (let step = 1; step <= STEPS; step++) {
+    const seconds = 3 + rng.int(MOST_SECONDS - 2);
+    const faults = rng.pick(DRAWS)(rng);
+    const isSlow = faults.some(({ network }) => network !== undefined);
+    builder.step(`step-${step}`, `${seconds + (isSlow ? ADAPT_SECONDS : 0)}s`, faults);
+  }
   return builder.build();
 }
