@@ -56,7 +56,7 @@ export interface Mischief {
   readonly failsReadings?: readonly number[];
   /** A PodDelete takes so long to begin, and its members are away from the first moment. */
   readonly removalMs?: number;
-  /** The member of this name signs no block after the first fault. Its older signatures are listed for three blocks. */
+  /** The member of this name signs one more block after the first fault. Its older signatures are listed for three blocks. */
   readonly tiredOne?: string;
   /** Whoever is away counts as ejected. */
   readonly ejects?: boolean;
@@ -99,7 +99,7 @@ export class ChaosTwin implements ChaosNetwork {
     const { muteOne, tiredOne } = this.#mischief;
     const signers = this.members
       .filter((one) => !this.#away.has(one) && (one.name !== muteOne || one === member))
-      .filter(({ name }) => name !== tiredOne || this.#height - 3 < this.#firstFaultHeight)
+      .filter(({ name }) => name !== tiredOne || this.#height - 4 < this.#firstFaultHeight)
       .map(({ publicKey }) => publicKey);
     const ejected =
       this.#mischief.ejects === true ? [...this.#away].map(({ publicKey }) => publicKey) : [];

@@ -49,7 +49,7 @@ describe("an experiment", () => {
 
   it.each([
     [8_000, 8, 0],
-    [60_000, 23, 2],
+    [60_000, 24, 2],
   ])(
     "waits for a link that takes %i ms, but not for ever",
     async (linksAfterMs, seconds, notes) => {
@@ -97,6 +97,22 @@ describe("an experiment", () => {
       expect(verdict.outcome).toBe(outcome);
     },
   );
+
+  it("is still failed by a finished step where a later one breaks off", async () => {
+    const input = { steps: [{ ...CRASH, repeat: 2 }], slo: { catchUp: "1s" } };
+    const { verdict } = await run(input, { failsReadings: [5, 6] });
+    expect(verdict.outcome).toBe("Failed");
+    expect(verdict.reasons).toContain("step crash could not be run: it does not answer");
+  });
+
+  it("begins no further fault once it is stopped", async () => {
+    const faults = [
+      { target: { members: ["node-1"] }, stress: { cpuPercent: 10 } },
+      { target: { members: ["node-2"] }, process: { action: "PodDelete" as const } },
+    ];
+    const { log } = await run({ steps: [{ ...CRASH, faults }] }, { removalMs: 30_000 }, 15_000);
+    expect(log.filter((line) => line.startsWith("+"))).toEqual(["+ node-2"]);
+  });
 
   it("remembers its liars where their step breaks off", async () => {
     const target = { members: ["node-2"] };

@@ -109,7 +109,8 @@ class ExperimentRun {
       load,
       endedAtMs,
       cutShort: stop.aborted ? whyStopped(stop) : this.#cutShort,
-      isStopped: stop.aborted || this.#isInStep,
+      isStopped: stop.aborted,
+      hasBrokenOff: this.#isInStep,
     };
   }
 
@@ -192,9 +193,7 @@ class ExperimentRun {
     const rounds = new RoundWatch({ ...this.#options, watcher, down: downBy(hits) });
     try {
       const injectedFromMs = watcher.nowMs();
-      // A fault inside a node counts its time from its own start, so it begins after those that take long to begin.
-      for (const part of [hits.filter(beginsSlowly), hits.filter((hit) => !beginsSlowly(hit))])
-        await allOf(part.map((hit) => network.inject(hit, step.for)));
+      await this.#inject(hits, step.for);
       const startedAtMs = watcher.nowMs();
       let change: ChangeFacts | undefined;
       if (step.change === undefined) await this.#sleep(step.for);
@@ -212,6 +211,15 @@ class ExperimentRun {
       for (const member of targetsOf(hits.filter(({ fault }) => fault.disk?.action === "Wipe")))
         watcher.noteWipe(member);
       await allOf(hits.map((hit) => network.clear(hit)));
+    }
+  }
+
+  /** A fault inside a node counts its time from its own start, so it begins after those that take long to begin. */
+  async #inject(hits: readonly Hit[], forMs: number): Promise<void> {
+    const { network, stop } = this.#options;
+    for (const part of [hits.filter(beginsSlowly), hits.filter((hit) => !beginsSlowly(hit))]) {
+      if (stop.aborted) throw new CodedError("CHAOS_FAULT", whyStopped(stop));
+      await allOf(part.map((hit) => network.inject(hit, forMs)));
     }
   }
 

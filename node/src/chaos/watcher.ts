@@ -64,7 +64,8 @@ export class Watcher {
     const before = this.head.findLast(({ atMs }) => atMs <= sinceMs)?.height ?? 0;
     if (look === undefined || look.atMs <= sinceMs || !look.isReady) return false;
     const needsNoWitness = member.power === 0 || this.#network.members.length === 1;
-    const signs = needsNoWitness || (this.#signedAt.get(member.publicKey) ?? 0) > before;
+    // One more block may have been decided before the fault, and not been seen.
+    const signs = needsNoWitness || (this.#signedAt.get(member.publicKey) ?? 0) > before + 1;
     return signs && look.height > before && look.height >= this.headHeight - 1;
   }
 

@@ -53,7 +53,7 @@ it.each([
   ["makes only", [step([{ ...via, network: { ...SLOW.network, lossPermille: 1 } }])]],
   ["of its own", [step([SLOW], { change: "Rollout" })]],
   ["of its own", [step([CUT, { target: { count: 1 }, process: { action: "Pause" } }])]],
-  ["cannot be told", [step([CUT, { ...CUT, via: undefined }])]],
+  ["cannot be measured", [step([CUT, { ...CUT, via: undefined }])]],
   ["a Join", [step([{ ...SLOW, via: undefined }], { name: "b", change: "Join" }), step([CUT])]],
 ])("refuses what Chaos Mesh would make otherwise than it is written: %s", (words, steps) => {
   expect(ExperimentSpec.safeParse({ steps }).error?.message).toContain(words);

@@ -151,7 +151,7 @@ function whyNotByMesh(step: Step, steps: readonly Step[]): string | undefined {
   const isOnLinks = ({ network, latency, partition }: Fault): boolean =>
     (network ?? latency ?? partition) !== undefined;
   if (step.faults.some((fault) => fault.via === undefined && isOnLinks(fault)))
-    return "a fault via ChaosMesh cannot be told from a network, latency or partition fault of the nodes beside it. Give it a step of its own";
+    return "a fault via ChaosMesh cannot be measured apart from a network, latency or partition fault of the nodes beside it. Give it a step of its own";
   return timesOf(steps, "Join") > 0
     ? "a fault via ChaosMesh cannot be in an experiment with a Join"
     : undefined;

@@ -93,6 +93,9 @@ function doubtsOf({ steps, cutShort }: Observations, spec: ExperimentSpec): read
 const excused = (check: Check): Check =>
   check.result === "Fail" ? { ...check, result: "NotMeasured" } : check;
 
+/** These measure the whole run, without the halts that its steps allow. */
+const NEED_ALL_STEPS = new Set(["NoProgress", "BlockIntervalP99", "FinalityP50", "FinalityP99"]);
+
 /**
  * Faults that go on may keep a healthy network from its service levels, but never from its safety, and they end no
  * member. The same holds for a run that was stopped.
@@ -111,8 +114,13 @@ export function judge(spec: ExperimentSpec, seen: Observations): Verdict {
   const hasLeftovers = seen.steps.some(({ injections }) =>
     injections.some(({ isCleared }) => !isCleared),
   );
-  const isExcused = hasLeftovers || seen.isStopped;
-  const checks = [...safety, ...(isExcused ? service.map(excused) : service), noCrash];
+  const isExcused = ({ name }: Check): boolean =>
+    hasLeftovers || seen.isStopped || (seen.hasBrokenOff === true && NEED_ALL_STEPS.has(name));
+  const checks = [
+    ...safety,
+    ...service.map((one) => (isExcused(one) ? excused(one) : one)),
+    noCrash,
+  ];
   const failed = checks.filter(({ result }) => result === "Fail");
   const unmeasured = checks.filter(({ result }) => result === "NotMeasured");
   const reasons = [

@@ -146,6 +146,8 @@ export interface Observations {
   readonly endedAtMs: number;
   /** Why the run ended before its time, if it did. */
   readonly cutShort: string | undefined;
-  /** Somebody stopped it, or a step broke off under its faults: what was still to come is nobody's fault. */
+  /** Somebody stopped it: what was still to come is nobody's fault. */
   readonly isStopped: boolean;
+  /** A step broke off after its faults began. It is not among the steps, so a halt that it allowed is not known. */
+  readonly hasBrokenOff?: boolean;
 }

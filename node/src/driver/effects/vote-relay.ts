@@ -141,7 +141,7 @@ export class VoteRelay {
 
   /**
    * More than f power prevoted nil, so no block can gather q prevotes. Or so many have sent their prevotes to this node
-   * although it does not lead: then an honest one has given up on the leader.
+   * although it does not lead: then an honest one has given up on the leader, or has no link to it.
    */
   #hasFailed(context: HeightContext): boolean {
     const { core } = this.#options;
