@@ -107,12 +107,19 @@ describe("experiments on a network of four validators", () => {
     expect((await completed("unsaid")).end).toMatch(/^Inconclusive, Refused: CHAOS_QUORUM/);
   });
 
-  it("are Inconclusive where the runner dies, and the member comes back", async () => {
-    await apply("dies", { steps: [step("down", "10m", { process: { action: "PodDelete" } })] });
+  const faultsOf = async (): Promise<number> =>
+    [...(await network().nodeStatuses()).values()].flatMap(({ faults }) => faults).length;
+
+  it("are Inconclusive where the runner dies; the member comes back, and no fault stays", async () => {
+    const down = step("down", "10m", { process: { action: "PodDelete" } });
+    const slow = { target: { count: 1 }, network: { delay: "10ms" } };
+    await apply("dies", { steps: [{ ...down, faults: [...down.faults, slow] }] });
     await until("dies", "jsonpath={.status.down[*].action}=PodDelete");
+    await expect.poll(faultsOf, { timeout: WAIT_MS, interval: 500 }).toBe(1);
     const { kube } = fixture();
     await killAllProcesses(kube, await kube.list("pods", "timecoin.dev/experiment=dies"));
     expect((await completed("dies")).end).toMatch(/^Inconclusive, RunnerFailed: .*exit code 137/);
+    await expect.poll(faultsOf, { timeout: WAIT_MS, interval: 500 }).toBe(0);
   });
 
   /** Sets spec.latency, and waits until each validator has so many faults. */

@@ -194,6 +194,7 @@ describe("an experiment", () => {
     expect(log).toHaveLength(2);
     expect(verdict.outcome).toBe("Inconclusive");
     expect(verdict.reasons).toContain("the run was stopped");
+    expect(verdict.reasons.join()).not.toContain("did not come back");
   });
 
   it("makes no payments where it was stopped before it began", async () => {

@@ -23,6 +23,7 @@ import { latencyFault } from "../plan/groups/regions.ts";
 import { eachLimited } from "../reconcile/each-limited.ts";
 import type { NodeAnswer } from "../reconcile/gather/node-probe.ts";
 import type { ReconcileOptions } from "../reconcile/options.ts";
+import { endLeftoverFaults } from "./leftover-faults.ts";
 import { memberPods } from "./member-pods.ts";
 import { hostOf } from "./runner.ts";
 import { validatorsOf } from "./validators.ts";
@@ -99,6 +100,7 @@ async function keepLatency(options: ReconcileOptions, key: string): Promise<Reco
   if (regarding === undefined || !parsed.ok || !hasFaultInjection(parsed.network)) return {};
   const { network } = parsed;
   if (network.spec.operatorClass !== options.operatorClass || network.spec.paused) return {};
+  await endLeftoverFaults(options, key, network);
   const work = workOf(options, key, network);
   if (work.length === 0) return { requeueAfterMs: LOOK_MS };
   const secret = {

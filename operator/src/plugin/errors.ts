@@ -28,7 +28,7 @@ export const PLUGIN_ERRORS = {
   ),
   PLUGIN_NO_VERDICT: entry(
     "The experiment was created, and the plugin could not follow it to its end. It may still run.",
-    "`kubectl describe tcx NAME` shows it, and `kubectl delete tcx NAME` ends it. Check that the operator runs.",
+    "`kubectl get tcx` shows whether it is still there. Deleting it ends it. Check that the operator runs.",
   ),
 } as const;
 

@@ -11,12 +11,13 @@ import { runExperiment } from "../experiment-run.ts";
 import { ChainReader } from "../live/chain-reader.ts";
 import { LiveNetwork } from "../live/live-network.ts";
 import type { UrlOf } from "../live/member-host.ts";
-import { FAULT_PREFIX, NodeFaults } from "../live/node-faults.ts";
+import { NodeFaults } from "../live/node-faults.ts";
 import { checkPlan } from "../plan/check-plan.ts";
 import type { Member } from "../plan/member.ts";
 import { experimentOf } from "../plan/parse-experiment.ts";
 import {
   Assignment,
+  FAULT_PREFIX,
   RUNNER_FILES,
   type RunnerAnswer,
   type RunResult,

@@ -21,6 +21,7 @@ import { absenceOf, harmsData } from "../plan/experiment.ts";
 import { type Member, powerOf } from "../plan/member.ts";
 import { nodeFaultsOf } from "../plan/node-fault.ts";
 import { cutOff, downBy, type Hit } from "../plan/prediction.ts";
+import { FAULT_PREFIX, isOfExperiment } from "../plan/runner-protocol.ts";
 import { askAll } from "../rpc-batch.ts";
 import { SYSTEM_CLOCK } from "../system-clock.ts";
 import type { ChainFacts } from "../verdict/observations.ts";
@@ -34,7 +35,7 @@ import {
   TTL_MARGIN_MS,
   type UrlOf,
 } from "./member-host.ts";
-import { FAULT_PREFIX, isOfExperiment, type NodeFaults } from "./node-faults.ts";
+import type { NodeFaults } from "./node-faults.ts";
 
 const STATUS_TIMEOUT_MS = 1_000;
 /** As much as the operator reads of it. */

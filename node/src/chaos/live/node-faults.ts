@@ -5,6 +5,7 @@ import { type AdminCall, callAdmin } from "../../cli/admin-client.ts";
 import { DiskState, EnteredRounds, type Fault as NodeFault } from "../../faults/fault-spec.ts";
 import { CodedError, reasonOf } from "../../types/errors.ts";
 import type { Member } from "../plan/member.ts";
+import { isOfExperiment } from "../plan/runner-protocol.ts";
 import { listOf } from "../rpc-batch.ts";
 import type { UrlOf } from "./member-host.ts";
 
@@ -36,12 +37,6 @@ export interface MeasuredLink {
   readonly slowestMs: number;
   readonly pings: number;
 }
-
-/** The names of an experiment's faults begin so. Other faults of a node are left alone. */
-export const FAULT_PREFIX = "chaos-";
-
-export const isOfExperiment = ({ id }: { readonly id: string }): boolean =>
-  id.startsWith(FAULT_PREFIX);
 
 export class NodeFaults {
   readonly #members: () => readonly Member[];

@@ -159,3 +159,9 @@ export const RunnerAnswer = z.object({
   error: z.object({ isRefusal: z.boolean(), message: z.string() }).optional(),
 });
 export type RunnerAnswer = z.output<typeof RunnerAnswer>;
+
+/** The names of an experiment's faults begin so. Other faults of a node are left alone. */
+export const FAULT_PREFIX = "chaos-";
+
+export const isOfExperiment = ({ id }: { readonly id: string }): boolean =>
+  id.startsWith(FAULT_PREFIX);

@@ -73,7 +73,7 @@ function resumed(seen: Observations, limitMs: number): readonly Check[] {
   return [within("Recovery", Math.max(...waits), limitMs, waits.length)];
 }
 
-function catchUp({ steps }: Observations, limitMs: number): Check {
+function catchUp({ steps, isStopped }: Observations, limitMs: number): Check {
   const waits = steps.flatMap(({ backMs }) => Object.entries(backMs));
   const away = waits.filter(([, waitMs]) => waitMs === undefined).map(([name]) => name);
   const longestMs = Math.max(0, ...waits.map(([, waitMs]) => waitMs ?? 0));
@@ -82,7 +82,7 @@ function catchUp({ steps }: Observations, limitMs: number): Check {
   return {
     ...check,
     result: "Fail",
-    observed: `${[...new Set(away)].join(", ")} did not come back`,
+    observed: isStopped ? "not waited for" : `${[...new Set(away)].join(", ")} did not come back`,
   };
 }
 
