@@ -132,19 +132,10 @@ export class CoreView {
     return { proposal, voters };
   }
 
-  /** Power that voted nil in this round. */
-  nilPower(round: Round, votes: "prevotes" | "precommits" = "prevotes"): number {
-    const tally = this.#state().rounds.get(round)?.[votes];
-    return tally?.values.find(({ nil }) => nil)?.power ?? 0;
-  }
-
-  /** Power of the other validators that prevoted in this round, for whatever value. */
-  othersPrevotePower(round: Round): number {
-    const { context, rounds } = this.#state();
-    const prevotes = rounds.get(round)?.prevotes;
-    const own = context.self === undefined ? undefined : prevotes?.votes[context.self];
-    const ownPower = own === undefined ? 0 : (context.validators[own.validatorIndex]?.power ?? 0);
-    return (prevotes?.power ?? 0) - ownPower;
+  /** Power that prevoted nil in this round. */
+  nilPower(round: Round): number {
+    const prevotes = this.#state().rounds.get(round)?.prevotes;
+    return prevotes?.values.find(({ nil }) => nil)?.power ?? 0;
   }
 
   /** Whether more than one block was prevoted in one round of this height. Then a leader or a voter is faulty. */

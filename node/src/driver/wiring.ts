@@ -155,7 +155,7 @@ function openCourse(
   return {
     timing: new Timing({ clock, adaptive, floor, metrics }),
     pace: new Pace({ clock, pacing, timers, core }),
-    votes: new VoteRelay({ clock, mode, peers, outbound, reach, metrics, core, timers }),
+    votes: new VoteRelay({ clock, mode, peers, outbound, reach, metrics, core }),
     proposals: new ProposalFetch({ peers, outbound, answers, metrics, core }),
     exchange: new EvidenceExchange({
       chain,

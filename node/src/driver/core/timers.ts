@@ -1,7 +1,7 @@
 // The consensus timeouts that run now. A timer that fires after its height is over is harmless (the
 // core checks), but all are cancelled when a height ends, so their number is bounded by its rounds.
 //
-// A wait can be cut short: the one before a height when there is work, and that of a step which no block can pass.
+// The wait before a height (step newHeight) is special: it can be cut short when there is work.
 
 import type { Effect, Step } from "../../consensus/api.ts";
 import type { Clock, Timer } from "../../ports.ts";
@@ -10,6 +10,7 @@ type StartTimeout = Extract<Effect, { type: "startTimeout" }>;
 export type FiredTimeout = { readonly height: number; readonly round: number; readonly step: Step };
 
 interface Wait {
+  readonly timer: Timer;
   readonly timeout: FiredTimeout;
   readonly isHurried: boolean;
 }
@@ -17,7 +18,8 @@ interface Wait {
 export class ConsensusTimers {
   readonly #clock: Clock;
   readonly #fire: (timeout: FiredTimeout) => void;
-  readonly #running = new Map<Timer, Wait>();
+  readonly #running = new Set<Timer>();
+  #beforeHeight: Wait | undefined;
 
   constructor(clock: Clock, fire: (timeout: FiredTimeout) => void) {
     this.#clock = clock;
@@ -29,35 +31,33 @@ export class ConsensusTimers {
     const timeout = { height, round, step };
     const timer = this.#clock.startTimer(effect.delayMs, () => {
       this.#running.delete(timer);
+      if (this.#beforeHeight?.timer === timer) this.#beforeHeight = undefined;
       this.#fire(timeout);
     });
-    this.#running.set(timer, { timeout, isHurried });
+    this.#running.add(timer);
+    if (step === "newHeight") this.#beforeHeight = { timer, timeout, isHurried };
   }
 
   /**
-   * Restarts the wait of this step and round with a shorter delay; nothing where no such wait runs. A wait is restarted
-   * only once. Each new transaction or vote asks for it, and a timer that is restarted for each of a flood never fires.
+   * Restarts the wait before the height with a shorter delay; nothing where no such wait runs. A wait is restarted
+   * only once. Each new transaction asks for it, and a timer that is restarted for each of a flood never fires.
    */
-  hurry(delayMs: number, step: Step = "newHeight", round = 0): void {
-    const [timer, wait] = this.#find(step, round) ?? [];
-    if (timer === undefined || wait?.isHurried !== false) return;
-    timer.cancel();
-    this.#running.delete(timer);
-    this.start({ type: "startTimeout", ...wait.timeout, delayMs }, true);
+  hurry(delayMs: number): void {
+    const waiting = this.#beforeHeight;
+    if (waiting === undefined || waiting.isHurried) return;
+    waiting.timer.cancel();
+    this.#running.delete(waiting.timer);
+    this.#beforeHeight = undefined;
+    this.start({ type: "startTimeout", ...waiting.timeout, delayMs }, true);
   }
 
   get waitsForHeight(): boolean {
-    return this.#find("newHeight", 0) !== undefined;
+    return this.#beforeHeight !== undefined;
   }
 
   cancelAll(): void {
-    for (const timer of this.#running.keys()) timer.cancel();
+    for (const timer of this.#running) timer.cancel();
     this.#running.clear();
-  }
-
-  #find(step: Step, round: number): [Timer, Wait] | undefined {
-    return [...this.#running].find(
-      ([, { timeout }]) => timeout.step === step && timeout.round === round,
-    );
+    this.#beforeHeight = undefined;
   }
 }

@@ -8,7 +8,7 @@ import { decodeFrame, type Message } from "../../codec/frames.ts";
 import { leaderOf } from "../../consensus/proposer.ts";
 import { certificateOf, isNil } from "../../consensus/tally.ts";
 import { blockHashOf } from "../../crypto/ids.ts";
-import { type Block, PRECOMMIT, PREVOTE, type VoteType } from "../../types/chain.ts";
+import { type Block, PREVOTE, type VoteType } from "../../types/chain.ts";
 import type { Vote } from "../../types/consensus.ts";
 import { invariant } from "../../types/errors.ts";
 
@@ -256,16 +256,12 @@ describe("a relaying leader that", () => {
   });
 });
 
-describe("a node whose own timeouts are long", () => {
-  const NIL = new Uint8Array(32);
-
+describe("a node that leaves round 0", () => {
   /** One real node of four. Two others are puppets, of which the first leads the height that has just begun. */
-  function alone(compactFromBytes = 16_384) {
+  function alone(compactFromBytes: number) {
     const network = new DriverNetwork({
       consensus: {
         voteRelay: "leader",
-        timeoutProposeMs: 5_000,
-        timeoutVoteMs: 3_000,
         compactFromBytes,
       },
       parameters: { emptyBlockIntervalMs: 20_000 },
@@ -309,26 +305,6 @@ describe("a node whose own timeouts are long", () => {
         }),
     };
   }
-
-  it("prevotes nil as soon as more than f have", () => {
-    const { vote, heard } = alone();
-    vote(0, PREVOTE, NIL);
-    expect(heard()).toEqual([]);
-    vote(1, PREVOTE, NIL);
-    expect(heard()).toContain("prevote nil");
-  });
-
-  it("shows its prevote as soon as more than f have, and then follows their nil precommits", () => {
-    const { block, propose, vote, heard } = alone();
-    propose(block);
-    vote(0, PREVOTE, blockHashOf(block.header));
-    expect(heard()).toEqual([]);
-    vote(1, PREVOTE, NIL);
-    vote(0, PRECOMMIT, NIL);
-    expect(heard()).toEqual(["prevote block"]);
-    vote(1, PRECOMMIT, NIL);
-    expect(heard()).toEqual(["prevote block", "precommit nil"]);
-  });
 
   it.each([
     [16_384, true],

@@ -8,12 +8,10 @@
 // round 0 can be decided then. A precommit also goes to the leader of the next height, which puts all precommits that
 // it holds into its block.
 //
-// The timeouts of many nodes differ much, and a bare quorum needs the slowest of them. So a node does not wait for its
-// own timer once more than f power has stopped waiting (docs/adr/0070).
-//
 // A commit certificate goes to validators that are not known to have decided. In a full mesh they decide from the votes
 // and show it by their next status or vote, so this node waits for that first. It does not wait where only a bare
-// quorum votes, or where two blocks were prevoted in one round. The leader of the deciding round sends it to the next one at once.
+// quorum votes, or where two blocks were prevoted in one round. The leader of the deciding round sends it to the next
+// height's leader at once.
 // While votes are relayed, a node that received the commit certificate does not pass it on: that would be n² messages
 // again. A validator that the leader left out learns our height from our status and fetches the block.
 
@@ -24,9 +22,8 @@ import { leaderOf } from "../../consensus/proposer.ts";
 import { isNil } from "../../consensus/tally.ts";
 import { quorumPower, totalPowerOf } from "../../crypto/certificate.ts";
 import type { Clock, Metrics, Timer } from "../../ports.ts";
-import { type Certificate, type Height, PREVOTE, type Round } from "../../types/chain.ts";
+import { type Certificate, type Height, PREVOTE } from "../../types/chain.ts";
 import type { ProposalMessage, Vote } from "../../types/consensus.ts";
-import type { ConsensusTimers } from "../core/timers.ts";
 import { allToAllMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
@@ -46,7 +43,6 @@ export interface VoteRelayOptions {
   readonly outbound: Pick<Outbound, "to" | "toValidators">;
   readonly reach: Pick<Reach, "isPartial">;
   readonly metrics: Metrics;
-  readonly timers: Pick<ConsensusTimers, "hurry">;
   readonly core: Pick<
     CoreView,
     | "context"
@@ -55,7 +51,6 @@ export interface VoteRelayOptions {
     | "ownVotes"
     | "nilPower"
     | "othersPower"
-    | "othersPrevotePower"
     | "faultyPower"
     | "hasSplitRound"
     | "polkaOf"
@@ -113,41 +108,24 @@ export class VoteRelay {
     this.#meshHeight = this.#options.core.context.height;
   }
 
-  /** The core has taken an input that was news: what the votes ask for, where they are relayed. */
+  /** The core has taken an input that was news: what the votes of round 0 ask for, while they are relayed. */
   news(): void {
     const { context, round, isDecided } = this.#options.core;
-    if (!this.#isOn(context) || isDecided) return;
-    this.#endLostWaits(round);
-    if (round !== 0) return;
-    this.#spread(context);
+    if (!this.#isOn(context) || round !== 0 || isDecided) return;
+    this.#spread(context.height);
     this.#showPolka(context);
   }
 
-  /** Once more than f power has voted nil, no block can get a quorum of such votes. This node votes nil at once, too. */
-  #endLostWaits(round: Round): void {
-    const { core, timers } = this.#options;
-    if (core.nilPower(round, "prevotes") > core.faultyPower) timers.hurry(0, "propose", round);
-    if (core.nilPower(round, "precommits") > core.faultyPower) timers.hurry(0, "prevote", round);
-  }
-
-  /** Where the relay has failed, each shows the own votes that only the leader has, without waiting for a rebroadcast. */
-  #spread(context: HeightContext): void {
+  /**
+   * More than f power prevoted nil: a block can no longer gather q prevotes, and only a node that sees them all can
+   * prove it. So each shows its own, which only the leader has, and the round ends without a rebroadcast.
+   */
+  #spread(height: Height): void {
     const { core, outbound } = this.#options;
-    if (this.#meshHeight === context.height || !this.#hasFailed(context)) return;
+    if (this.#meshHeight === height || core.nilPower(0) <= core.faultyPower) return;
     this.fallBack();
     const hidden = core.ownVotes.filter((vote) => !isNil(vote.blockHash));
     for (const vote of hidden) outbound.toValidators({ type: "vote", vote });
-  }
-
-  /**
-   * More than f power prevoted nil, so no block can gather q prevotes. Or so many have sent their prevotes to this node
-   * although it does not lead: then an honest one has given up on the leader, or has no link to it.
-   */
-  #hasFailed(context: HeightContext): boolean {
-    const { core } = this.#options;
-    if (core.nilPower(0) > core.faultyPower) return true;
-    if (leaderOf(context, 0) === context.self) return false;
-    return core.othersPrevotePower(0) > core.faultyPower && core.polkaOf(0) === undefined;
   }
 
   /** The leader shows the polka of its round once it is there. */
