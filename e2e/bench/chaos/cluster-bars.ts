@@ -202,7 +202,7 @@ export const CLUSTER_BARS: readonly Benchmark[] = [
   {
     name: "chaos.crashes",
     bar: "16 killed at once: the chain goes on, all back within 60 s; one every 20 s for 10 minutes; all 50 at once: a block within 60 s; nothing lost",
-    what: "50 validators that are killed under a load",
+    what: "50 validators that are killed: many at once under a load, and one by one without",
     measure: onNetworks((withNetwork, scale) =>
       withNetwork(validatorsAt(scale, FIFTY), (run) => crashRows(run, scale)),
     ),
