@@ -35,7 +35,7 @@ const CLEARED_WITHIN_MS = 20_000;
 /** Twice the longest wait of a node between two dials. */
 const LINKED_WITHIN_MS = 20_000;
 const MEASURE_AGAIN_MS = 1_000;
-const TRIES = 5;
+const TRIES_BEFORE = 5;
 
 export interface BegunStep extends Pick<StepFacts, "name" | "repetition" | "prediction"> {
   readonly index: number;
@@ -214,7 +214,7 @@ class ExperimentRun {
     }
   }
 
-  /** A fault inside a node counts its time from its own start, so it begins after those that take long to begin. */
+  /** Removing a pod can take a minute, so that comes first. The other faults have a time limit, which would run meanwhile. */
   async #inject(hits: readonly Hit[], forMs: number): Promise<void> {
     const { network, stop } = this.#options;
     for (const part of [hits.filter(beginsSlowly), hits.filter((hit) => !beginsSlowly(hit))]) {
@@ -304,7 +304,7 @@ class ExperimentRun {
       const allAnswer = hits.every(
         (hit, place) => readings[place]?.answering === hit.members.length,
       );
-      if (allAnswer || tries === TRIES) return readings;
+      if (allAnswer || tries === TRIES_BEFORE) return readings;
       await this.#sleep(MEASURE_AGAIN_MS);
     }
   }

@@ -11,7 +11,7 @@ import type { HeightSeen } from "./verdict/observations.ts";
  */
 const periodMsOf = (members: number): number => Math.max(100, 20 * members, members ** 2);
 
-/** A member lists who signed one of so many last blocks. */
+/** `/status` lists the signers of the last three blocks. */
 const RECENT_BLOCKS = 3;
 
 interface Look extends MemberStatus {
