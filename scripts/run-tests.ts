@@ -1,4 +1,4 @@
-// `npm run check`, `npm test` and `npm run test:long`: runs the levels of docs/testing.md one after the
+// `npm run check`, `npm test` and `npm run test:long`: runs the levels of docs/development/testing.md one after the
 // other, tells how long each took, and ends with one line "N passed, N failed, N skipped" over all of
 // them. A tool without cases of its own (format, lint, types, dead code) counts as one test.
 //

@@ -1,4 +1,4 @@
-# A tag vVERSION is tested, pushed to the repository's own registry, and drafted as a release (docs/releasing.md).
+# A tag vVERSION is tested, pushed to the repository's own registry, and drafted as a release (docs/development/releasing.md).
 name: release
 
 on:

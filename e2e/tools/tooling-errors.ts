@@ -152,7 +152,7 @@ export const TOOLING_ERRORS = {
   ),
   RELEASE_EXISTS: entry(
     "The registry already has this version.",
-    "Raise the version (docs/releasing.md). Pass --overwrite only if nobody has installed it.",
+    "Raise the version (docs/development/releasing.md). Pass --overwrite only if nobody has installed it.",
   ),
   RELEASE_PLATFORM: entry(
     "The builder cannot build images for a required platform.",

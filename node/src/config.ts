@@ -9,7 +9,7 @@ import { parseIp, parseIpRange } from "./types/ip-range.ts";
 
 export type Profile = "Mainnet" | "Testnet" | "Devnet";
 
-/** docs/protocol.md#ports: devnets count as testnets. */
+/** docs/reference/protocol.md#ports: devnets count as testnets. */
 export const DEFAULT_PORTS: Readonly<
   Record<Profile, Readonly<Record<"p2p" | "rpc" | "ops" | "admin", number>>>
 > = {

@@ -51,7 +51,7 @@ Secret or ConfigMap must be UTF-8. YAML may nest 64 levels deep, with 1,000 keys
 const FIXED = `## Fixed limits
 
 What no key sets stands where it belongs: of RPC, operations and admin listeners in
-[rpc.md](rpc.md#limits), of blocks, transactions and frames in [protocol.md](../protocol.md), of what waits in a node in
+[rpc.md](rpc.md#limits), of blocks, transactions and frames in [protocol.md](protocol.md), of what waits in a node in
 [the driver's README](../../node/src/driver/README.md). This file has at most 1 MiB, and genesis.json 8 MiB.
 
 SIGHUP reads the configuration again: \`log.level\` and the admin token take effect, other changes wait for

@@ -38,7 +38,7 @@ SSZ: numbers are little-endian, and an offset counts bytes from the start of the
 - The fee is what the inputs hold above the outputs. \`getmempoolinfo\` shows the rule: at least \`minFeeSatoshi\`, and at
   least \`feePermille\` thousandths of all outputs, rounded up. The change is an output as well.
 - An address is "TIME", 0 (testnets) or 1 (mainnet), and Base58Check of the 20 bytes; \`validateaddress\` shows them.
-- The rules in full: [protocol.md](../protocol.md#transactions).
+- The rules in full: [protocol.md](protocol.md#transactions).
 `;
 
 /** The example's parts by name, as hex or decimal text. */

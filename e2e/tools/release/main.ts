@@ -11,7 +11,7 @@ import { release } from "./release.ts";
 const USAGE = "npm run release -- --registry HOST/PATH [OPTIONS]; --help lists them";
 const HELP = `npm run release -- --registry HOST/PATH [OPTIONS]
 
-Builds and pushes both images and the charts, and writes the files of a release (docs/releasing.md).
+Builds and pushes both images and the charts, and writes the files of a release (docs/development/releasing.md).
 
   --registry HOST/PATH  where images and charts go. Log in with \`docker login\` first
   --out FOLDER          where the files go; default dist/release

@@ -47,7 +47,7 @@ export class Genuine {
     });
   }
 
-  /** What is wrong with the proof that a round may be entered (docs/protocol.md#round-certificates). */
+  /** What is wrong with the proof that a round may be entered (docs/reference/protocol.md#round-certificates). */
   roundCertificateFault(certificate: RoundCertificate): string | undefined {
     return this.#once(certificate, () => this.#roundFault(certificate) ?? HOLDS);
   }

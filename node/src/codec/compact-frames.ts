@@ -1,4 +1,4 @@
-// Proposals as bytes and back, whole and compact (docs/protocol.md#compact-proposals). A compact one is the
+// Proposals as bytes and back, whole and compact (docs/reference/protocol.md#compact-proposals). A compact one is the
 // proposal with a block without transactions, and the witness ids of those in their places. A node that
 // lacks some of them asks for them by index.
 

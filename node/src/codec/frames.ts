@@ -1,4 +1,4 @@
-// Peer messages as frames: one type byte, then SSZ (docs/protocol.md#messages). decodeFrame is the only way
+// Peer messages as frames: one type byte, then SSZ (docs/reference/protocol.md#messages). decodeFrame is the only way
 // from the wire into the node. It checks the size first and throws nothing but CodedErrors. The hello frame
 // is not among them: it belongs to the transport.
 

@@ -1,4 +1,4 @@
-// What a joining node asks for, and what it is answered (docs/protocol.md#snapshots).
+// What a joining node asks for, and what it is answered (docs/reference/protocol.md#snapshots).
 
 import {
   ByteListType,

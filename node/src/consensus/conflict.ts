@@ -1,4 +1,4 @@
-// Names the validators behind a fork (docs/protocol.md#forks). Two verified commit certificates for different blocks at
+// Names the validators behind a fork (docs/reference/protocol.md#forks). Two verified commit certificates for different blocks at
 // one height mean that more than f validators broke the protocol.
 // - Same round: every validator that signed both is guilty. There are at least f + 1 of them.
 // - Different rounds: the certificates prove nobody guilty. A validator that signed both has changed its lock. That is

@@ -1,5 +1,5 @@
 // Two different messages signed by one validator for one place are evidence against it: self-contained
-// and without local times (docs/protocol.md#evidence). One report for each place: validator, round and vote type,
+// and without local times (docs/reference/protocol.md#evidence). One report for each place: validator, round and vote type,
 // or the round's leader. What to do with a report is the driver's business.
 
 import { PREVOTE } from "../types/chain.ts";

@@ -1,6 +1,6 @@
 // The upon-rules of a round, in one order, each firing at most once per round, until none fires. Rules
 // read the tallies only, so what arrived before its round was entered counts on entering it. Each names
-// its lines in algorithm 1 of the paper (arXiv 1807.04938), or the section of docs/protocol.md.
+// its lines in algorithm 1 of the paper (arXiv 1807.04938), or the section of docs/reference/protocol.md.
 
 import type { Effect } from "./api.ts";
 import { tryDecide } from "./commit.ts";
@@ -61,7 +61,7 @@ export function precommitPolka(state: ConsensusState, round: RoundState, out: Ef
 }
 
 /**
- * docs/protocol.md#saying-again. This node has locked in a round that not all vote alike in: it shows its PoLC
+ * docs/reference/protocol.md#saying-again. This node has locked in a round that not all vote alike in: it shows its PoLC
  * to all, once. Those who lack it may be the next to lead, or need it to leave an older lock. In a round
  * without dissent nothing is sent.
  */
@@ -77,7 +77,7 @@ function showPolc(state: ConsensusState, round: RoundState, out: Effect[]): bool
 }
 
 /**
- * Paper lines 44-46, and docs/protocol.md#leaving-a-round: at a nil polka precommit nil, and enter the next round at once:
+ * Paper lines 44-46, and docs/reference/protocol.md#leaving-a-round: at a nil polka precommit nil, and enter the next round at once:
  * its certificate takes all others along.
  */
 function leaveOnNilPolka(state: ConsensusState, round: RoundState, out: Effect[]): boolean {
@@ -88,7 +88,7 @@ function leaveOnNilPolka(state: ConsensusState, round: RoundState, out: Effect[]
   return true;
 }
 
-/** docs/protocol.md#leaving-a-round. No value can reach a quorum of prevotes: as at a nil polka, with the proof of it. */
+/** docs/reference/protocol.md#leaving-a-round. No value can reach a quorum of prevotes: as at a nil polka, with the proof of it. */
 function leaveWithoutQuorum(state: ConsensusState, round: RoundState, out: Effect[]): boolean {
   if (!quorumImpossible(round.prevotes, state.totalPower, state.quorumPower)) return false;
   precommitNil(state, out);
@@ -106,7 +106,7 @@ function awaitPrevotes(state: ConsensusState, round: RoundState, out: Effect[]):
   return true;
 }
 
-/** docs/protocol.md#leaving-a-round. A quorum precommitted nil: the next round at once. */
+/** docs/reference/protocol.md#leaving-a-round. A quorum precommitted nil: the next round at once. */
 function leaveOnNilPrecommits(state: ConsensusState, round: RoundState, out: Effect[]): boolean {
   const { quorum } = round.precommits;
   if (quorum?.nil !== true) return false;

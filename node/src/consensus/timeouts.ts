@@ -18,7 +18,7 @@ export interface TimeoutBase {
   readonly context: Pick<HeightContext, "timeouts">;
 }
 
-/** T_propose(r), and T_prevote(r) = T_precommit(r) (docs/protocol.md#timeouts). */
+/** T_propose(r), and T_prevote(r) = T_precommit(r) (docs/reference/protocol.md#timeouts). */
 export function timeoutMs(
   { params, context: { timeouts } }: TimeoutBase,
   step: "propose" | "prevote" | "precommit",
@@ -37,7 +37,7 @@ export function rebroadcastMs(base: TimeoutBase, round: Round): number {
 }
 
 /**
- * Proposer-based time (docs/protocol.md#block-time): may a proposal stamped `timestampMs` arrive at `nowMs`? Not
+ * Proposer-based time (docs/reference/protocol.md#block-time): may a proposal stamped `timestampMs` arrive at `nowMs`? Not
  * before the clock precision allows, not later than precision and message delay allow; the delay grows with the round.
  */
 export function isTimely(

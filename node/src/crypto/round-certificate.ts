@@ -1,5 +1,5 @@
 // What a round certificate proves: that its votes justify entering its round
-// (docs/protocol.md#round-certificates). The driver verifies all of it before the core sees it. The core asks
+// (docs/reference/protocol.md#round-certificates). The driver verifies all of it before the core sees it. The core asks
 // only for the arithmetic, as an assertion. Every validator counts once, by power, and every signature is
 // verified.
 

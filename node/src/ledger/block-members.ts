@@ -1,4 +1,4 @@
-// What one block does to the members (docs/adr/0032 and 0037, docs/protocol.md#membership). Evidence comes first,
+// What one block does to the members (docs/adr/0032 and 0037, docs/reference/protocol.md#membership). Evidence comes first,
 // then a validator that has been silent for too long. Then each request is judged against the members as these two left
 // them: a join makes no room for an exit, nor an exit for a join, and a key has one request in a block. So the order of
 // the transactions changes nothing. At the end those leave the registry whom no evidence can convict any more.

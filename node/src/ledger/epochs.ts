@@ -1,5 +1,5 @@
 // Epochs: 60 heights in which one seed orders the leaders. Heights 1 to 60 are epoch 0; the seed of epoch e is
-// the hash of the last block of epoch e - 2 (docs/protocol.md#leaders).
+// the hash of the last block of epoch e - 2 (docs/reference/protocol.md#leaders).
 
 import type { Height } from "../types/chain.ts";
 

@@ -1,4 +1,4 @@
-// Follows a chain by headers alone (docs/protocol.md#light-clients). A light client trusts one block and its
+// Follows a chain by headers alone (docs/reference/protocol.md#light-clients). A light client trusts one block and its
 // validators. Another block is proven by the certificate of its own validators, once these are known to be the
 // chain's: they are the set that the trusted header names next, or more than a third of the trusted power has signed
 // with them. Of those at most a third is faulty, so an honest one has signed, and it signs final blocks only.

@@ -1,4 +1,4 @@
-// A transaction's payload as a request, and the signatures of it (docs/protocol.md#membership). A validator that
+// A transaction's payload as a request, and the signatures of it (docs/reference/protocol.md#membership). A validator that
 // registers proves both keys, and both must be sound: of the main subgroup, so that no two encodings of a key are one
 // key.
 // Called last, as signatures cost most.

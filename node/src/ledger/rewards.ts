@@ -1,4 +1,4 @@
-// What validators earn (docs/protocol.md#rewards, docs/adr/0037). Time is cut into slots from the genesis on. The
+// What validators earn (docs/reference/protocol.md#rewards, docs/adr/0037). Time is cut into slots from the genesis on. The
 // first block of a slot pays for the last one that had blocks: new coins, and the fees of that slot. Each validator
 // has 1, 10 or 100 parts, by its tier, for every certificate in those blocks that holds its signature. All of it follows
 // from committed state and the block's header, so a block asks for nothing and names no amount: its state root covers

@@ -1,5 +1,5 @@
 // How the validators' state moves from block to block, and who leads the next height
-// (docs/protocol.md#validators, docs/adr/0012 and 0032). Pure: everything comes from committed blocks, so
+// (docs/reference/protocol.md#validators, docs/adr/0012 and 0032). Pure: everything comes from committed blocks, so
 // proposer, voters and late nodes agree.
 //
 // Which header commits to which set: header(h) names the sets of h and h + 1. What block h changes holds from

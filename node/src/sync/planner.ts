@@ -1,6 +1,6 @@
 // Decides which blocks to ask of whom (docs/adr/0020). It plans over claims. What a peer says of its height says
 // whom to ask, and costs one request at most; only a verified certificate moves the chain
-// (docs/protocol.md#catch-up). Pure.
+// (docs/reference/protocol.md#catch-up). Pure.
 //
 // Order: the lowest blocks are asked of the best peer. Validators of the set come first, then peers that have
 // answered well, then strangers; each failure puts a peer one place back. Strangers have at most two of the

@@ -45,7 +45,7 @@ export type RoundReason =
 export type VoteGroup = Omit<Certificate, "height">;
 
 /**
- * The votes that justify entering `round`, above 0, as one unit (docs/protocol.md#round-certificates).
+ * The votes that justify entering `round`, above 0, as one unit (docs/reference/protocol.md#round-certificates).
  * Groups ascend by type, round and value, and every validator stands in one of them at most: one encoding
  * for one proof.
  */

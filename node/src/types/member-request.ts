@@ -1,5 +1,5 @@
 // What a transaction may ask for besides moving coins: to become a validator, to begin, to leave, to change the key
-// (docs/adr/0032, docs/protocol.md#membership).
+// (docs/adr/0032, docs/reference/protocol.md#membership).
 
 import type { Tier } from "./tiers.ts";
 

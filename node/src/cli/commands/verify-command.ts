@@ -1,5 +1,5 @@
 // `time-cli verify`: proves a block, or that a transaction is final, without a word of the node that is asked. What
-// is trusted is the genesis file and, where given, one block (docs/protocol.md#light-clients).
+// is trusted is the genesis file and, where given, one block (docs/reference/protocol.md#light-clients).
 
 import type { Command } from "commander";
 import * as z from "zod";

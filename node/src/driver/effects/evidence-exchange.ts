@@ -1,4 +1,4 @@
-// Brings evidence into a block (docs/protocol.md#evidence, docs/adr/0012). Evidence comes from the core, or later from
+// Brings evidence into a block (docs/reference/protocol.md#evidence, docs/adr/0012). Evidence comes from the core, or later from
 // the votes of a decided height. It is put into a form that anyone can verify. Then it is sent to the other validators
 // and offered to the next block that this node builds. An ejected validator stops being a peer. A node never accuses
 // its own key: it leaves that to the others.

@@ -2,7 +2,7 @@
 // peers would otherwise lose votes that nobody sends again for a while. The height after the head is one
 // of them where the node may not begin it yet (sign-hold.ts). Nothing in them is verified yet.
 //
-// Bounds (docs/protocol.md#bounds):
+// Bounds (docs/reference/protocol.md#bounds):
 // - MAX_AHEAD heights ahead.
 // - Per height and link: MAX_FRAMES frames. One may be bulk (a proposal). The others share MAX_SMALL_BYTES.
 // - Per height: MAX_BULK bulk frames from all links together.

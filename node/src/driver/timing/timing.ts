@@ -1,4 +1,4 @@
-// How long this node waits for others, measured (docs/protocol.md#timeouts): the timeouts of a height follow
+// How long this node waits for others, measured (docs/reference/protocol.md#timeouts): the timeouts of a height follow
 // the delay to the other validators, the time that proposals take to come and the time that blocks take to
 // check. They touch liveness only, so every node may have its own, and a replay may run with others.
 //

@@ -1,4 +1,4 @@
-// Transactions between peers: batched id announcements, bodies on request (docs/protocol.md#messages). An id is
+// Transactions between peers: batched id announcements, bodies on request (docs/reference/protocol.md#messages). An id is
 // announced when the transaction enters the pool, and again where blocks pass it over. A peer that lacks it asks for it.
 //
 // Bounds: of each peer a quota of ids is remembered (tx-wants.ts); an

@@ -1,4 +1,4 @@
-// The requests of validators among the transactions that wait (docs/protocol.md#membership). A block takes one
+// The requests of validators among the transactions that wait (docs/reference/protocol.md#membership). A block takes one
 // request of a key, so one of each key waits: else whoever may ask once could fill the pool and every leader's
 // selection with requests that never pay a fee. What the next block would refuse leaves at once, on every node.
 //
