@@ -1,4 +1,4 @@
-// The examples of docs/chaos.md, as far as they can be tried without GitHub, Tekton or a cluster.
+// The examples of docs/chaos and docs/ci.md, as far as they can be tried without GitHub, Tekton or a cluster.
 
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
@@ -9,7 +9,9 @@ import type { CliIo } from "../node/src/cli/cli-io.ts";
 import { createProgram } from "../node/src/cli/program.ts";
 import { createPlugin, type PluginIo } from "../operator/src/plugin/program.ts";
 
-const page = readFileSync("docs/chaos.md", "utf8");
+const page = ["docs/chaos/tutorial.md", "docs/chaos/faults.md", "docs/ci.md"]
+  .map((path) => readFileSync(path, "utf8"))
+  .join("");
 const blocks = Array.from(page.matchAll(/^```(\w*)\n(.*?)^```$/gms), ([, kind, text = ""]) => ({
   kind,
   text,

@@ -29,7 +29,7 @@ workers: 2
 # the right to make admission policies at the installation.
 deletionGuard: true
 
-# Experiments may say `via: ChaosMesh` (docs/chaos.md). It gives the operator the right to create NetworkChaos
+# Experiments may say `via: ChaosMesh` (docs/chaos/faults.md). It gives the operator the right to create NetworkChaos
 # objects where it serves networks. It does not install Chaos Mesh.
 chaosMesh: false
 

@@ -111,7 +111,7 @@ describe("a network of four validators", () => {
   });
 
   it("restarts all members", async () => {
-    const { touched, doing } = await follow("your-cluster", "Restart");
+    const { touched, doing } = await follow("configure", "Restart");
     expect([touched.length, doing]).toEqual([4, "Complete"]);
   });
 

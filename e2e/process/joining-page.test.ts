@@ -1,4 +1,4 @@
-// The pages joining-a-network.md and sync-troubleshooting.md of docs/operations, done as they are written, in a network
+// The pages joining-a-network.md and troubleshooting.md of docs/operations, done as they are written, in a network
 // of this machine.
 
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -53,11 +53,9 @@ it("leads to a node that has the network's blocks, and says so", async () => {
   writeFileSync(join(reader.directory, "node.yaml"), own);
   await reader.start(start);
   expect(reader.log()).toContain(`${host}:${p2pPort}`);
-  const told = await reader.type(section("joining-a-network", "Is it in?"));
+  const told = await reader.type(section("joining-a-network", "Check the node"));
   expect(told).toMatch(new RegExp(`at block [1-9][^]*${nodeId}`));
-  const seen = await reader.type(
-    section("sync-troubleshooting", "A node is behind, or does not sync"),
-  );
+  const seen = await reader.type(section("troubleshooting", "A node is behind, or does not sync"));
   expect(seen).toMatch(new RegExp(`"sync":[^]*${nodeId}`));
   expect(await reader.end("SIGTERM")).toMatchObject({ code: 0 });
 });
@@ -85,6 +83,6 @@ it("lets a node without blocks join by snapshot", async () => {
       : { waiting: "none yet" },
   );
   rmSync(join(reader.directory, "data"), { recursive: true });
-  await reader.start(section("sync-troubleshooting", "Joining by snapshot"));
+  await reader.start(section("troubleshooting", "Joining by snapshot"));
   expect(reader.log()).toContain("joined by snapshot");
 });

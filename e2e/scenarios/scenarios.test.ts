@@ -34,14 +34,14 @@ it("has every kind of fault, and more that vote twice than may fail", () => {
   expect(faults.some((one) => signsTwice(one) && one.target.size === "MinBreaking")).toBe(true);
 });
 
-it.each(files)("%s is predicted as the README says", (file) => {
+it.each(files)("%s is predicted as the catalogue says", (file) => {
   const spec = specOf(file);
   const members = inRegions(spec, twinMembers(4));
   const draw = { spec, members, leader: members[0]?.publicKey };
   const stays = spec.steps.every(
     (step) => predict(orThrow(hitsOf(step, 1, draw)), members) === "SafeAndLive",
   );
-  const rows = readFileSync(join(import.meta.dirname, "README.md"), "utf8").split("\n");
+  const rows = readFileSync("docs/chaos/scenarios.md", "utf8").split("\n");
   expect(rows.find((row) => row.startsWith(`| \`${file}\``))).toMatch(
     stays ? / yes \|$/ : / no \|$/,
   );

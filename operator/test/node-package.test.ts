@@ -25,7 +25,9 @@ it("has both programs, and loads the TypeScript experiment of the guide with its
   expect(node(join(folder, bin["time-cli"]), "keys", "generate", "key.json")).toContain("TIME0");
 
   const [example = ""] =
-    /^import \{ ExperimentBuilder.*?(?=^```)/ms.exec(readFileSync("docs/chaos.md", "utf8")) ?? [];
+    /^import \{ ExperimentBuilder.*?(?=^```)/ms.exec(
+      readFileSync("docs/chaos/faults.md", "utf8"),
+    ) ?? [];
   writeFileSync(join(cwd, "package.json"), '{"type":"module"}');
   writeFileSync(join(cwd, "example.ts"), `${example}console.log(JSON.stringify(experiment));`);
   expect(node("example.ts")).toContain('"name":"crash"');

@@ -6,7 +6,7 @@ import { sections } from "./cli-reference.ts";
 import { code, pageHead, table } from "./markdown.ts";
 
 const INTRO = `[The guide](../operations/plugin.md) says how to install it. The exit code is 0 for success, 1 for an
-[error](errors.md#plugin), and 2 for a wrong command line. \`chaos run\` has [its own](../chaos.md#what-the-verdict-means).
+[error](errors.md#plugin), and 2 for a wrong command line. \`chaos run\` has [its own](../chaos/faults.md#what-the-verdict-means).
 `;
 
 export function pluginReference(): string {

@@ -122,7 +122,7 @@ async function endingRows(kube: KubeAccess, run: Run): Promise<Row[]> {
   ];
 }
 
-/** A kernel without netem cannot delay. Chaos Mesh then never lets go of the object, so it is removed as docs/chaos.md says. */
+/** A kernel without netem cannot delay. Chaos Mesh then never lets go of the object, so it is removed as docs/chaos/faults.md says. */
 async function delayRows(kube: KubeAccess, run: Run): Promise<Row[]> {
   const slow = await run("slow", experiment(SLOW));
   if (slow.outcome === "Passed") return [rowOf("a delay", slow, "Passed")];

@@ -1,6 +1,6 @@
 // Links that are dead for good: all shapes in which the honest validators still reach each other, each
 // over links that stand both ways, while up to f others are silent, mostly f of them. In half of the runs the silent
-// ones have no link at all. What is promised then: the chain begins and goes on (docs/consensus.md).
+// ones have no link at all. What is promised then: the chain begins and goes on (docs/concepts/consensus.md).
 
 import { faultyPower } from "../../src/crypto/certificate.ts";
 import { newRng, type Rng, shuffled } from "../world/rng.ts";

@@ -86,7 +86,7 @@ function catchUp({ steps, isStopped }: Observations, limitMs: number): Check {
   };
 }
 
-/** No protocol with a leader replaces a silent one in less than three one-way delays (docs/consensus.md). */
+/** No protocol with a leader replaces a silent one in less than three one-way delays (docs/concepts/consensus.md). */
 const LEAST_DELAYS = 3;
 
 /** The longest one, with the bound that the links of its step set. A round that hangs beyond the limit counts as one. */

@@ -6,7 +6,7 @@ import { type ErrorEntry, entry } from "./error-entry.ts";
 export const CHAOS_ERRORS = {
   CHAOS_EXPERIMENT: entry(
     "The experiment's file has an unknown field or a bad value. Nothing was started.",
-    "Correct each listed field; docs/chaos.md shows them all.",
+    "Correct each listed field; docs/chaos/faults.md shows them all.",
   ),
   CHAOS_TARGET: entry(
     "A fault of the experiment hits no member of this network.",
