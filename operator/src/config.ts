@@ -1,6 +1,6 @@
 /**
- * The operator's settings: flags before environment before defaults. Every flag has its variable, so
- * that a Deployment may use either. Read once by main.ts.
+ * The operator's settings: flags before environment before defaults. Every flag has its variable, so that a Deployment
+ * may use either.
  */
 import { isIP } from "node:net";
 import { Command, InvalidArgumentError, Option } from "commander";

@@ -1,8 +1,7 @@
 /**
- * The one arbiter: may this member be stopped now? Every planned stop of a running pod passes through
- * here, on answers at most two seconds old. No answer means no. Not running is not stopping: a pod
- * that waits for an image, a claim or its next crash may be replaced without asking. So may one that has
- * reached the height of an upgrade.
+ * The one arbiter: may this member be stopped now? Every planned stop of a running pod passes through here, on
+ * responses at most two seconds old. No response means no. Not running is not stopping: a pod that waits for an image,
+ * a claim or its next crash may be replaced without asking. So may one that has reached the height of an upgrade.
  */
 
 import type { Verdict } from "../api/condition.ts";
@@ -97,14 +96,14 @@ function whoIsMissing(facts: Facts, subject: MemberFacts): string {
   return `${who}. Lift the fence of ${fenced}: kubectl timecoin fence ${network.name} ${fenced} --lift`;
 }
 
-/** How many validators other than `subject` sign, by answers at most two seconds old. Scaling counts so, too. */
+/** How many validators other than `subject` sign, by responses at most two seconds old. Scaling counts so, too. */
 export function freshSignersBeside(facts: Facts, subject: MemberFacts): number {
   const signing = signingMembers(facts, FRESH_MS);
   const here = votersBeside(facts, subject).filter(({ member }) => signing.has(member.name));
   return here.length + (facts.chain?.othersSigningNow ?? 0);
 }
 
-/** A pod that is stopping or has crashed may have given an answer just before. So may one that a fault takes down. */
+/** A pod that is stopping or has crashed may have given a response just before. So may one that a fault takes down. */
 const votersBeside = ({ members, network }: Facts, { member }: MemberFacts) =>
   members
     .filter((other) => isVoter(other) && other.member.name !== member.name && !isGoing(other))

@@ -1,15 +1,14 @@
 /**
- * What would be gone for good if a member's pod stopped now. A claim that somebody deleted lives on until
- * its pod ends, and a pod has the last copy of a key or a genesis that was deleted under it. Such a member is
- * left alone by every step of the plan, and its budget lets no drain take it. Called by the rollout, the
- * arbiter, the budget, scaling and expiry.
+ * What would be gone permanently if a member's pod stopped now. A claim that someone deleted lives on until its pod
+ * ends, and a pod has the last copy of a key or a genesis that was deleted under it. Such a member is left alone by
+ * every step of the plan, and its budget lets no drain take it.
  */
 import type { Verdict } from "../api/condition.ts";
 import { claimName, genesisName, keysName, workloadName } from "../desired/names.ts";
 import { type Facts, isVoter, type MemberFacts } from "./facts.ts";
 import { nextKeyRisk } from "./keys/next-key.ts";
 
-/** One sentence for each object that the member's next pod would lack; empty where it may stop. */
+/** One sentence for each object that the member's next pod would lack; empty if it may stop. */
 export function risksOf(facts: Facts, subject: MemberFacts): readonly string[] {
   const { member, claim, pod, node } = subject;
   if (pod === undefined || facts.leftovers.length > 0) return [];
@@ -64,7 +63,7 @@ function genesisRisk({ genesis, network }: Facts): readonly string[] {
 
 export const isAtRisk = (facts: Facts, member: MemberFacts) => risksOf(facts, member).length > 0;
 
-/** Why members are left alone, and where the way to save their data stands; undefined where none is. */
+/** Why members are left alone, and where the way to save their data stands; undefined if none is. */
 export function riskVerdict(facts: Facts): Verdict | undefined {
   const subjects = facts.members.filter((member) => isAtRisk(facts, member));
   if (subjects.length === 0) return undefined;

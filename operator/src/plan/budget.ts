@@ -1,8 +1,7 @@
 /**
  * Which members a drain may take: the figures of the validators' disruption budget (desired/budgets.ts). A member that
  * helps nobody may always go: a validator that serves and has not signed for long, while the others decide blocks. If
- * it counted as one that may not be missed, it would stop every drain and every rollout, its own repair too. Called by
- * plan.ts.
+ * it counted as one that may not be missed, it would stop every drain and every rollout, its own repair too.
  */
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import { isAtRisk } from "./at-risk.ts";

@@ -1,6 +1,6 @@
 /**
- * What speaks against a new image: a member that fails with it, or a chain that has become slower. The pace is
- * read from a witness, a validator that does not run the image. Called by upgrade.ts.
+ * What speaks against a new image: a member that fails with it, or a chain that has become slower. The pace is read
+ * from a witness, a validator that does not run the image.
  */
 
 import { durationMs } from "../api/quantity.ts";
@@ -10,7 +10,7 @@ import { isIdle } from "./failing.ts";
 import { type Health, validAnswer } from "./health.ts";
 import { emptyBlockMsOf } from "./keys/elsewhere.ts";
 
-/** How a member fails whose pod has the new image; undefined where it does not. */
+/** How a member fails whose pod has the new image; undefined if it does not. */
 export function faultOf(facts: Facts, health: Health, subject: MemberFacts): string | undefined {
   const { member, pod, answer } = subject;
   const { upgrade, disruptions = [] } = facts.network.status;
@@ -78,7 +78,7 @@ function readingOf(facts: Facts, witness: MemberFacts): Reading | undefined {
 const isSlower = (beforeMs: number, nowMs: number) =>
   nowMs >= 1.5 * beforeMs && nowMs >= beforeMs + 25;
 
-/** In what the chain is slower than before; undefined where it is not. */
+/** In what the chain is slower than before; undefined if it is not. */
 export function slowdownOf(facts: Facts, before: Pace, now: Pace): string | undefined {
   if (before.finalityMs !== undefined && isSlower(before.finalityMs, now.finalityMs ?? 0)) {
     return `transactions are final after ${now.finalityMs} ms instead of ${before.finalityMs} ms`;

@@ -1,11 +1,10 @@
 /**
- * Custody of keys, claims and genesis. Four rules. Keys are made only while no genesis names them (those of
- * validators that join later are made in reconcile/scaling/roster-steps.ts).
- * Every validator's claim is made before the genesis, so once there is a genesis a missing claim is a
- * lost one and no empty one takes its place. A genesis is replaced only for a network that was applied anew and finds
- * no claim of a validator and no data of the chain: then nobody holds a vote of the old chain, and a fresh nonce
- * makes sure that the old votes prove nothing in the new one. A sign state is begun only on the claim that the genesis
- * names, and only until it has been seen to be there (docs/adr/0015).
+ * Custody of keys, claims and genesis. Four rules. Keys are made only while no genesis names them (those of validators
+ * that join later are made in reconcile/scaling/roster-steps.ts). Every validator's claim is made before the genesis,
+ * so once there is a genesis a missing claim is a lost one and no empty one takes its place. A genesis is replaced only
+ * for a network that was applied again and finds no claim of a validator and no data of the chain: then nobody holds a
+ * vote of the old chain, and a fresh nonce makes sure that the old votes prove nothing in the new one. A sign state is
+ * begun only on the claim that the genesis names, and only until it has been seen to be there (docs/adr/0015).
  */
 import type { GenesisFacts } from "../desired/context.ts";
 import type { Member } from "../desired/names.ts";
@@ -54,7 +53,7 @@ export const hasLostGenesis = (facts: Facts): boolean =>
 
 /**
  * Whether the claims may be another chain's: this network has never had a genesis, and theirs is lost or does not fit
- * its spec. Such a network is often a mistake that somebody deletes again. So it writes, owns and removes no claim.
+ * its spec. Such a network is often a mistake that someone deletes again. So it writes, owns and removes no claim.
  */
 export const mayHaveForeignClaims = (facts: Facts): boolean =>
   facts.network.status.chain?.genesisHash === undefined &&
@@ -129,8 +128,8 @@ export function genesisDecision(facts: Facts): GenesisDecision {
 }
 
 /**
- * Whether a validator on this claim has never run: the claim is the one that was there before the genesis,
- * and no answer of its node was seen yet. Only then may its sign state be begun as a new one.
+ * Whether a validator on this claim has never run: the claim is the one that was there before the genesis, and no
+ * response of its node was seen yet. Only then may its sign state be begun as a new one.
  */
 export function isFirstClaim(
   genesis: GenesisFacts,
@@ -151,9 +150,9 @@ export function claimsToMark(facts: Facts): readonly MemberFacts[] {
 }
 
 /**
- * Whether a network that was applied anew finds no claim of a validator, and no other claim with data of its chain.
- * A network that has had such a claim has `status.chain`, and waits for its claims. Example: a single validator has no
- * claim while somebody moves its volume.
+ * Whether a network that was applied again finds no claim of a validator, and no other claim with data of its chain. A
+ * network that has had such a claim has `status.chain`, and waits for its claims. Example: a single validator has no
+ * claim while someone moves its volume.
  */
 export function hasEnded({ genesis, members, network }: Facts): boolean {
   if (network.status.chain !== undefined) return false;

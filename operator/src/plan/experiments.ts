@@ -1,7 +1,6 @@
 /**
  * The arbiter's part for experiments: which one holds the network's permit (docs/adr/0041). There is at most one, and
- * it is given only to a network at rest. Like a rollout's permit it is written to the status before any act.
- * Called by plan.ts.
+ * it is given only to a network at rest. Like a rollout's permit it is written to the status before any action.
  */
 import { type Change, timesOf } from "@timecoin/node/chaos-changes";
 import {
@@ -41,7 +40,7 @@ const refused = (reason: Verdict["reason"], message: string): Verdict => ({
   message,
 });
 
-/** Why this experiment may not run on this network; undefined where it may. */
+/** Why this experiment may not run on this network; undefined if it may. */
 export function experimentRefusal(
   network: TimeCoinNetwork,
   { steps, allowQuorumLoss }: ExperimentSpec,
@@ -93,7 +92,7 @@ export function experimentRefusal(
 
 export interface ExperimentDecision {
   readonly permit: ExperimentPermit | undefined;
-  /** One waits for nothing but answers that show every validator signing. */
+  /** One waits for nothing but responses that show every validator signing. */
   readonly needsFreshAnswers: boolean;
 }
 
@@ -146,7 +145,7 @@ function latencyOf({ spec }: TimeCoinNetwork): Pick<ExperimentPermit, "latency">
   return { latency: intentHash([spec.latency, places]) };
 }
 
-/** The open permit with the members that its runner wants down now; undefined where it has ended. */
+/** The open permit with the members that its runner wants down now; undefined if it has ended. */
 function kept(
   permit: ExperimentPermit,
   open: readonly TimeCoinChaos[],
@@ -212,7 +211,7 @@ export function wantedValidators(facts: Facts): TimeCoinNetwork["spec"]["validat
 export const wantedReserve = ({ network: { spec, status } }: Facts) =>
   status.experiment === undefined ? spec.disruption.reserve : 0;
 
-/** What an act says while a permit is open; undefined where none is, or where the experiment asks for one of `own`. */
+/** What an action says while a permit is open; undefined if none is, or where the experiment asks for one of `own`. */
 export function experimentInTheWay(
   { network }: Facts,
   ...own: readonly Change[]

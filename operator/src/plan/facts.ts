@@ -1,7 +1,6 @@
 /**
- * What the plan decides from. Absence is a fact: a member that did not answer has no answer, and the
- * plan says what follows from that. Ages are in milliseconds at the time `now` that the facts carry.
- * Made by reconcile/gather/gather.ts.
+ * What the plan decides from. Absence is a fact: a member that did not respond has no response, and the plan says what
+ * follows from that. Ages are in milliseconds at the time `now` that the facts carry.
  */
 
 import type { TimeCoinChaos } from "../api/chaos.ts";
@@ -34,7 +33,7 @@ export interface ClaimFacts {
 }
 
 export interface WorkloadFacts {
-  /** The intent as last applied; "" where somebody changed the StatefulSet since. */
+  /** The intent as last applied; "" where someone changed the StatefulSet since. */
   readonly intent: string;
   /** The StatefulSet controller has seen the latest spec: a new pod will be made from it. */
   readonly observed: boolean;
@@ -46,7 +45,7 @@ export interface PodFacts {
   readonly name: string;
   readonly uid: string;
   readonly ready: boolean;
-  /** When it became ready or unready last, by the kubelet's clock; undefined where it never was either. */
+  /** When it became ready or unready last, by the kubelet's clock; undefined if it never was either. */
   readonly readyTurnedAtMs: number | undefined;
   readonly deleting: boolean;
   /** The node's container runs. A pod that waits for an image, a claim or its next crash does not. */
@@ -58,7 +57,7 @@ export interface PodFacts {
   readonly waiting: string;
   /** What the scheduler says of each node, while none takes it; else "". */
   readonly noNode: string;
-  /** It ended for good, with exit code 71 (a fork, or a state that is not the network's), and waits for a person. */
+  /** It ended permanently, with exit code 71 (a fork, or a state that is not the network's), and waits for a person. */
   readonly halted: boolean;
   readonly image: string;
   /** Its node signs and takes no block above this height. */
@@ -67,7 +66,7 @@ export interface PodFacts {
   readonly keyNumber?: number;
   /** The key that it holds beside that one. An older operator did not label the pod with its hash. */
   readonly nextKey?: { readonly number: number; readonly keyHash: string | undefined };
-  /** How often the node's container has ended and was started again; 0 where it last ended to ask what to trust. */
+  /** How often the node's container has ended and was started again; 0 if it last ended to ask what to trust. */
   readonly restarts: number;
   /** The last end of that container, where it was a crash. `cause`: the node's error code, OOMKilled, or "exit code N". */
   readonly crash?: { readonly cause: string; readonly atMs: number };
@@ -112,17 +111,17 @@ export interface AnswerFacts {
   readonly genesisHash: string;
   readonly height: number;
   readonly blockHash?: string | undefined;
-  /** Age of its newest block when it answered; undefined before the first. */
+  /** Age of its newest block when it responded; undefined before the first. */
   readonly commitAgeMs: number | undefined;
   /** It is far behind, so that block may have been decided long ago. */
   readonly isCatchingUp?: boolean | undefined;
-  /** Height that it signed last; undefined where it never did. */
+  /** Height that it signed last; undefined if it never did. */
   readonly lastSignedHeight: number | undefined;
-  /** Since an answer showed that it signed one of the last heights; undefined where none did. */
+  /** Since a response showed that it signed one of the last heights; undefined if none did. */
   readonly signedAgeMs: number | undefined;
   /** It does not know what its key has signed, and waits for blocks before it signs. */
   readonly isStateLost: boolean;
-  /** The chain's height when this pod first answered. A signature up to it may be of an earlier pod. */
+  /** The chain's height when this pod first responded. A signature up to it may be of an earlier pod. */
   readonly firstHeight: number;
   /** For how long its answers have shown no peer; undefined while it has one. */
   readonly aloneMs?: number | undefined;
@@ -156,9 +155,9 @@ export interface ChainFacts {
   readonly height: number;
   /** Validators that vote and are no members here. */
   readonly others: number;
-  /** How many of them sign, by answers younger than RECENT_MS. */
+  /** How many of them sign, by responses younger than RECENT_MS. */
   readonly othersSigning: number;
-  /** By answers younger than FRESH_MS. */
+  /** By responses younger than FRESH_MS. */
   readonly othersSigningNow: number;
   readonly minValidators: number;
   /** Joins and exits in this epoch, and how many there may be. */
@@ -213,7 +212,7 @@ export interface ReservationFacts {
   readonly key: ChainKey;
   /** Inherited: it is reserved for this member of an earlier network of the same name. */
   readonly state: "Held" | "Free" | "Inherited" | "Taken";
-  /** Who has taken it; undefined where the reservation cannot be read. */
+  /** Who has taken it; undefined if the reservation cannot be read. */
   readonly holder?: Holder | undefined;
   /** That holder has a pod with the key, and no reservation. */
   readonly isUnreserved?: true;
@@ -260,7 +259,7 @@ export interface Facts {
   readonly workers: readonly WorkerFacts[];
 }
 
-/** Answers older than this decide nothing about a disruption. */
+/** Responses older than this decide nothing about a disruption. */
 export const FRESH_MS = 2_000;
 /** Three rounds of questions to a network at rest. */
 export const RECENT_MS = 15_000;

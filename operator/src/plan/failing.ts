@@ -1,7 +1,6 @@
 /**
  * Members that do not do their work, and since when. A restart takes seconds, so a member that is back soon is not
- * reported.
- * The network is not Ready beside one of these. Called by plan.ts.
+ * reported. The network is not Ready beside one of these.
  */
 
 import { FAST_VALIDATORS } from "@timecoin/node/genesis";
@@ -24,7 +23,7 @@ const PATIENCE_MS = 30_000;
 /** What a pod waits for while an image is pulled or a volume is attached. */
 const PREPARING: ReadonlySet<string> = new Set(["ContainerCreating", "PodInitializing"]);
 
-/** The chain does not count on these; what they wait for is told by Progressing. */
+/** The chain does not count on these; what they wait for is reported by Progressing. */
 const COMING_OR_GOING: ReadonlySet<Standing> = new Set(["New", "Registered", "Leaving", "Left"]);
 
 /** One sentence for each member that fails. */
@@ -39,12 +38,12 @@ export function failures(facts: Facts, health: Health, among = facts.members): r
     .map((member) => whatFails(facts, member));
 }
 
-/** Once a failure is told, a new pod or container gets no new half minute: it must do its work first. */
+/** Once a failure is reported, a new pod or container gets no new half minute: it must do its work first. */
 function failsStill(facts: Facts, health: Health, subject: MemberFacts): boolean {
   const isTold = facts.network.status.conditions?.some(({ reason }) => reason === "MemberFailing");
   if (isTold !== true || isStopped(facts, subject) || COMING_OR_GOING.has(subject.standing))
     return false;
-  // A large network tells of a failure for two more minutes. Each turn of a rollout would begin them anew.
+  // A large network tells of a failure for two more minutes. Each turn of a rollout would begin them again.
   const hasTurn = facts.network.status.disruptions?.some(
     ({ member }) => member === subject.member.name,
   );
@@ -89,7 +88,7 @@ function isTakingItsTurn({ network, nowMs }: Facts, { member, pod }: MemberFacts
   return PREPARING.has(pod?.waiting ?? "");
 }
 
-/** Whether a validator has served for long and signs nothing. A validator that does not answer the operator may sign. */
+/** Whether a validator has been ready for a while without signing. False if it does not respond: it may still sign. */
 export function isIdle(facts: Facts, health: Health, subject: MemberFacts): boolean {
   if (subject.pod?.ready !== true) return false;
   return facts.nowMs - failingSinceMs(facts, health, subject) >= PATIENCE_MS;
@@ -100,7 +99,7 @@ function failingSinceMs(facts: Facts, { signing }: Health, subject: MemberFacts)
   const { nowMs } = facts;
   const { member, pod, node } = subject;
   if (pod?.ready === true) {
-    // A validator that does not answer the operator may sign all the same.
+    // A validator that does not respond to the operator may still be signing.
     const hasAnswered = validAnswer(facts, subject, STALE_MS) !== undefined;
     const isIdle = isValidator(subject) && hasAnswered && !signing.has(member.name);
     return isIdle ? (pod.readyTurnedAtMs ?? nowMs) : Number.POSITIVE_INFINITY;

@@ -1,7 +1,6 @@
 /**
- * How the chain is: who signs, whether blocks are decided, whether a fault is tolerated. Judged from
- * the members' own answers; a report of fresh blocks counts once so many members make it that one of
- * them must be honest.
+ * How the chain is: who signs, whether blocks are decided, whether a fault is tolerated. Judged from the members' own
+ * responses; a report of fresh blocks counts once so many members make it that one of them must be honest.
  */
 
 import type { Verdict } from "../api/condition.ts";
@@ -27,23 +26,23 @@ export interface Health {
   readonly signing: ReadonlySet<string>;
   /** Validators that sign and are no members here. */
   readonly othersSigning: number;
-  /** Members that vote and have answered. */
+  /** Members that vote and have responded. */
   readonly answered: number;
   /** Highest height that a member reported; undefined while none answers. */
   readonly height: number | undefined;
 }
 
-/** The chain that answers must be about. The status knows it still where the genesis is lost. */
+/** The chain that responses must be about. The status knows it still where the genesis is lost. */
 const chainHash = ({ genesis, network }: Facts): string | undefined =>
   genesis.state === "Present" ? genesis.genesis.hash : network.status.chain?.genesisHash;
 
-/** The answer, where it is young enough and about this very chain. */
+/** The response, where it is young enough and about this very chain. */
 export function validAnswer(facts: Facts, { answer }: MemberFacts, maxAgeMs: number) {
   if (answer === undefined || answer.ageMs > maxAgeMs) return undefined;
   return answer.genesisHash === chainHash(facts) ? answer : undefined;
 }
 
-/** The validators that signed one of the last heights, by answers at most `maxAgeMs` old. */
+/** The validators that signed one of the last heights, by responses at most `maxAgeMs` old. */
 export function signingMembers(facts: Facts, maxAgeMs: number): ReadonlySet<string> {
   const height = highestHeight(facts, maxAgeMs) ?? 0;
   const signing = facts.members.filter(isVoter).filter((member) => {
@@ -62,10 +61,10 @@ function highestHeight(facts: Facts, maxAgeMs: number): number | undefined {
 
 const nameOf = ({ member }: MemberFacts): string => member.name;
 
-/** A pod that is not ready and has not answered for so long counts no more. Ready tells of it after as long. */
+/** A pod that is not ready and has not responded for so long counts no more. Ready tells of it after as long. */
 const SILENT_UNREADY_MS = 30_000;
 
-/** The member's last answer, while it still says whether the member signs. */
+/** The member's last response, while it still says whether the member signs. */
 export const signingAnswer = (facts: Facts, member: MemberFacts) =>
   validAnswer(facts, member, member.pod?.ready === false ? SILENT_UNREADY_MS : STALE_MS);
 
@@ -109,13 +108,14 @@ export function quorumFigures(health: Health, quorate: Verdict): QuorumFigures {
   return { signing: count, margin: count - needed };
 }
 
-/** How much longer than usual a chain that decided blocks may take for one before that is told. */
+/** How much longer than usual a chain that decided blocks may take for one before that is reported. */
 const PATIENCE_MS = 30_000;
 
 /**
- * The condition Quorate as it is told: with patience, where it was True. The arbiter takes `quorateVerdict`, which has none.
- * A standstill stays told while so many answer that the rest is no quorum. Example: of 50 validators, 34 must answer
- * before it is told, and it becomes Unknown where fewer than 17 do. So members that answer now and then turn nothing.
+ * The condition Quorate as it is reported: with patience, where it was True. The arbiter takes `quorateVerdict`, which
+ * has none. A standstill stays told while so many answer that the rest is no quorum. Example: of 50 validators, 34 must
+ * answer before it is reported, and it becomes Unknown where fewer than 17 do. So members that respond now and then
+ * turn nothing.
  */
 export function toldQuorate(facts: Facts, health: Health): Verdict {
   const before = facts.network.status.conditions?.find(({ type }) => type === "Quorate");
@@ -161,7 +161,7 @@ export function quorateVerdict(facts: Facts, health: Health, patienceMs = 0): Ve
   return { status: "False", reason: "NoRecentCommit", message };
 }
 
-/** Whether the chain has decided nothing for a while. Members that are ready and do not answer may well decide. */
+/** Whether the chain has decided nothing for a while. Members that are ready and do not respond may well decide. */
 export function standsStill(facts: Facts, health: Health): boolean {
   // The status of a large network tells of a standstill for a minute, however short it was.
   if (quorateVerdict(facts, health, PATIENCE_MS).status === "True") return false;
@@ -230,7 +230,7 @@ function credibleCommitAgeMs(facts: Facts): number | undefined {
   return ages[toleratedFaults(witnesses.length)];
 }
 
-/** The height that f + 1 validators report or more: one of them is honest. Undefined while fewer answer. */
+/** The height that f + 1 validators report or more: one of them is honest. Undefined while fewer respond. */
 export function credibleHeight(facts: Facts): number | undefined {
   const validators = facts.members.filter(isVoter);
   const heights = validators.flatMap(

@@ -1,4 +1,4 @@
-/** What a pause, a suspension and the start after it leave of a decision (docs/adr/0044). Called by plan.ts. */
+/** What a pause, a suspension and the start after it leave of a decision (docs/adr/0044). */
 
 import type { Verdict } from "../api/condition.ts";
 import { durationMs } from "../api/quantity.ts";

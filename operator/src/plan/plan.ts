@@ -1,7 +1,7 @@
 /**
- * Facts in, decision out. The decision says everything that reconcile/ may do in this pass and what the
- * conditions say; nothing else is done. Deciding again on the result of a finished decision changes
- * nothing: network.test.ts in reconcile/ looks at every write.
+ * Facts in, decision out. The decision says everything that reconcile/ may do in this reconcile and what the conditions
+ * say; nothing else is done. Deciding again on the result of a finished decision changes nothing: network.test.ts in
+ * reconcile/ looks at every write.
  */
 
 import type { Verdict } from "../api/condition.ts";
@@ -69,7 +69,7 @@ export interface Decision {
   readonly applyClaims: readonly string[];
   /** Members whose claim is marked as one that holds data of this chain. */
   readonly markClaims: readonly string[];
-  /** Members whose workload is to be as wanted after this pass. */
+  /** Members whose workload is to be as wanted after this reconcile. */
   readonly applyWorkloads: readonly string[];
   readonly genesis: GenesisDecision;
   readonly evict: Eviction | undefined;
@@ -93,9 +93,9 @@ export interface Decision {
 /** At rest the status is looked at so often; a change of any object comes at once anyway. */
 const REST_MS = 10_000;
 const BUSY_MS = 1_000;
-/** A pass costs time for each member. So a large network that is busy is looked at less often. */
+/** A reconcile costs time for each member. So a large network that is busy is looked at less often. */
 const BUSY_MS_PER_MEMBER = 50;
-/** Nothing is made for a spec that is refused. A corrected one comes at once, and a mended quota is seen by then. */
+/** Nothing is made for a spec that is refused. A corrected one comes at once, and a fixed quota is seen by then. */
 const HELD_MS = 30_000;
 
 export function plan(facts: Facts): Decision {
@@ -209,7 +209,7 @@ export function evictionRefusedBy(decision: Decision, message: string): Decision
   return { ...decision, verdicts: { ...verdicts, DisruptionBlocked: refused } };
 }
 
-/** The decision after an act that the API server refused: a condition says so, in its words. */
+/** The decision after an action that the API server refused: a condition says so, in its words. */
 export function refusedBy(decision: Decision, words: string): Decision {
   const { verdicts } = decision;
   if (verdicts.Accepted.status === "False") return decision;
@@ -229,8 +229,8 @@ const withheld = ({ network }: Facts, { reason, message }: Verdict): RolloutDeci
 const namesOf = (members: readonly MemberFacts[]) => members.map(({ member }) => member.name);
 
 /**
- * A workload is created once its claim and its TimeCoinNode are there. A workload that somebody deleted under its pod
- * is made again and takes the pod back.
+ * A workload is created once its claim and its TimeCoinNode are there. A workload that someone deleted under its pod is
+ * made again and takes the pod back.
  */
 function mayStart({ workload, wanted, claim, node }: MemberFacts): boolean {
   if (workload !== undefined || wanted === undefined) return false;
@@ -286,7 +286,10 @@ function completeText(facts: Facts): string {
 
 export const ALL_CURRENT = "all members run the current spec";
 
-/** Where no validator can be spared, the user replaces the pods. Nobody is told to delete one that has the last copy of data. */
+/**
+ * If no validator can be spared, the user replaces the pods. Never advise deleting a pod that has the last copy of
+ * data.
+ */
 export function outdatedText(facts: Facts): string {
   const outdated = outdatedMembers(facts);
   if (outdated.length === 0) return ALL_CURRENT;
@@ -307,7 +310,7 @@ function upgradeBesideExperiment(facts: Facts): UpgradeDecision {
   return { ...frozen, progress: { status: "True", reason: "RollingOut", message } };
 }
 
-/** Beside an upgrade that is held or rolled back other changes go on, and they are told. */
+/** Beside an upgrade that is held or rolled back other changes go on, and they are reported. */
 function withUpgrade(
   other: Verdict,
   { progress }: UpgradeDecision,

@@ -1,7 +1,7 @@
 /**
  * Whether a ResourceQuota has room for all that a new network still lacks. A dry run sees one object at a time.
- * Sidecars and the defaults of a LimitRange are not counted, so the API server may still refuse later. Amounts are
- * in thousandths, so that sums of CPU are exact. Called by reconcile/gather/quota-trial.ts.
+ * Sidecars and the defaults of a LimitRange are not counted, so the API server may still refuse later. Amounts are in
+ * thousandths, so that sums of CPU are exact.
  */
 import { quantityValue } from "../api/quantity.ts";
 import { templateOf } from "../desired/member-template.ts";
@@ -52,7 +52,9 @@ function needsOf({ network }: Facts, subject: MemberFacts): readonly Need[] {
   ];
 }
 
-/** The first quota that is too small, with its figures; undefined where all have room. `secrets`: how many are to be made. */
+/**
+ * The first quota that is too small, with its figures; undefined if all have room. `secrets`: how many are to be made.
+ */
 export function quotaFault(
   facts: Facts,
   quotas: readonly Quota[],

@@ -1,8 +1,8 @@
 /**
- * Rolling changes: which member's workload may be written, which pod may be evicted. At most one permit
- * is open at a time; it is written to the network's status before the act, and the next
- * leader goes on from it. A permit closes when its member runs the current spec and takes part again. One step a
- * call, no memory: called again with what came of the step, it gives the next.
+ * Rolling changes: which member's workload may be written, which pod may be evicted. At most one permit is open at a
+ * time; it is written to the network's status before the action, and the next leader goes on from it. A permit closes
+ * when its member runs the current spec and takes part again. One step a call, no memory: called again with what came
+ * of the step, it gives the next.
  */
 
 import type { Verdict } from "../api/condition.ts";
@@ -38,7 +38,7 @@ export interface RolloutDecision {
   readonly evict: Eviction | undefined;
   readonly disruptions: readonly Disruption[];
   readonly blocked: Verdict;
-  /** Answers younger than FRESH_MS are needed for the next step. */
+  /** Responses younger than FRESH_MS are needed for the next step. */
   readonly needsFreshAnswers: boolean;
 }
 
@@ -194,7 +194,7 @@ function givesWay(facts: Facts, subject: MemberFacts, quorate: Verdict): boolean
   return mayStop(facts, first, quorate).allowed;
 }
 
-/** A member that is ready and does not answer may sign. */
+/** A member that is ready and does not respond may sign. */
 const helps = (health: Health, subject: MemberFacts) =>
   subject.answer === undefined ? subject.pod?.ready === true : takesPart(health, subject);
 
@@ -243,7 +243,7 @@ export function rolloutOrder(facts: Facts): readonly MemberFacts[] {
     .toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** Names the member and its pod, so that an entry that somebody else wrote is told from a permit. */
+/** The id names the member and its pod, which distinguishes a permit from an entry that someone else wrote. */
 const permitId = ({ network }: Pick<Facts, "network">, member: string, podUID: string) =>
   `rollout-${network.generation}-${member}-${podUID.slice(0, 8)}`;
 

@@ -1,7 +1,7 @@
 /**
- * How the chain gets the number of validators that the spec asks for: the next step, or what it waits for. It
- * follows from the members and from where the chain says that each of them stands, so the next pass goes on from
- * whatever came of the last one (docs/adr/0038). Called by plan.ts, done by reconcile/scaling/scale.ts.
+ * How the chain gets the number of validators that the spec asks for: the next step, or what it waits for. It follows
+ * from the members and from where the chain says that each of them stands, so the next reconcile goes on from whatever
+ * came of the last one (docs/adr/0038).
  */
 
 import type { Verdict } from "../api/condition.ts";
@@ -30,12 +30,12 @@ export type ScaleStep =
 
 export interface ScalingDecision {
   readonly step: ScaleStep | undefined;
-  /** What goes on, for people; undefined where the chain has the validators of the spec. */
+  /** What goes on, for people; undefined if the chain has the validators of the spec. */
   readonly progress: string | undefined;
   readonly refused: Verdict;
   /** The set is about to change or changes: no member is stopped on purpose meanwhile. */
   readonly isSetChanging: boolean;
-  /** The next step changes the set, and is judged by answers younger than FRESH_MS. */
+  /** The next step changes the set, and is judged by responses younger than FRESH_MS. */
   readonly needsFreshAnswers: boolean;
 }
 
@@ -230,7 +230,7 @@ interface SetChange {
   readonly change: Plan;
 }
 
-/** The change, or why the set may not change now. Fresh answers are asked for once nothing else stands against it. */
+/** The change, or why the set may not change now. Fresh responses are asked for once nothing else stands against it. */
 function changeOfSet(
   facts: Facts,
   { health, quorate }: ScalingInput,

@@ -57,7 +57,7 @@ const FIELDS: readonly (readonly [string, string])[] = [
 const inWordsOfTheSpec = (reason: string): string =>
   FIELDS.reduce((text, [ofFile, ofSpec]) => text.replaceAll(ofFile, ofSpec), reason);
 
-/** Why the spec cannot be acted on; undefined where it can. */
+/** Why the spec cannot be acted on; undefined if it can. */
 export function specFault(facts: Facts): Verdict | undefined {
   if (isUnbegun(facts)) {
     if (facts.sourceFault !== undefined)

@@ -1,6 +1,6 @@
 /**
  * Which members are to run a new image (docs/adr/0043). It stops nobody: it writes `status.upgrade`, the workloads
- * follow from that in the next pass, and rollout.ts replaces the pods. One step a call. Called by plan.ts.
+ * follow from that in the next reconcile, and rollout.ts replaces the pods. One step a call.
  */
 
 import type { Verdict } from "../api/condition.ts";
@@ -21,7 +21,7 @@ import { membersToUpdate } from "./rollout.ts";
 
 export interface UpgradeDecision {
   readonly status: UpgradeStatus | undefined;
-  /** For the condition Progressing; absent where there is no upgrade. */
+  /** For the condition Progressing; absent if there is no upgrade. */
   readonly progress?: Verdict;
   /** The check pods that should exist. */
   readonly checks?: readonly Check[];
@@ -91,7 +91,7 @@ function hasAbandonedImage(network: Facts["network"], subject: MemberFacts): boo
   return !isCurrent(subject) && subject.pod?.image !== stable;
 }
 
-/** The state as the spec leaves it: another image begins anew, and a promotion takes back one verdict. */
+/** The state as the spec leaves it: another image begins again, and a promotion takes back one verdict. */
 function stateFor({ network }: Facts, before: UpgradeStatus, target: string): Scene["state"] {
   const { stable, assigned = [], baseline, failure } = before;
   const promoted = isPromoted(network.spec);

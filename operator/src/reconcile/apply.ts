@@ -1,9 +1,8 @@
 /**
- * Server-side apply of whole intents under one field manager, and only where there is need: the intent
- * changed (its hash stands on the object), or somebody else changed what was applied (drift.ts). An object
- * that is not this network's is never taken over: a name that is taken is an error for the user. An object that is
- * being deleted is not written to: it is made again once it is gone, where the plan says so. A finalizer
- * that holds it for a minute is told.
+ * Server-side apply of whole intents under one field manager, and only if there is need: the intent changed (its hash
+ * stands on the object), or someone else changed what was applied (drift.ts). An object that is not this network's is
+ * never taken over: a name that is taken is an error for the user. An object that is being deleted is not written to:
+ * it is made again once it is gone, where the plan says so. A finalizer that holds it for a minute is reported.
  */
 
 import { z } from "zod";
@@ -51,7 +50,7 @@ export interface Work {
   readonly refusals: Refusals;
 }
 
-/** Writes what the network has once. False where something was refused that the stop of a member relies on. */
+/** Writes what the network has once. False if something was refused that the stop of a member relies on. */
 export async function applyShared(
   options: ReconcileOptions,
   gathered: Gathered,
@@ -93,7 +92,7 @@ export async function applyMembers(
       if (decision.applyClaims.includes(member.name))
         await applyClaim(apply, claim, live.claims.get(claim.metadata.name));
     } catch (error) {
-      // No pod is started on what is somebody else's.
+      // No pod is started on what is someone else's.
       if (error instanceof TerminalError) unwritten.add(member.name);
       throw error;
     }
@@ -146,7 +145,7 @@ export async function applyOne(
   const { name = "", namespace = "", uid = "" } = network.metadata;
   const known = childOf(reflectors[kind], { name, namespace }, manifest.metadata.name);
   const what = `apply ${kind} ${namespace}/${manifest.metadata.name}`;
-  // A refused object that somebody deletes is made again at once.
+  // A refused object that someone deletes is made again at once.
   const act = { what, intent: `${intentOf(manifest)}/${known?.metadata.uid}` };
   // What may not be made now is not looked for either.
   if (known === undefined) attempts.refuseIfPaused(act);
@@ -245,7 +244,7 @@ export async function refuseStranger(
   );
 }
 
-/** A claim cannot shrink: one that somebody made larger than the spec says keeps its size. */
+/** A claim cannot shrink: one that someone made larger than the spec says keeps its size. */
 function asGrown(manifest: Manifest, live: KubeObject): Manifest {
   return sizeBytesOf(live) <= sizeBytesOf(manifest) ? manifest : withSizeOf(live, manifest);
 }

@@ -1,7 +1,7 @@
 /**
- * Stops a pod for a rollout. The plan has ruled on it; here the pod is read afresh, and so is all
- * that its next one needs: what was deleted meanwhile would go with the pod. The UID binds the act to that
- * very pod, and the eviction API lets the disruption budgets have the last word.
+ * Stops a pod for a rollout. The plan has ruled on it; here the pod is read afresh, and so is all that its next one
+ * needs: what was deleted meanwhile would go with the pod. The UID binds the action to that very pod, and the eviction
+ * API lets the disruption budgets have the last word.
  */
 import { claimName, genesisName, keysName, podName } from "../desired/names.ts";
 import { isBudgetRefusal, isConflict, isNotFound } from "../kube/errors.ts";
@@ -14,7 +14,10 @@ import { podFactsOf } from "./gather/read.ts";
 import type { NetworkObject, ReconcileOptions } from "./options.ts";
 import { readIfThere } from "./read-if-there.ts";
 
-/** How long the acts of a pass may take before it stops a pod or changes the set. Another validator may have failed meanwhile. */
+/**
+ * How long the actions of a reconcile may take before it stops a pod or changes the set. Another validator may have
+ * failed meanwhile.
+ */
 const RULING_MS = 10_000;
 
 export async function evictAsDecided(
@@ -68,7 +71,7 @@ export async function evictAsDecided(
   options.events.record({ ...event, type: "Normal", reason: "PodEvicted", note });
 }
 
-/** Ends a pass whose answers are too old for an act that may cost a vote. */
+/** Ends a reconcile whose responses are too old for an action that may cost a vote. */
 export function refuseOldRuling(
   { clock }: ReconcileOptions,
   { readAtMs }: Gathered,
@@ -78,7 +81,7 @@ export function refuseOldRuling(
   throw new Error(`the API server is so slow that the ruling on ${subject} is too old to act on`);
 }
 
-/** Whether claim, key and genesis are there to stay. Where not, the next pass says so (plan/at-risk.ts). */
+/** Whether claim, key and genesis are there to stay. Where not, the next reconcile says so (plan/at-risk.ts). */
 export async function wouldComeBack(
   options: ReconcileOptions,
   { facts }: Gathered,

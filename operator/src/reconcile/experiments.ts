@@ -54,7 +54,7 @@ export async function keepChaosSecret(
     await secretOf(options, gathered);
 }
 
-/** The address that a new genesis funds for loads; undefined where it allows no faults. */
+/** The address that a new genesis funds for loads; undefined if it allows no faults. */
 export async function loadAddress(
   options: ReconcileOptions,
   gathered: Gathered,
@@ -73,8 +73,8 @@ export async function loadAddress(
 }
 
 /**
- * Takes the members down that the permit holds down, one after the other. The pass that wrote the permit has taken them
- * out of the disruption budget.
+ * Takes the members down that the permit holds down, one after the other. The reconcile that wrote the permit has taken
+ * them out of the disruption budget.
  *
  * The pod is evicted first: without a replica the StatefulSet would delete it with the full grace period. The replica
  * goes right after that. Otherwise a new pod could start while the others are still being evicted.
@@ -104,7 +104,7 @@ async function evictFor(
   const { network, members } = gathered.facts;
   const pod = members.find((each) => each.member.name === member)?.pod;
   if (pod === undefined || pod.deleting) return;
-  // It ends the pass: the StatefulSet must keep its replica, too.
+  // It ends the reconcile: the StatefulSet must keep its replica, too.
   if (!(await wouldComeBack(options, gathered, member)))
     throw new Error(`the claim, key or genesis of ${member} is being deleted, so its pod stays`);
   const ref = { namespace: network.namespace, name: pod.name };

@@ -1,6 +1,6 @@
 /**
- * The log of acts: one line for everything that the operator did or found, with network, member and reason.
- * Whatever is worth an Event is worth a line, so the recorder that reconciles use writes both.
+ * The log of actions: one line for everything that the operator did or found, with network, member and reason. Whatever
+ * is worth an Event is worth a line, so the recorder that reconciles use writes both.
  */
 import type { Logger } from "pino";
 import { MEMBER_LABEL, NETWORK_LABEL } from "../desired/labels.ts";

@@ -1,7 +1,7 @@
 /**
- * One pass over one network: gather, plan, act, report. Everything a pass does follows from what it
- * read, so it may be ended at any line and the next one goes on from what is there. Another pass over
- * an unchanged world writes nothing. Called by the controller's workers.
+ * One reconcile over one network: gather, plan, act, report. Everything a reconcile does follows from what it read, so
+ * it may be ended at any line and the next one goes on from what is there. Another reconcile over an unchanged world
+ * writes nothing.
  */
 
 import { type NetworkHead, parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
@@ -137,7 +137,7 @@ async function judgeBy(options: ReconcileOptions, seen: Gathered): Promise<Judge
   return { gathered, decision: plan(gathered.facts) };
 }
 
-/** The acts in their order. A refusal holds up those that depend on it, and any other failure ends them. */
+/** The actions in their order. A refusal holds up those that depend on it, and any other failure ends them. */
 async function act(options: ReconcileOptions, gathered: Gathered, work: Work): Promise<void> {
   const { decision, object, refusals } = work;
   const { key, facts } = gathered;
@@ -181,7 +181,7 @@ async function act(options: ReconcileOptions, gathered: Gathered, work: Work): P
   );
 }
 
-/** Somebody who has paid to an empty treasury does not wait longer than this. */
+/** Someone who has paid to an empty treasury does not wait longer than this. */
 const PAY_MS = 20_000;
 
 const scaleText = ({ scale }: Decision): string =>

@@ -1,9 +1,9 @@
 /**
  * A member that comes back and a probe that is late hold up every rollout and every change of the validators for some
- * seconds. That something waits is told once it has done so for a minute without a step. What needs a person is told
- * at once. In a large network under load one member after the other fails for a moment. So it becomes Ready again only
- * after two minutes in which none has failed. When Ready, Quorate or FaultTolerant of a large network ceases to be
- * True, none of them turns True for a minute. Bound: the networks that are served.
+ * seconds. That something waits is reported once it has done so for a minute without a step. What needs a person is
+ * reported at once. In a large network under load one member after the other fails for a moment. So it becomes Ready
+ * again only after two minutes in which none has failed. When Ready, Quorate or FaultTolerant of a large network ceases
+ * to be True, none of them turns True for a minute. Bound: the networks that are served.
  */
 import { FAST_VALIDATORS } from "@timecoin/node/genesis";
 import type { Verdict } from "../api/condition.ts";
@@ -36,7 +36,7 @@ const PATIENT = ["DisruptionBlocked", "ScaleRefused"] as const;
 
 const STEADY = ["Ready", "Quorate", "FaultTolerant"] as const;
 
-/** What a large network was told last, and when one of the steady conditions last ceased to be True. */
+/** The last reported conditions of a large network, and when one of the STEADY ones last stopped being True. */
 interface Told {
   readonly verdicts: Decision["verdicts"];
   readonly worseAtMs: number;
@@ -50,7 +50,7 @@ export class Patience {
 
   readonly #told = new Map<string, Told>();
 
-  /** The decision as it is told at `nowMs` (monotonic). */
+  /** The decision as it is reported at `nowMs` (monotonic). */
   told(network: string, decision: Decision, nowMs: number): Decision {
     const told = PATIENT.map((type) => {
       const verdict = decision.verdicts[type];

@@ -1,4 +1,4 @@
-/** One object from the API server itself, or undefined where there is none. */
+/** One object from the API server itself, or undefined if there is none. */
 import { isNotFound } from "../kube/errors.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import type { KubeObject, ObjectRef } from "../kube/types.ts";

@@ -193,7 +193,7 @@ function announce(
     const bad = isFault ? condition.status : ANNOUNCED[condition.type as ConditionType];
     const before = previous.find(({ type }) => type === condition.type);
     if (bad === undefined || before?.reason === condition.reason) continue;
-    // A new network is not Quorate yet and nobody wonders; that it is refused, somebody must know.
+    // A new network is not Quorate yet and nobody wonders; that it is refused, someone must know.
     if (before === undefined && (condition.status !== bad || condition.type !== "Accepted")) {
       continue;
     }

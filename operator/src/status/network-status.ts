@@ -1,6 +1,6 @@
 /**
- * The status of a network from facts and decision: only what was observed. Called on every pass; the
- * rule of when it is worth a write is in worth-writing.ts.
+ * The status of a network from facts and decision: only what was observed. Called on every reconcile; the rule of when
+ * it is worth a write is in worth-writing.ts.
  */
 
 import { conditionOf, type Verdict } from "../api/condition.ts";

@@ -94,7 +94,7 @@ function readyVerdict(facts: Facts, subject: MemberFacts): Verdict {
   return { status: "False", reason: "NotReady", message: `pod ${pod.name} is not ready` };
 }
 
-/** A running pod that misses a probe or two of the kubelet is not told as a turn. */
+/** A running pod that misses a probe or two of the kubelet is not reported as a turn. */
 function wasReadyJustNow({ nowMs }: Facts, { pod, node }: MemberFacts): boolean {
   const before = node?.status.conditions?.find(({ type }) => type === "Ready");
   const isSame = before?.status === "True" && node?.status.podUID === pod?.uid;

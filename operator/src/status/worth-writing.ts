@@ -41,9 +41,10 @@ export const nodeStatusIsDue = (previous: NodeStatus, next: NodeStatus): boolean
   !sameJson(previous, next);
 
 /**
- * Those of the due statuses of members that one pass writes. Each write takes a turn of the client, and the next ruling
- * waits for the pass. So a network that is not Ready writes four in a pass. A Ready one writes all, before it says so.
- * The time chooses where the four begin, so members that change all the time keep no other one waiting.
+ * Those of the due statuses of members that one reconcile writes. Each write takes a turn of the client, and the next
+ * ruling waits for the reconcile. So a network that is not Ready writes four in a reconcile. A Ready one writes all,
+ * before it says so. The time chooses where the four begin, so members that change all the time keep no other one
+ * waiting.
  */
 export function writtenNow<T>(
   due: readonly T[],

@@ -1,6 +1,6 @@
 /**
- * How the validators differ from the spec: who leaves next, why it must stay, and which change of the set may be on
- * its way to the chain. Called by scaling.ts, the arbiter and the budget.
+ * How the validators differ from the spec: who leaves next, why it must stay, and which change of the set may be on its
+ * way to the chain.
  */
 
 import type { Verdict } from "../../api/condition.ts";
@@ -15,7 +15,7 @@ import { excessOf, isToLeave } from "./shares.ts";
 export interface Gap {
   /** Those that are to leave, and those of groups beyond their share. The first leaves next. */
   readonly surplus: readonly MemberFacts[];
-  /** The group that lacks most; undefined where none lacks any. */
+  /** The group that lacks most; undefined if none lacks any. */
   readonly short: string | undefined;
 }
 
@@ -43,7 +43,7 @@ export function gapOf(facts: Facts, validators: readonly MemberFacts[], { signin
   return { surplus, short: emptiest?.[0] };
 }
 
-/** Why the set may not become smaller by this voting member, with the next step; undefined where it may. */
+/** Why the set may not become smaller by this voting member, with the next step; undefined if it may. */
 export function whyItStays(
   facts: Facts,
   { member }: MemberFacts,

@@ -4,12 +4,12 @@ import { regionOfGroup } from "../../api/groups/group-spec.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import { type Facts, isVoter } from "../facts.ts";
 
-/** The regions that the groups name; empty where none does. */
+/** The regions that the groups name; empty if none does. */
 export const groupRegionsOf = ({ validators: { groups = [] } }: NetworkSpec): readonly string[] => [
   ...new Set(groups.flatMap(({ region }) => region ?? [])),
 ];
 
-/** What is wrong with spec.latency; undefined where nothing is. */
+/** What is wrong with spec.latency; undefined if nothing is. */
 export function latencyFault(spec: NetworkSpec): string | undefined {
   const { latency } = spec;
   if (latency === undefined) return undefined;

@@ -1,6 +1,6 @@
 /**
  * How many validators each group is to have, and who is too many (docs/adr/0054). A spec without groups has the one
- * group `val`. Called by membership.ts, scaling.ts, spec-checks.ts and the status.
+ * group `val`.
  */
 
 import { placeByWeight } from "@timecoin/node/regions";
@@ -57,7 +57,7 @@ export function excessOf(
 export const lacksGroup = ({ groups = [] }: Validators, { role, group }: Member): boolean =>
   role === "Validator" && group !== VALIDATOR_GROUP && groups.every(({ name }) => name !== group);
 
-/** The first group that is missing, with the next step; undefined where none is. */
+/** The first group that is missing, with the next step; undefined if none is. */
 export function missingGroupFault(
   validators: Validators,
   members: readonly Member[],

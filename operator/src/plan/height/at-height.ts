@@ -1,7 +1,7 @@
 /**
- * An upgrade at a height (docs/adr/0055): the image is checked, the members are set to stop after that height, and
- * each gets the new image once it is there. It stops nobody: it writes `status.upgrade`, the workloads follow from that
- * in the next pass, and rollout.ts replaces the pods. Called by plan.ts, and by the plugin.
+ * An upgrade at a height (docs/adr/0055): the image is checked, the members are set to stop after that height, and each
+ * gets the new image once it is there. It stops nobody: it writes `status.upgrade`, the workloads follow from that in
+ * the next reconcile, and rollout.ts replaces the pods.
  */
 
 import type { Verdict } from "../../api/condition.ts";
@@ -25,7 +25,7 @@ interface Scene extends Judged {
   readonly target: string;
   /** The last height of the old image. */
   readonly stopHeight: number;
-  /** Of the chain; undefined while too few validators answer. */
+  /** Of the chain; undefined while too few validators respond. */
   readonly height: number | undefined;
   readonly members: readonly MemberFacts[];
 }
@@ -49,7 +49,7 @@ const rests = (reason: Verdict["reason"], message: string): Verdict => ({
   message,
 });
 
-/** Undefined where there is no such upgrade. */
+/** Undefined if there is no such upgrade. */
 export function planAtHeight(facts: Facts, judged: Judged): UpgradeDecision | undefined {
   const { spec, status } = facts.network;
   const { atHeight } = spec.upgrade;
@@ -84,7 +84,7 @@ function mayBeSame({ network }: Facts, one: string, other: string): boolean {
     : digest === otherDigest;
 }
 
-/** Some members have been given `image`. Another one in the spec reaches them only where the chain stands. */
+/** Some members have been given `image`. Another one in the spec reaches them only if the chain stands. */
 function afterSwitch(scene: Scene, { image, members: names }: Switched): UpgradeDecision {
   const { facts, health, before, target, stopHeight, members } = scene;
   const { spec, status } = facts.network;
@@ -166,7 +166,7 @@ function approaching(scene: Scene): UpgradeDecision {
   };
 }
 
-/** `earlier`: the members that have reached the height before this pass. */
+/** `earlier`: the members that have reached the height before this reconcile. */
 function switching(scene: Scene, earlier: readonly string[]): UpgradeDecision {
   const { facts, quorate, before, target, stopHeight, height, members } = scene;
   const isThere = (each: MemberFacts) =>

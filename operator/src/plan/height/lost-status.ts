@@ -1,7 +1,7 @@
 /**
  * A spec with `atHeight`, and no `status.upgrade`: the status is lost, or the network was applied again. Then the
  * workloads are built with the spec's image, which may be the wrong one for the height of the chain. So none is written
- * until the pods have shown how far the upgrade has come (docs/adr/0055). Called by plan.ts, and by the plugin.
+ * until the pods have shown how far the upgrade has come (docs/adr/0055).
  */
 import type { Verdict } from "../../api/condition.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
@@ -11,12 +11,12 @@ import type { Decision } from "../plan.ts";
 import { isCurrent } from "../upgrade.ts";
 
 interface Found {
-  /** Undefined where nothing shows it. */
+  /** Undefined if nothing shows it. */
   readonly status: UpgradeStatus | undefined;
   readonly progress: Verdict;
 }
 
-/** Undefined where the status is there, or where the spec's image is the right one for all. */
+/** Undefined if the status is there, or where the spec's image is the right one for all. */
 export function lostUpgrade({ network: { spec, status }, members }: Facts): Found | undefined {
   const { atHeight } = spec.upgrade;
   if (atHeight === undefined || status.upgrade !== undefined) return undefined;

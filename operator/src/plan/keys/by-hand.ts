@@ -15,7 +15,7 @@ const STATES = {
   Exit: "is to leave. To take its place away for good",
 } as const;
 
-/** What ScaleRefused says instead of the step; undefined where the operator takes the step itself. */
+/** What ScaleRefused says instead of the step; undefined if the operator takes the step itself. */
 export function leftToAPerson(facts: Facts, step: ScaleStep | undefined): Verdict | undefined {
   if (facts.network.spec.validators.membership.mode !== "Manual") return undefined;
   if (step === undefined || step.kind === "Add" || step.kind === "Remove") return undefined;

@@ -45,7 +45,7 @@ export function externalsOf({ spec }: Pick<Facts["network"], "spec">): GenesisFi
   });
 }
 
-/** Why no genesis can be made with the external validators of the spec; undefined where one can. */
+/** Why no genesis can be made with the external validators of the spec; undefined if one can. */
 export function externalsFault({ network, members }: Facts): string | undefined {
   const validators = externalsOf(network);
   if (validators.length === 0) return undefined;

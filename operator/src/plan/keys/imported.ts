@@ -11,7 +11,7 @@ export const importsKeys = ({ spec }: Facts["network"]): boolean =>
 export const howToImport = ({ name, namespace }: Facts["network"], member: string): string =>
   `Secret ${keysName(name, { name: member })} is not there. Stop every other node that has this key, then run: kubectl timecoin import ${name} ${member} -n ${namespace} --validator-key FILE --node-key FILE`;
 
-/** Why a Secret does not fit what the genesis says of its validator key; undefined where it does. */
+/** Why a Secret does not fit what the genesis says of its validator key; undefined if it does. */
 export function nodeKeyFault(
   validators: GenesisFacts["validators"],
   { publicKey, nodeID }: Identity,

@@ -1,9 +1,11 @@
-/** The Secret of a validator's next key (docs/adr/0061). Called by at-risk.ts, task-permit.ts and the task RotateKey. */
+/** The Secret of a validator's next key (docs/adr/0061). */
 import { keysName, withNextKey } from "../../desired/names.ts";
 import type { Facts, IdentityFacts, MemberFacts } from "../facts.ts";
 import { healthOf, quorateVerdict } from "../health.ts";
 
-/** Why no pod should start with this Secret, and the chain must not hear of its key. Undefined where nothing is against it. */
+/**
+ * Why no pod should start with this Secret, and the chain must not hear of its key. Undefined if nothing is against it.
+ */
 export function nextKeyFault(
   { network }: Facts,
   { member, identity }: MemberFacts,

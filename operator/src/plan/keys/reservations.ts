@@ -1,6 +1,6 @@
 /**
  * One key in one place: a validator gets no pod before its key is reserved for it. No pod is ever stopped for a
- * reservation (docs/adr/0052). Called by plan.ts and checks.ts.
+ * reservation (docs/adr/0052).
  */
 
 import type { Verdict } from "../../api/condition.ts";
@@ -21,7 +21,7 @@ export function withReservations(facts: Facts, decision: Decision): Decision {
   return { ...decision, applyWorkloads: decision.applyWorkloads.filter(mayWrite) };
 }
 
-/** The check of Accepted: whether somebody else in the cluster has the key of a validator. */
+/** The check of Accepted: whether someone else in the cluster has the key of a validator. */
 export function keysReserved({ reservations }: Facts): Verdict | undefined {
   const [first, ...more] = [...(reservations ?? [])].filter(([, { state }]) => state === "Taken");
   if (first === undefined) return undefined;

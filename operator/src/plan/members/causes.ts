@@ -1,6 +1,6 @@
 /**
- * Adds to the messages of a decision which members are broken, and who holds up a rollout. `kubectl get tcn` shows
- * only the message of Progressing. No status and no reason changes here, so nothing flaps. Called by plan.ts.
+ * Adds to the messages of a decision which members are broken, and who holds up a rollout. `kubectl get tcn` shows only
+ * the message of Progressing. No status and no reason changes here, so nothing flaps.
  */
 
 import type { Verdict } from "../../api/condition.ts";

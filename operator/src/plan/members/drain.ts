@@ -1,7 +1,7 @@
 /**
  * Validators on cordoned workers (docs/adr/0059). It stops nobody itself. With `onDrain: Replace` a validator whose
  * volume can follow it counts as outdated, so rollout.ts moves it. One whose volume cannot counts as one that is to
- * leave, so scaling.ts lets another join first. With `Wait` it only says why a drain waits. Called by plan.ts.
+ * leave, so scaling.ts lets another join first. With `Wait` it only says why a drain waits.
  */
 import type { Verdict } from "../../api/condition.ts";
 import { minAvailableOf, outsideOfBudget } from "../../desired/budgets.ts";
@@ -73,7 +73,7 @@ export function withDrain(facts: Facts, decision: Decision): Decision {
 
 /**
  * `kubectl drain` evicts in the same second in which it cordons. So the budget is closed beforehand, and lets only the
- * pod go that the operator evicts in this pass.
+ * pod go that the operator evicts in this reconcile.
  */
 function withBudgetHeld(decision: Decision): Decision {
   const { budget, evict } = decision;
@@ -96,7 +96,7 @@ const wayText = ({ member, worker, way, isDeleted }: Cordon) =>
 
 const unseenText = (fault: string) => `cordons are not seen, because ${fault}`;
 
-/** Other reasons are told by the rollout and by scaling. */
+/** Other reasons are reported by the rollout and by scaling. */
 function whyNotReplaced(facts: Facts, decision: Decision): string | undefined {
   const { cordons = [], cordonFault, members } = facts;
   if (cordonFault !== undefined)

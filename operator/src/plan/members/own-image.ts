@@ -1,7 +1,6 @@
 /**
  * Validators with an image of their own (`validators.members[].image`). It is pulled and checked on the validator's
- * worker before it is written to the workload. The check pod is the only record of that, and stays until then. Called
- * by plan.ts.
+ * worker before it is written to the workload. The check pod is the only record of that, and stays until then.
  */
 import type { Verdict } from "../../api/condition.ts";
 import { type Check, checkName } from "../../desired/check-pod.ts";
@@ -15,7 +14,7 @@ export const ownCheckOf = (
   image: string,
 ): Check => ({ member, worker: pod?.ready === true ? pod.nodeName : "", image });
 
-/** Undefined where none is needed. */
+/** Undefined if none is needed. */
 function checkOf(facts: Facts, subject: MemberFacts): Check | undefined {
   const { member, wanted, workload } = subject;
   const image = ownImageOf(facts.network.spec, member.name);

@@ -1,7 +1,7 @@
 /**
  * The arbiter's part for tasks: which one holds the network's permit, and which of its members may have no pod
- * (docs/adr/0050). There is one permit at most. It is written to the status in one pass and acted on in a later one.
- * Called by plan.ts.
+ * (docs/adr/0050). There is one permit at most. It is written to the status in one reconcile and acted on in a later
+ * one.
  */
 import type { Verdict } from "../../api/condition.ts";
 import { isFenced } from "../../api/lifecycle-spec.ts";
@@ -35,14 +35,14 @@ export function withTask(facts: Facts, decision: Decision): Decision {
   const due = facts.tasks.filter(isDue);
   const open = network.status.task;
   const task = open === undefined ? adopted(facts, due, decision) : kept(facts, due, open);
-  // No member starts beside a worker, also where the network was applied again and has no permit yet.
+  // No member starts beside a worker, also if the network was applied again and has no permit yet.
   const worked = facts.tasks.flatMap((each) => workedOn(facts, each));
   const free = decision.applyWorkloads.filter((name) => !worked.includes(name));
   if (open === undefined && task === undefined)
     return due.length === 0
       ? decision
       : { ...decision, applyWorkloads: free, needsFreshAnswers: true };
-  // A StatefulSet loses its replica only where the permit has said so, and the arbiter says so again.
+  // A StatefulSet loses its replica only if the permit has said so, and the arbiter says so again.
   const written = open?.held ?? [];
   const holder = due.find(({ uid }) => uid === task?.uid);
   const goesDown = facts.members
@@ -155,7 +155,7 @@ export const isGoingDown = ({ network }: Facts, subject: MemberFacts): boolean =
 export const subjectsOf = ({ members }: Facts, { status }: TimeCoinTask): readonly MemberFacts[] =>
   members.filter(({ member }) => status.plan?.members.includes(member.name));
 
-/** Why the network gives this task no permit now; undefined where it does. */
+/** Why the network gives this task no permit now; undefined if it does. */
 export function whyNotAdopted(facts: Facts, task: TimeCoinTask, told: Told): string | undefined {
   const { network } = facts;
   if (network.spec.paused) return `network ${network.name} is paused`;
@@ -177,7 +177,7 @@ export function whyNotAdopted(facts: Facts, task: TimeCoinTask, told: Told): str
   return subjects.map((each) => whyNotStop(facts, task, each)).find((why) => why !== undefined);
 }
 
-/** Why the task may not stop this member now; undefined where it may. */
+/** Why the task may not stop this member now; undefined if it may. */
 export function whyNotStop(
   all: Facts,
   { spec, status }: TimeCoinTask,

@@ -13,7 +13,7 @@ import { toleratedFaults } from "../quorum.ts";
 
 type Proven = Pick<NonNullable<NetworkStatus["chain"]>, "decidedHeight" | "trustedBlock">;
 
-/** What the answers do not show now stays as the status has it. */
+/** What the responses do not show now stays as the status has it. */
 export function provenOf(facts: Facts): Proven {
   const { genesis, network } = facts;
   const isSame =
@@ -42,7 +42,7 @@ interface TrustFacts {
   readonly asksForTrust: boolean;
 }
 
-/** What the member's next pod trusts; undefined where it needs nothing but the genesis and its own blocks. */
+/** What the member's next pod trusts; undefined if it needs nothing but the genesis and its own blocks. */
 export function trustFor(
   network: BuildContext["network"],
   member: Member,

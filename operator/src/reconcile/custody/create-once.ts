@@ -1,6 +1,6 @@
 /**
- * The things that are created once and never applied over: keys and genesis. Each step reads the API
- * server itself before it acts, because a cache may be behind and these acts cannot be taken back.
+ * The things that are created once and never applied over: keys and genesis. Each step reads the API server itself
+ * before it acts, because a cache may be behind and these actions cannot be taken back.
  */
 
 import { toHex } from "@timecoin/node/codec/hex";
@@ -164,7 +164,7 @@ function claimUidsOf({ members }: Facts): GenesisFacts["firstClaims"] {
   return Object.fromEntries(claims.filter(([, uid]) => uid !== undefined));
 }
 
-/** The validators' entries with their proofs; undefined where a key is not there yet. */
+/** The validators' entries with their proofs; undefined if a key is not there yet. */
 async function genesisValidators(
   { custody }: ReconcileOptions,
   { facts }: Gathered,
@@ -183,8 +183,8 @@ async function genesisValidators(
 }
 
 /**
- * Removes a genesis whose data is all gone; the next pass makes a new one with the same identities and
- * a fresh nonce. Only after fresh reads found no claim and no running pod.
+ * Removes a genesis whose data is all gone; the next reconcile makes a new one with the same identities and a fresh
+ * nonce. Only after fresh reads found no claim and no running pod.
  */
 async function removeGenesis(
   options: ReconcileOptions,
@@ -205,7 +205,7 @@ async function removeGenesis(
   }
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(network.name) };
   await ignoreMissing(options.http.delete(ref, { uid: genesis.genesis.uid }));
-  // Else an old claim that somebody restores would bring it back.
+  // Else an old claim that someone restores would bring it back.
   options.genesisReader.forget(network);
   // A chain that lives elsewhere has not ended. Its genesis is copied again, for the members of this spec.
   if (network.spec.chain.genesis.from !== undefined) return;

@@ -101,8 +101,8 @@ export class KeyCustody {
   }
 
   /**
-   * Makes the member's keys, unless its Secret is there already. True where it made them. A rotation gives the
-   * `nodeSeed` that stays; it is wiped.
+   * Makes the member's keys, unless its Secret is there already. True if it made them. A rotation gives the `nodeSeed`
+   * that stays; it is wiped.
    */
   async create(context: BuildContext, member: Member, nodeSeed?: Uint8Array): Promise<boolean> {
     const { randomBytes, http } = this.#options;
@@ -125,7 +125,7 @@ export class KeyCustody {
     }
   }
 
-  /** The member's seeds, read now. The caller wipes them. Undefined where missing or damaged. */
+  /** The member's seeds, read now. The caller wipes them. Undefined if missing or damaged. */
   async seedsOf(network: Place, member: Member): Promise<MemberSeeds | undefined> {
     const secret = await this.#read(network, member);
     const loaded = secret && loadedFrom(secret, { network, member });

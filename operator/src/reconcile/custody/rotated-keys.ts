@@ -46,8 +46,8 @@ export async function followRotations(
 }
 
 /**
- * The member with the Secret that should hold the chain's key, and the entries that may be its own. Undefined where
- * the chain has `publicKey`, or it is too early to tell.
+ * The member with the Secret that should hold the chain's key, and the entries that may be its own. Undefined if the
+ * chain has `publicKey`, or it is too early to tell.
  */
 function otherKeyOf(
   member: Member,
@@ -83,7 +83,7 @@ export async function newestKeys(
   return await Promise.all(members.filter(isValidator).map(({ member }) => newest(member)));
 }
 
-/** The roster of a new genesis; undefined where all members have their first keys and no group, so that none is needed. */
+/** The roster of a new genesis; undefined if all members have their first keys and no group, so that none is needed. */
 export function rosterTextOf({ validators }: Genesis, members: readonly Member[]) {
   const notes = members.map((member) => ({ ...member, group: namedGroupOf(member) }));
   if (notes.every(({ keyNumber, group }) => (keyNumber ?? group) === undefined)) return undefined;

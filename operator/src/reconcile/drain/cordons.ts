@@ -1,7 +1,7 @@
 /**
- * Which validators a cordoned worker has, and how each can leave it (docs/adr/0059). The store of nodes holds only
- * the cordoned ones. A volume is read only with `onDrain: Replace`, and only while a worker is cordoned or may have
- * been deleted. What cannot be read is told, and the rest of the pass goes on. Called by network.ts.
+ * Which validators a cordoned worker has, and how each can leave it (docs/adr/0059). The store of nodes holds only the
+ * cordoned ones. A volume is read only with `onDrain: Replace`, and only while a worker is cordoned or may have been
+ * deleted. What cannot be read is reported, and the rest of the reconcile goes on.
  */
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";

@@ -1,4 +1,4 @@
-/** Whether a volume is a disk of a worker whose Node was deleted. It asks the API server. Called by cordons.ts. */
+/** Whether a volume is a disk of a worker whose Node was deleted. It asks the API server. */
 import type { KubeHttp } from "../../kube/http.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";

@@ -1,9 +1,9 @@
 /**
- * Drift: fields that the operator applied and that somebody else has changed or removed since. The API server
- * keeps the books: whoever changes a field takes it from its owner in `metadata.managedFields`. So no value is
- * ever compared, and defaults, injected sidecars, another spelling of a quantity and fields that others add
- * are no drift, but for a few that undo ours (rival-fields.ts). One apply takes the fields back, so what is found
- * once is not found again (docs/adr/0028).
+ * Drift: fields that the operator applied and that someone else has changed or removed since. The API server keeps the
+ * books: whoever changes a field takes it from its owner in `metadata.managedFields`. So no value is ever compared, and
+ * defaults, injected sidecars, another spelling of a quantity and fields that others add are no drift, but for a few
+ * that undo ours (rival-fields.ts). One apply takes the fields back, so what is found once is not found again
+ * (docs/adr/0028).
  */
 import type { JsonMap, Manifest } from "../../api/manifest.ts";
 import { INTENT_ANNOTATION } from "../../desired/labels.ts";
@@ -19,9 +19,9 @@ export const FIELD_MANAGER = "timecoin-operator";
 export const STATUS_MANAGER = "timecoin-operator-status";
 
 export interface Drift {
-  /** E.g. `spec.template.spec.containers[timed].image`; "" where the whole object was written anew. */
+  /** E.g. `spec.template.spec.containers[timed].image`; "" where the whole object was written again. */
   readonly field: string;
-  /** Who has the field now; undefined where nobody has. */
+  /** Who has the field now; undefined if nobody has. */
   readonly manager: string | undefined;
 }
 
@@ -42,7 +42,10 @@ export function driftOf(intent: Manifest, live: KubeObject): readonly Drift[] {
 /** By live object, the intent that it was last found to keep. A store replaces an object, and never changes one. */
 const keptIntents = new WeakMap<KubeObject, Manifest>();
 
-/** Whether `driftOf` finds anything. With 1,000 pods, asking anew in each pass took an eighth of the operator's CPU time. */
+/**
+ * Whether `driftOf` finds anything. With 1,000 pods, asking again in each reconcile took an eighth of the operator's
+ * CPU time.
+ */
 export function hasDrift(intent: Manifest, live: KubeObject): boolean {
   if (keptIntents.get(live) === intent) return false;
   if (driftOf(intent, live).length > 0) return true;
@@ -59,7 +62,7 @@ const COMMAND = [
   "f:command",
 ];
 
-/** The operator leaves the node's command to the image. One that somebody adds makes the pod run something else. */
+/** The operator leaves the node's command to the image. One that someone adds makes the pod run something else. */
 function addedCommand({ metadata }: KubeObject): readonly Drift[] {
   const entries = (metadata.managedFields ?? []).filter(isJsonObject);
   const manager = managerOf(
@@ -70,7 +73,7 @@ function addedCommand({ metadata }: KubeObject): readonly Drift[] {
 }
 
 /**
- * The merge patch that removes such a command from a StatefulSet; undefined where it has none. A merge patch replaces a
+ * The merge patch that removes such a command from a StatefulSet; undefined if it has none. A merge patch replaces a
  * list as a whole, so this one repeats the other containers, and holds only for the version that was read.
  */
 export function withoutCommand(live: KubeObject): JsonObject | undefined {
@@ -108,7 +111,7 @@ export function driftAt(live: KubeObject, fields: readonly string[]): Drift {
   return { field: fieldOf(path), manager: managerOf(path, entries) };
 }
 
-/** Whether somebody else has one of the fields. A field that is new in the intent has no manager yet. */
+/** Whether someone else has one of the fields. A field that is new in the intent has no manager yet. */
 export const hasEditor = (drift: readonly Drift[]): boolean =>
   drift.some(({ manager }) => manager !== undefined);
 
@@ -242,10 +245,9 @@ function managerOf(path: Path, others: readonly JsonObject[]): string | undefine
 }
 
 /**
- * Whether the pod was made from another template than its StatefulSet has now: one that somebody changed and
- * the operator put back meanwhile. Its annotations would not show it. The first pod of a validator is made
- * with `--init`, which is taken out of the template while it runs. So is `--trust` of a member without
- * blocks.
+ * Whether the pod was made from another template than its StatefulSet has now: one that someone changed and the
+ * operator put back meanwhile. Its annotations would not show it. The first pod of a validator is made with `--init`,
+ * which is taken out of the template while it runs. So is `--trust` of a member without blocks.
  */
 export function isStray(pod: KubeObject, statefulSet: KubeObject): boolean {
   const { updateRevision, observedGeneration } = statefulSet.status ?? {};
@@ -274,7 +276,7 @@ function isFirstPodOf(pod: KubeObject, { spec }: KubeObject): boolean {
 }
 
 /**
- * Whether somebody has set the node's image in the pod itself. Whoever made the pod owns the arguments, too. What a
+ * Whether someone has set the node's image in the pod itself. Whoever made the pod owns the arguments, too. What a
  * webhook changes at the creation is booked to that maker.
  */
 export const hasEditedImage = ({ metadata }: KubeObject): boolean =>

@@ -1,6 +1,6 @@
 /**
  * The labels by which a member's pod is found. Without them its StatefulSet lets it go, and no budget, Service or
- * NetworkPolicy covers it. A StatefulSet does not put them back, so the operator does. Called by network.ts.
+ * NetworkPolicy covers it. A StatefulSet does not put them back, so the operator does.
  */
 import {
   MANAGED_BY,

@@ -1,7 +1,6 @@
 /**
- * Somebody else may want a field as much as the operator does: a controller, a webhook, a script. So an
- * object is put right at once, and then at most every thirty seconds. In memory only: a new operator may be
- * early by one. Asked by apply.ts.
+ * Someone else may want a field as much as the operator does: a controller, a webhook, a script. So an object is put
+ * right at once, and then at most every thirty seconds. In memory only: a new operator may be early by one.
  */
 import { LRUCache } from "lru-cache";
 import type { Clock } from "../../kube/clock.ts";
@@ -24,7 +23,10 @@ export class RepairPace {
     return this.#clock.monotonicMs() - repairedMs >= pauseMs;
   }
 
-  /** It is repaired. A repair that fails is not noted: attempts.ts paces it, and its failure is told by every pass. */
+  /**
+   * It is repaired. A repair that fails is not noted: attempts.ts paces it, and its failure is reported by every
+   * reconcile.
+   */
   note(uid: string): void {
     this.#repaired.set(uid, this.#clock.monotonicMs());
   }

@@ -1,10 +1,9 @@
 /**
- * The pace of acts that fail. An act that was refused is not tried again before its pause is over, which
- * doubles from two seconds to four minutes; until then the same words are the answer and nothing is sent.
- * An act with another intent is another act: what was corrected is tried at once. One log line for each
- * real attempt. What is no refusal (a 5xx, a timeout, another writer was first) passes through, and the work queue
- * sets its pace, after a 5xx with a pause from here. A call that keeps failing so (failures/) counts as refused
- * from then on. Bound: 10,000 acts.
+ * The pace of actions that fail. An action that was refused is not tried again before its pause is over, which doubles
+ * from two seconds to four minutes; until then the same words are the response and nothing is sent. An action with
+ * another intent is another act: what was corrected is tried at once. One log line for each real attempt. What is no
+ * refusal (a 5xx, a timeout, another writer was first) passes through, and the work queue sets its pace, after a 5xx
+ * with a pause from here. A call that keeps failing so (failures/) counts as refused from then on. Bound: 10,000 acts.
  */
 
 import { LRUCache } from "lru-cache";
@@ -19,7 +18,7 @@ import { Streaks } from "./streaks.ts";
 export interface Act {
   /** What is done to what, for the log. */
   readonly what: string;
-  /** Stands for all that the answer depends on. */
+  /** Stands for all that the response depends on. */
   readonly intent: string;
   /** Where the pause ends to grow; four minutes without it. */
   readonly maxPauseMs?: number;
@@ -32,7 +31,7 @@ interface Refusal {
 }
 
 const PAUSE = { baseMs: 2_000, maxMs: 240_000 };
-/** The work queue has taken the short pauses of an act that keeps failing. It goes on with 32 s. */
+/** The work queue has taken the short pauses of an action that keeps failing. It goes on with 32 s. */
 const STEPS_TAKEN = 4;
 /** After a 5xx: 1 s, 8 s and 24 s. By its own pace the work queue would try fourteen times in that half minute. */
 const PAUSES_OF_5XX_MS = [1_000, 8_000, 24_000];
@@ -50,7 +49,7 @@ export class Attempts {
     this.#streaks = new Streaks(options.clock);
   }
 
-  /** Throws the act's last refusal while that is young. */
+  /** Throws the action's last refusal while that is young. */
   refuseIfPaused(act: Act): void {
     const before = this.#refusals.get(keyOf(act));
     if (before !== undefined && this.#clock.monotonicMs() < before.againMs) throw before.error;

@@ -1,7 +1,7 @@
 /**
- * A cache whose list fails shows the past, and nothing else in a pass would notice. So the pass asks for that list
- * itself, and its failure is told like that of any act. A network can do without the cache of nodes, and
- * drain/cordons.ts tells of that one. Called by network.ts.
+ * A cache whose list fails shows the past, and nothing else in a reconcile would notice. So the reconcile asks for that
+ * list itself, and its failure is reported like that of any action. A network can do without the cache of nodes, and
+ * drain/cordons.ts tells of that one.
  */
 import { NETWORK_LABEL } from "../../desired/labels.ts";
 import { KINDS } from "../../kube/kinds.ts";

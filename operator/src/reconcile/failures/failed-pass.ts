@@ -1,6 +1,6 @@
 /**
- * What a condition says of a pass that a failure has ended. attempts.ts tells the failures of single acts. This tells
- * all others: reads, and defects of the operator. Called by network.ts.
+ * What a condition says of a reconcile that a failure has ended. attempts.ts tells the failures of single actions. This
+ * tells all others: reads, and defects of the operator.
  */
 import { reasonOf } from "@timecoin/node/types/errors";
 import type { TimeCoinNetwork } from "../../api/network.ts";
@@ -18,7 +18,7 @@ export async function wordsOfFailedPass(
   if (isRefusal(error)) return wordsOf(error);
   if (isConflict(error)) return toldBefore(network);
   const { name, namespace, uid } = network;
-  // An API server that is away as a whole cannot be told so. When it is back, that would be old news.
+  // An outage of the whole API server cannot be reported while it lasts, and is irrelevant afterwards.
   const ref = { kind: KINDS.TimeCoinNetwork, namespace, name };
   const [answer] = await Promise.allSettled([http.get(ref, { attempts: 1 })]);
   if (answer.status === "fulfilled") streaks.failed(uid);
@@ -27,7 +27,7 @@ export async function wordsOfFailedPass(
   return error instanceof KubeError ? wordsOf(error) : reasonOf(error);
 }
 
-/** A pass that ended early has not shown that a refusal is over. */
+/** A reconcile that ended early has not shown that a refusal is over. */
 function toldBefore({ status, generation }: TimeCoinNetwork): string | undefined {
   const told = status.conditions?.find(({ type }) => type === "Accepted");
   const isTold = told?.reason === "Refused" && told.observedGeneration === generation;

@@ -1,6 +1,7 @@
 /**
  * What the controller of `spec.latency` could not do. The network's pass tells it, because it alone writes the status.
- * A member that restarts fails for some seconds, so a failure is told after a minute. Bound: the networks that are served.
+ * A member that restarts fails for some seconds, so a failure is reported after a minute. Bound: the networks that are
+ * served.
  */
 import type { Clock } from "../../kube/clock.ts";
 import type { Decision } from "../../plan/plan.ts";

@@ -1,4 +1,7 @@
-/** What was refused in one pass. The pass goes on with all that does not depend on it, and a condition tells the first. */
+/**
+ * What was refused in one reconcile. The reconcile goes on with all that does not depend on it, and a condition tells
+ * the first.
+ */
 import { type Decision, evictionRefusedBy, refusedBy, scaleRefusedBy } from "../../plan/plan.ts";
 import { ScaleRefusal } from "../scaling/scale-refusal.ts";
 import { isRefusal, wordsOf } from "./attempts.ts";
@@ -8,7 +11,7 @@ export class Refusals {
   #ofBudget: string | undefined;
   #ofScale: ScaleRefusal | undefined;
 
-  /** False where the act is refused. Any other failure is thrown. */
+  /** False if the action is refused. Any other failure is thrown. */
   async isDone(act: Promise<unknown>): Promise<boolean> {
     try {
       await act;
@@ -21,7 +24,7 @@ export class Refusals {
     }
   }
 
-  /** A failure has ended the pass. */
+  /** A failure has ended the reconcile. */
   noteFailure(words: string | undefined): void {
     this.#words ??= words;
   }

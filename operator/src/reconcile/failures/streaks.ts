@@ -12,7 +12,7 @@ interface Streak {
 }
 
 const LASTING = { times: 3, forMs: 30_000 };
-/** Above the longest pause between two tries. What was not tried for so long begins anew. */
+/** Above the longest pause between two tries. What was not tried for so long begins again. */
 const FORGET_MS = 300_000;
 const MAX_REMEMBERED = 10_000;
 

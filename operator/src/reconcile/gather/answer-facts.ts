@@ -1,4 +1,4 @@
-/** A node's last answer as the plan looks at it: with ages instead of times, at `nowMs` (monotonic). */
+/** A node's last response as the plan looks at it: with ages instead of times, at `nowMs` (monotonic). */
 import type { MemberFacts } from "../../plan/facts.ts";
 import type { CollectedAnswer } from "./collector.ts";
 

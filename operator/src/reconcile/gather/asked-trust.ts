@@ -16,8 +16,8 @@ export const lacksTrust = (pod: KubeObject): boolean =>
   hasEndedWith(pod, DAEMON_EXITS.untrusting.number);
 
 /**
- * The member's workload, vouched for only where a pod of that very template has asked. Another template may have an
- * older image, which does not know the flags. Its pod asks for itself, if it needs them.
+ * The member's workload, vouched for only if a pod of that very template has asked. Another template may have an older
+ * image, which does not know the flags. Its pod asks for itself, if it needs them.
  */
 export function vouchedIfAsked<T extends { readonly templateHash: string }>(
   network: string,

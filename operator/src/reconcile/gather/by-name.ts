@@ -1,7 +1,6 @@
 /**
- * Genesis and claims of validators that the stores do not have. Before one counts as lost, the API server is
- * asked for it by name: it may have lost only the label by which the stores know it, or a person has restored
- * it without. Called by gather.ts.
+ * Genesis and claims of validators that the stores do not have. Before one counts as lost, the API server is asked for
+ * it by name: it may have lost only the label by which the stores know it, or a person has restored it without.
  */
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { claimName, genesisName, type Member } from "../../desired/names.ts";

@@ -36,7 +36,7 @@ export function currentKeysOf(
   return new Set(current.map(({ name }) => name));
 }
 
-/** `signedRecently`: by member, the validators in the last certificates, by answers up to an age. */
+/** `signedRecently`: by member, the validators in the last certificates, by responses up to an age. */
 export function chainFactsOf(
   state: GenesisState,
   list: KnownList | undefined,

@@ -1,9 +1,10 @@
 /**
- * Asks the nodes of all networks how they are, in the background and at most 32 of each at a time, so that
- * no worker ever waits for fifty nodes. Answers carry the time at which the question was sent, and one
- * stays until the same pod gives another: the plan judges by age. Relaxed networks are asked every five
- * seconds and have long to answer, attentive ones every second, and for the arbiter whether a stop would
- * be safe as well. After each round the chain's list of validators is read from one of them, where it may have changed. Bound: the members of the networks that are tracked. Written by gather.ts, run by main.ts.
+ * Asks the nodes of all networks how they are, in the background and at most 32 of each at a time, so that no worker
+ * ever waits for fifty nodes. Responses carry the time at which the question was sent, and one stays until the same pod
+ * gives another: the plan judges by age. Relaxed networks are asked every five seconds and have long to respond,
+ * attentive ones every second, and for the arbiter whether a stop would be safe as well. After each round the chain's
+ * list of validators is read from one of them, where it may have changed. Bound: the members of the networks that are
+ * tracked.
  */
 import { Agent } from "node:http";
 import type { RpcClient } from "@timecoin/node/rpc-client";
@@ -33,15 +34,15 @@ export interface CollectedAnswer {
   readonly podUID: string;
   /** Monotonic: when the question was sent. */
   readonly askedAtMs: number;
-  /** Epoch: when the answer came. */
+  /** Epoch: when the response came. */
   readonly receivedAtMs: number;
   readonly status: NodeAnswer | undefined;
   readonly safety: SafetyAnswer | undefined;
-  /** Monotonic: when an answer of this pod last showed it signing one of the last heights. */
+  /** Monotonic: when a response of this pod last showed it signing one of the last heights. */
   readonly signedAtMs: number | undefined;
-  /** The chain's height when this pod first answered. */
+  /** The chain's height when this pod first responded. */
   readonly firstHeight: number | undefined;
-  /** Monotonic: since when every answer of this pod has shown no peer. */
+  /** Monotonic: since when every response of this pod has shown no peer. */
   readonly aloneSinceMs?: number | undefined;
   readonly finality: FinalityFacts | undefined;
 }
@@ -84,7 +85,9 @@ const PERIOD_MS: Readonly<Record<Attention, number>> = {
   Attentive: 1_000,
   Arbiter: 1_000,
 };
-/** Each round costs all members an answer and the operator a reconcile, while a large network needs its CPU to start. */
+/**
+ * Each round costs all members a response and the operator a reconcile, while a large network needs its CPU to start.
+ */
 const ATTENTIVE_MS_PER_MEMBER = 80;
 
 /** Example: an attentive network of 12 is asked every second, one of 50 every four seconds. */
@@ -94,8 +97,8 @@ function periodMsOf({ attention, targets }: Tracked): number {
 }
 
 /**
- * A starved node is slow, not gone. The arbiter takes no answer older than two seconds, and a round ends with its slowest
- * member. So the round must end sooner, or one member that hangs makes all other answers too old.
+ * A starved node is slow, not gone. The arbiter takes no response older than two seconds, and a round ends with its
+ * slowest member. So the round must end sooner, or one member that hangs makes all other responses too old.
  */
 const BUDGET_MS: Readonly<Record<Attention, number>> = {
   Relaxed: 5_000,
@@ -164,7 +167,7 @@ export class NodeCollector {
   }
 
   /**
-   * Forgets each network whose list of validators no current answers confirm. For a new leader: the one before may
+   * Forgets each network whose list of validators no current responses confirm. For a new leader: the one before may
    * have changed the validators while this operator could not reach them.
    */
   forgetOutdated(): void {
@@ -175,7 +178,7 @@ export class NodeCollector {
     }
   }
 
-  /** The last answer of a member's pod; undefined where that very pod was not asked yet. */
+  /** The last response of a member's pod; undefined if that very pod was not asked yet. */
   answerOf(networkKey: string, member: string, podUID: string): CollectedAnswer | undefined {
     const answer = this.#networks.get(networkKey)?.answers.get(member);
     return answer?.podUID === podUID ? answer : undefined;
@@ -186,7 +189,7 @@ export class NodeCollector {
     return this.#networks.get(networkKey)?.list;
   }
 
-  /** What each member says of who signed the last blocks. An answer older than `maxAgeMs` names nobody. */
+  /** What each member says of who signed the last blocks. A response older than `maxAgeMs` names nobody. */
   signedRecently(networkKey: string, maxAgeMs: number): readonly (readonly string[])[] {
     const answers = this.#networks.get(networkKey)?.answers.values() ?? [];
     return signersTold([...answers], this.#options.clock.monotonicMs() - maxAgeMs);
@@ -244,11 +247,11 @@ export class NodeCollector {
     tracked.asking = false;
     tracked.hasAsked = true;
     if (attention !== "Relaxed" || first.includes(true)) this.#options.onNews(key);
-    // The next round does not wait for it: the arbiter needs young answers.
+    // The next round does not wait for it: the arbiter needs young responses.
     if (!isFirst) await this.#readList(tracked);
   }
 
-  /** At rest only where the members have another list than the one that is known. */
+  /** At rest only if the members have another list than the one that is known. */
   async #readList(tracked: Tracked): Promise<void> {
     const [teller] = tellersIn(tracked);
     if (teller === undefined) return;
@@ -286,8 +289,8 @@ const tellersIn = ({ targets, answers }: Tracked, sinceMs = Number.NEGATIVE_INFI
 type Answer = Omit<CollectedAnswer, "signedAtMs" | "firstHeight" | "aloneSinceMs">;
 
 /**
- * Puts an answer in the place of the last one; a pod that gave none keeps what it said last. True for the
- * first answer of a pod: that is news to a network at rest, while silence becomes news by its age.
+ * Puts a response in the place of the last one; a pod that gave none keeps what it said last. True for the first
+ * response of a pod: that is news to a network at rest, while silence becomes news by its age.
  */
 function keep(answers: Map<string, CollectedAnswer>, member: string, answer: Answer): boolean {
   const last = answers.get(member);

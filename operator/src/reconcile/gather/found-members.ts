@@ -1,4 +1,4 @@
-/** Members that neither the spec nor the roster names, and that are known by their StatefulSets. Called by gather.ts. */
+/** Members that neither the spec nor the roster names, and that are known by their StatefulSets. */
 
 import { GroupSpecSchema } from "../../api/groups/group.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
@@ -71,9 +71,9 @@ function asItsClaimSays(network: TimeCoinNetwork, member: Member, { claims }: Li
 }
 
 /**
- * The roster for a genesis that was restored without one; undefined where nobody has joined, has a group or has
- * changed its key. It cannot be made while the key of one who has joined or changed it is missing.
- * Validators of the genesis that have left are on it, and scaling takes them off again.
+ * The roster for a genesis that was restored without one; undefined if nobody has joined, has a group or has changed
+ * its key. It cannot be made while the key of one who has joined or changed it is missing. Validators of the genesis
+ * that have left are on it, and scaling takes them off again.
  */
 export async function foundRoster(
   custody: KeyCustody,

@@ -1,7 +1,7 @@
 /**
- * Everything the plan may know, read in one go: the stores, the key Secrets by name, the collector's
- * last answers. Nothing is written and nobody is asked. The workloads that follow from it are built
- * here, too, because the plan compares them with what is.
+ * Everything the plan may know, read in one go: the stores, the key Secrets by name, the collector's last responses.
+ * Nothing is written and nobody is asked. The workloads that follow from it are built here, too, because the plan
+ * compares them with what is.
  */
 
 import type { TimeCoinNetwork } from "../../api/network.ts";
@@ -312,7 +312,7 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
   };
 }
 
-/** A workload that somebody changed is as applied no longer, whatever its annotation says. */
+/** A workload that someone changed is as applied no longer, whatever its annotation says. */
 function workload(statefulSet: KubeObject, wanted: Workload | undefined): WorkloadFacts {
   const additions = additionsTo(statefulSet).join(" and ");
   const facts = { ...workloadFactsOf(statefulSet), ...(additions === "" ? {} : { additions }) };

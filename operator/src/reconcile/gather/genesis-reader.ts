@@ -32,7 +32,7 @@ type Network = Pick<TimeCoinNetwork, "namespace" | "name" | "spec" | "status">;
 
 export interface SeenGenesis extends Pick<GenesisFacts, "hash" | "firstClaims" | "firstMembers"> {
   readonly text: string;
-  /** The annotation with the roster; undefined where nobody has joined or left. */
+  /** The annotation with the roster; undefined if nobody has joined or left. */
   readonly rosterText: string | undefined;
 }
 
@@ -91,7 +91,7 @@ function mendOf({ status }: Pick<Network, "status">): string {
 }
 
 /**
- * A chain that was begun anew has the id and the keys of the one before, so a backup of that one's genesis fits the
+ * A chain that was begun again has the id and the keys of the one before, so a backup of that one's genesis fits the
  * spec, too. The genesis is refused where most claims name another one. plan/checks.ts reports fewer wrong claims.
  */
 function otherChainOf(
@@ -184,7 +184,7 @@ export class GenesisReader {
     return { state: "Present", genesis, hasData, ...(isDeleting ? { deleting: true } : {}) };
   }
 
-  /** The annotation, or what it was before somebody took it away or edited it beyond recognition. */
+  /** The annotation, or what it was before someone took it away or edited it beyond recognition. */
   #rosterText(network: Network, hash: string, { metadata }: KubeObject): string | undefined {
     const text = metadata.annotations?.[ROSTER_ANNOTATION];
     if (parseRoster(text) !== undefined) return text;

@@ -1,7 +1,7 @@
 /**
- * A validator keeps the image that it has until its own one (`validators.members[].image`) has passed the check. So
- * no workload and no pod of a task is built with an unchecked one. The record of a check is the check pod, and later
- * the StatefulSet that has the image. Called by gather.ts.
+ * A validator keeps the image that it has until its own one (`validators.members[].image`) has passed the check. So no
+ * workload and no pod of a task is built with an unchecked one. The record of a check is the check pod, and later the
+ * StatefulSet that has the image.
  */
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { checkName } from "../../desired/check-pod.ts";

@@ -1,4 +1,4 @@
-/** The public halves of the members' key Secrets, by member name. Called by gather.ts. */
+/** The public halves of the members' key Secrets, by member name. */
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { nextKeyNumberOf } from "../../api/task/task-permit.ts";
 import { NEXT_KEY_LABEL } from "../../desired/labels.ts";
@@ -15,7 +15,7 @@ const PARALLEL_READS = 8;
 
 export interface Identities {
   readonly identities: ReadonlyMap<string, IdentityFacts>;
-  /** Of the validators that hold their next key, or are about to. These are read anew in each pass. */
+  /** Of the validators that hold their next key, or are about to. These are read again in each reconcile. */
   readonly nextIdentities?: ReadonlyMap<string, IdentityFacts>;
 }
 

@@ -1,4 +1,4 @@
-/** A validator that was fenced stays so when it is told to leave: its key must not sign again. Called by gather.ts. */
+/** A fenced validator stays fenced when the spec changes its state to Leave: its key must not sign again. */
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { workloadName } from "../../desired/names.ts";
 import { FENCE_GATE } from "../../desired/pod-template.ts";

@@ -1,6 +1,6 @@
 /**
- * Building the workloads took half of a pass, and nearly every pass builds the same ones. So the last workload of each
- * member is kept, by a hash of all that its builder was given. Called by gather.ts. Bound: 2,000 members.
+ * Building the workloads took half of a reconcile, and nearly every reconcile builds the same ones. So the last
+ * workload of each member is kept, by a hash of all that its builder was given. Bound: 2,000 members.
  */
 import { LRUCache } from "lru-cache";
 import type { BuildContext, GenesisFacts } from "../../desired/context.ts";

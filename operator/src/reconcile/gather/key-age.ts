@@ -41,7 +41,9 @@ export function maxKeyAgeMs(context: KeyAgeContext): number {
   return Math.min(sinceTurnMs, sincePodMs, waits ? WAITING_POD_MS : roundMs);
 }
 
-/** One lost key is seldom alone, and a mended one must be seen soon. A key that is being deleted leaves Accepted True. */
+/**
+ * One lost key is seldom alone, and a fixed one must be seen soon. A key that is being deleted leaves Accepted True.
+ */
 const isTroubled = ({ status: { conditions = [] } }: TimeCoinNetwork): boolean =>
   !conditions.some(({ type, status }) => type === "Accepted" && status === "True") ||
   conditions.some(({ reason }) => reason === "DataAtRisk");

@@ -1,7 +1,6 @@
 /**
- * The children that somebody else has deleted, so that making one again is told apart from making it first. In
- * memory only: what was deleted while no operator ran is made again with a log line alone. Asked by apply.ts. Bound:
- * 10,000 objects.
+ * Tracks the children that someone else deleted, so that recreating one can be reported as such. In memory only: an
+ * object deleted while no operator ran is recreated with just a log line. Bound: 10,000 objects.
  */
 import { LRUCache } from "lru-cache";
 import { NETWORK_LABEL } from "../../desired/labels.ts";

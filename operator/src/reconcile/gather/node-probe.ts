@@ -1,7 +1,7 @@
 /**
- * One question to a node's operations port, within a budget of time and bytes. A node that does not
- * answer, answers late, too long, or something else gives undefined: absence is a fact for the plan,
- * not an error. Reads leniently, because nodes may be older or newer than the operator.
+ * One question to a node's operations port, within a budget of time and bytes. A node that does not respond, answers
+ * late, too long, or something else gives undefined: absence is a fact for the plan, not an error. Reads leniently,
+ * because nodes may be older or newer than the operator.
  */
 import { type Agent, type ClientRequest, type IncomingMessage, request } from "node:http";
 import {
@@ -54,7 +54,7 @@ export interface ProbeOptions {
 
 const MAX_ANSWER_BYTES = 256 * 1024;
 /**
- * The largest honest answer is `listunspent` with 10,000 coins of the treasury: 2.8 MB. `getvalidators` with 1,024
+ * The largest honest response is `listunspent` with 10,000 coins of the treasury: 2.8 MB. `getvalidators` with 1,024
  * members has 0.7 MB. The operator asks for no block.
  */
 const MAX_RPC_BYTES = 3 * 1024 * 1024;
@@ -120,7 +120,7 @@ export async function askStatus(
   };
 }
 
-/** The node's /safe-to-stop: 200 or 409; anything else is no answer. */
+/** The node's /safe-to-stop: 200 or 409; anything else is no response. */
 export async function askSafeToStop(
   target: ProbeTarget,
   options: ProbeOptions,
@@ -144,7 +144,7 @@ export async function askFinality(
   return FinalitySchema.safeParse(counters).data;
 }
 
-/** The first sample of a metric in the text of /metrics; 0 where there is none yet. */
+/** The first sample of a metric in the text of /metrics; 0 if there is none yet. */
 export const metricIn = (text: string, name: string): number =>
   Number(new RegExp(`^${name}(?:\\{.*\\})? (\\S+)`, "m").exec(text)?.[1] ?? 0);
 

@@ -1,4 +1,4 @@
-/** The digests that the operator has added to images, as workloads and pods show them (docs/adr/0064). Called by gather.ts. */
+/** The digests that the operator has added to images, as workloads and pods show them (docs/adr/0064). */
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { imageName, unpinned } from "../../desired/member-image.ts";
 import type { KubeObject } from "../../kube/types.ts";

@@ -220,8 +220,8 @@ export function isLeftover(
 const parsedNodes = new WeakMap<KubeObject, MemberFacts["node"]>();
 
 /**
- * The facts of a TimeCoinNode. Each version of the object is parsed once.
- * With 1,000 pods, parsing in every pass took an eighth of the operator's CPU time.
+ * The facts of a TimeCoinNode. Each version of the object is parsed once. With 1,000 pods, parsing in every reconcile
+ * took an eighth of the operator's CPU time.
  */
 export function nodeFactsOf(node: KubeObject): MemberFacts["node"] {
   const deleting = node.metadata.deletionTimestamp !== undefined;

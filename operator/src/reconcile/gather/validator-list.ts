@@ -1,7 +1,7 @@
 /**
- * The chain's list of validators. It is read from one member, and counts only where more than a third of the members
- * have a list with the same hash: one that lies, or is on its own, moves nothing. At rest nobody is asked, because
- * each status says whether the list has changed. Called by the collector after each round.
+ * The chain's list of validators. It is read from one member, and counts only if more than a third of the members have
+ * a list with the same hash: one that lies, or is on its own, moves nothing. At rest nobody is asked, because each
+ * status says whether the list has changed.
  */
 import { listDigest, type MemberTimes, membersDigest } from "@timecoin/node/members-digest";
 import { ask, boundedArray, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
@@ -65,7 +65,7 @@ export function tellersOf<Target>(
 }
 
 /**
- * For each answer, the validators in its last certificates. One from before `sinceMs` names nobody. Nor does that of
+ * For each response, the validators in its last certificates. One from before `sinceMs` names nobody. Nor does that of
  * a member that is behind: it tells who signed long ago. The chain's height is one that more than a third have reached.
  */
 export function signersTold(
@@ -81,7 +81,7 @@ export function signersTold(
   );
 }
 
-/** The list as `teller` has it; undefined where it does not answer, or the list has just changed. */
+/** The list as `teller` has it; undefined if it does not respond, or the list has just changed. */
 export async function readList(
   client: RpcClient,
   { status }: Teller<unknown>,
@@ -97,7 +97,7 @@ export async function readList(
 export const isHashOf = (members: readonly MemberTimes[], hash: string | undefined): boolean =>
   hash === listDigest(members) || hash === membersDigest(members);
 
-/** What a node answers; undefined where it does not, or refuses. */
+/** What a node answers; undefined if it does not, or refuses. */
 export async function answerOrNothing<T>(answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;

@@ -33,7 +33,7 @@ async function readSource({ http }: ReconcileOptions, facts: Facts, from: From):
     return {
       fault: `${file} is not there. Run: kubectl create configmap ${name} -n ${namespace} --from-file=${key}=FILE`,
     };
-  // The hash that was found is not told: nobody shall copy it into the spec unchecked.
+  // The hash that was found is not reported: nobody shall copy it into the spec unchecked.
   if (sha256Of(text) !== from.sha256)
     return {
       fault: `${file} has another SHA-256 than the spec says. Check both with whoever runs the chain`,
@@ -59,7 +59,7 @@ async function readSource({ http }: ReconcileOptions, facts: Facts, from: From):
   return { text: plain, hash: toHex(genesisHashOf(parsed.value)) };
 }
 
-/** Why a network that has no genesis yet cannot take the one of its spec; undefined where nothing is against it. */
+/** Why a network that has no genesis yet cannot take the one of its spec; undefined if nothing is against it. */
 export async function sourceFaultOf(
   options: ReconcileOptions,
   facts: Facts,
@@ -70,7 +70,7 @@ export async function sourceFaultOf(
   return "fault" in source ? source.fault : undefined;
 }
 
-/** The validators of the network with their newest keys; undefined where a Secret has gone meanwhile. */
+/** The validators of the network with their newest keys; undefined if a Secret has gone meanwhile. */
 async function firstMembersOf(
   options: ReconcileOptions,
   gathered: Gathered,

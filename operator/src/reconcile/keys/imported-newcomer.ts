@@ -1,7 +1,6 @@
 /**
- * What comes before a validator with an imported key becomes a member of a running network (docs/adr/0053). Its key
- * may vote already. So its claim is made first: a voting member without a claim has lost it. Called by
- * scaling/roster-steps.ts.
+ * What comes before a validator with an imported key becomes a member of a running network (docs/adr/0053). Its key may
+ * vote already. So its claim is made first: a voting member without a claim has lost it.
  */
 import type { GenesisFacts, Identity } from "../../desired/context.ts";
 import { memberManifests } from "../../desired/desired.ts";

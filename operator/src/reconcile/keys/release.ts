@@ -18,7 +18,7 @@ import { mayHave } from "./mounted-key.ts";
 export const CLASS_ANNOTATION = "timecoin.dev/operator-class";
 
 const PARALLEL = 8;
-/** The end of a pod that has lost its labels wakes no pass. */
+/** The end of a pod that has lost its labels wakes no reconcile. */
 const LOOK_AGAIN_MS = 10_000;
 
 type Place = { readonly namespace: string; readonly name: string };
@@ -33,7 +33,7 @@ export async function releaseUnused(
   await releaseAll(options, unwanted);
 }
 
-/** The pass over a network that is not there. It needs no finalizer: the reservations themselves lead here. */
+/** The reconcile over a network that is not there. It needs no finalizer: the reservations themselves lead here. */
 export async function releaseOfDeleted(
   options: ReconcileOptions,
   key: string,
@@ -51,7 +51,9 @@ export async function releaseOfDeleted(
   return { requeueAfterMs: LOOK_AGAIN_MS };
 }
 
-/** For a key that somebody waits for. The holder's operator may have gone with its namespace, and no pod outlives that. */
+/**
+ * For a key that someone waits for. The holder's operator may have gone with its namespace, and no pod outlives that.
+ */
 export async function releaseWithoutNamespace(
   options: ReconcileOptions,
   reservation: KubeObject,
@@ -118,7 +120,7 @@ async function release(
   journal.did("released a key", { network: `${namespace}/${network}`, member, reason });
 }
 
-/** False where somebody has changed or deleted the reservation meanwhile. The cache will show that. */
+/** False if someone has changed or deleted the reservation meanwhile. The cache will show that. */
 export async function unlessOvertaken(write: Promise<unknown>): Promise<boolean> {
   try {
     await write;

@@ -58,7 +58,7 @@ async function stateOf(
   const reservation = options.reflectors.TimeCoinKeyReservation.store.get(reservationName(key));
   const holder = reservation && holderOf(reservation);
   if (reservation !== undefined && !isSameHolder(holder, self)) return { state: "Taken", holder };
-  // A pod that runs without a reservation goes first: it is of an older operator, or somebody deleted its reservation.
+  // A pod that runs without a reservation goes first: it is of an older operator, or someone deleted its reservation.
   const rival = await rivalOf(options, key, self);
   if (rival !== undefined) return { state: "Taken", holder: rival, isUnreserved: true };
   if (reservation === undefined) return { state: "Free" };

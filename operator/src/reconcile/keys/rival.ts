@@ -1,6 +1,6 @@
 /**
  * Finds the pod of another member that has a validator's key (docs/adr/0052). Anybody can write a public key into the
- * labels of a pod. So a pod counts only where the Secret of its member holds the private key. Called by reserve.ts.
+ * labels of a pod. So a pod counts only if the Secret of its member holds the private key.
  */
 import { type ChainKey, type Holder, isSameHolder } from "../../api/keys/reservation.ts";
 import {
@@ -16,7 +16,7 @@ import type { KubeObject } from "../../kube/types.ts";
 import type { ReconcileOptions } from "../options.ts";
 import { keyOf } from "./mounted-key.ts";
 
-/** Each pod with false labels costs a request in each pass. */
+/** Each pod with false labels costs a request in each reconcile. */
 const MAX_PODS = 4;
 
 /** The two places in which a pod may have a key: the label with its hash, and the annotation with its Secret's number. */
@@ -25,7 +25,7 @@ const PLACES = [
   [NEXT_KEY_LABEL, NEXT_KEY_ANNOTATION],
 ] as const;
 
-/** In all namespaces that this operator serves. Undefined where no other member than `self` has a pod with the key. */
+/** In all namespaces that this operator serves. Undefined if no other member than `self` has a pod with the key. */
 export async function rivalOf(
   options: ReconcileOptions,
   key: ChainKey,

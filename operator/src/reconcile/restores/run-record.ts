@@ -35,7 +35,7 @@ function recordIn({ metadata }: KubeObject): RunRecord | undefined {
   try {
     return RecordSchema.parse(JSON.parse(metadata.annotations?.[RECORD_ANNOTATION] ?? ""));
   } catch {
-    return undefined; // there is none, or somebody has edited it
+    return undefined; // there is none, or someone has edited it
   }
 }
 

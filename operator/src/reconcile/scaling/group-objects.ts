@@ -1,6 +1,6 @@
 /**
  * Keeps the TimeCoinGroup of each group of full nodes (docs/adr/0054). It is patched and never applied: the number may
- * be somebody else's, and each patch is guarded by the version that it was read from. Called by network.ts.
+ * be someone else's, and each patch is guarded by the version that it was read from.
  */
 import { GROUP_KIND } from "../../api/groups/group.ts";
 import { API_VERSION, ownerOf } from "../../api/network.ts";

@@ -55,7 +55,7 @@ const BEFORE: Readonly<Record<MemberRequest["kind"], readonly Standing[]>> = {
 };
 
 /**
- * The id of the transaction; undefined where none is due, or the node says nothing.
+ * The id of the transaction; undefined if none is due, or the node says nothing.
  * @throws ScaleRefusal where the treasury or the chain refuses.
  */
 export async function sendRequest(
@@ -75,7 +75,7 @@ export async function sendRequest(
 const GONE: ReadonlySet<Standing> = new Set(["New", "Left", "Ejected"]);
 
 /**
- * Whether the chain has no use for a validator: asked anew, because what belongs to it is about to be deleted. One
+ * Whether the chain has no use for a validator: asked again, because what belongs to it is about to be deleted. One
  * whose registration may be on its way stays.
  */
 export async function isWithoutVote(
@@ -85,7 +85,7 @@ export async function isWithoutVote(
     genesis,
     treasury,
   }: Omit<MemberRequest, "kind" | "seeds" | "treasury"> & {
-    /** Its address; undefined where there is none, so that nothing was ever paid. */
+    /** Its address; undefined if there is none, so that nothing was ever paid. */
     readonly treasury: string | undefined;
   },
 ): Promise<boolean> {
@@ -128,7 +128,7 @@ async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<str
 }
 
 /**
- * 64 bytes; undefined where the chain is open to all.
+ * 64 bytes; undefined if the chain is open to all.
  * @throws ScaleRefusal where the key is no treasury's, and the spec has no admission.
  */
 function admissionFor(
@@ -190,7 +190,7 @@ const POOR: ReadonlySet<ErrorCode> = new Set([
   "FUNDS_FRAGMENTED",
   "FEE_TOO_HIGH",
 ]);
-/** Another transaction was first: the next pass sees what came of it. */
+/** Another transaction was first: the next reconcile sees what came of it. */
 const PASSING: ReadonlySet<string> = new Set(["TX_CONFLICT", "TX_KNOWN", "TX_INPUT_MISSING"]);
 
 function refusalIn(error: unknown, { address }: Treasury): ScaleRefusal | undefined {

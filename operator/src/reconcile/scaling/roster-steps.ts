@@ -1,7 +1,7 @@
 /**
- * The two steps that change the roster (docs/adr/0038). A newcomer's key is made before it is noted: where the
- * operator dies in between, the next pass finds that key and goes on with it. A validator that has left is taken off
- * last, once nothing of it runs.
+ * The two steps that change the roster (docs/adr/0038). A newcomer's key is made before it is noted: where the operator
+ * dies in between, the next reconcile finds that key and goes on with it. A validator that has left is taken off last,
+ * once nothing of it runs.
  */
 
 import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
@@ -56,7 +56,7 @@ export async function addValidator(
   return member.name;
 }
 
-/** Removes the workload, then the claim by policy, then the name; one pass may see only a part of that done. */
+/** Removes the workload, then the claim by policy, then the name; one reconcile may see only a part of that done. */
 export async function removeValidator(
   options: ReconcileOptions,
   gathered: Gathered,

@@ -62,7 +62,7 @@ const WORDS = {
   Exit: "leaves, and votes no more two blocks after the one that says so",
 } as const satisfies Record<RequestKind, string>;
 
-/** The caches may be behind the last pass: it may have given a permit to stop a member. */
+/** The caches may be behind the last reconcile: it may have given a permit to stop a member. */
 async function isStillWanted({ http }: ReconcileOptions, { facts }: Gathered): Promise<boolean> {
   const { namespace, name, generation, status } = facts.network;
   const live = await readIfThere(http, { kind: KINDS.TimeCoinNetwork, namespace, name });

@@ -1,8 +1,7 @@
 /**
  * Which coins of the treasury the operator spends, and whether one of its payments waits for a block. Each reward is
- * one more coin, so the operator never reads them all. It spends only among the largest, and watches twice as many.
- * So a waiting payment is seen until 500 larger coins have come in, however many the treasury has. Called by
- * member-requests.ts.
+ * one more coin, so the operator never reads them all. It spends only among the largest, and watches twice as many. So
+ * a waiting payment is seen until 500 larger coins have come in, however many the treasury has.
  */
 import { ask, boundedArray, type RpcClient } from "@timecoin/node/rpc-client";
 import { z } from "zod";

@@ -83,7 +83,7 @@ function missingText(context: BuildContext, reason: string): string {
   return `Secret ${name} ${reason}. The Secret must hold the key of the treasury: kubectl create secret generic ${name} --from-file=${TREASURY_KEY_FILE}`;
 }
 
-/** Its address; undefined where there is no key. */
+/** Its address; undefined if there is no key. */
 export async function findTreasury(
   options: Pick<TreasuryOptions, "http">,
   context: BuildContext,
@@ -94,7 +94,7 @@ export async function findTreasury(
   return found.address;
 }
 
-/** Why its key cannot be read, with the next step; undefined where it can. */
+/** Why its key cannot be read, with the next step; undefined if it can. */
 export async function whyNoTreasury(
   options: Pick<TreasuryOptions, "http">,
   context: BuildContext,

@@ -1,9 +1,8 @@
 /**
- * Asks the API server whether it would take what a spec leads to, before anything is made or changed for
- * it: a dry run of the first members' objects, one after the other, ended by the first refusal. A new network
- * must also fit into the quotas as a whole. What was taken is not asked about again. What was refused is, at the
- * pace of attempts.ts, because a quota or a StorageClass may be mended without a change of the spec. Bound: 1,000
- * networks.
+ * Asks the API server whether it would take what a spec leads to, before anything is made or changed for it: a dry run
+ * of the first members' objects, one after the other, ended by the first refusal. A new network must also fit into the
+ * quotas as a whole. What was taken is not asked about again. What was refused is, at the pace of attempts.ts, because
+ * a quota or a StorageClass may be fixed without a change of the spec. Bound: 1,000 networks.
  */
 import { LRUCache } from "lru-cache";
 import type { Manifest } from "../../api/manifest.ts";
@@ -45,7 +44,7 @@ export class SpecTrial {
     this.#quotas = new QuotaTrial(options.http);
   }
 
-  /** The server's words against the spec; undefined where it would take it, or nothing is to change. */
+  /** The server's words against the spec; undefined if it would take it, or nothing is to change. */
   async refusalOf(
     options: Pick<GatherOptions, "operator">,
     gathered: Gathered,
@@ -144,7 +143,7 @@ export class SpecTrial {
 
 type Question = Manifest | typeof QUOTAS;
 
-/** A dry run of a StatefulSet that somebody has edited may fail on what they added. That says nothing of the spec. */
+/** A dry run of a StatefulSet that someone has edited may fail on what they added. That says nothing of the spec. */
 function isEdited({ live }: Gathered, manifest: Manifest): boolean {
   const statefulSet = live.statefulSets.get(manifest.metadata.name);
   if (manifest.kind !== "StatefulSet" || statefulSet === undefined) return false;
