@@ -227,7 +227,7 @@ describe("keys and chains from elsewhere", () => {
     await until("both members run", async () => (await demo(kube).nodeStatuses()).size === 2);
     const lives = await demo(kube).lives();
     expect(await kube.run(["logs", "demo-rpc-0-0"])).toMatchObject({
-      stdout: expect.stringContaining("unprotected against long-range forks, and goes on"),
+      stdout: expect.stringContaining("unprotected against long-range forks, and continues"),
     });
     await until(
       "the flags are gone from the StatefulSets",

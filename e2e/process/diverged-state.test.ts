@@ -37,7 +37,7 @@ it("halts at the next block, and comes back with the chain of its peers", async 
   expect(await victim.ended()).toMatchObject({ code: HALTED });
   expect(victim.log()).toContain("NODE_HALTED");
   expect(halt("show").stdout).toContain("the ledger here refuses it: BLOCK_STATE_ROOT");
-  expect(halt("clear").stdout).toContain("the next start fetches it anew");
+  expect(halt("clear").stdout).toContain("the next start syncs it again");
   expect(existsSync(join(data, "chain"))).toBe(false);
   expect(readdirSync(data).some((name) => name.startsWith("chain.diverged-"))).toBe(true);
   const before = (await network.node(0).status())?.height ?? 0;

@@ -20,5 +20,5 @@ it.each([
   node.start();
   await node.waitForHeight(1, 120_000);
   expect(await node.end("SIGTERM")).toMatchObject({ code });
-  expect(node.log().includes("a step of its stop failed")).toBe(code !== 0);
+  expect(node.log().includes("a shutdown step failed")).toBe(code !== 0);
 });

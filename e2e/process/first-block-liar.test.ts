@@ -91,7 +91,7 @@ it("goes back to joining where nobody gives the blocks after the first", async (
   const status = { height: 1_000, baseHeight: 1, blockHash: new Uint8Array(32) };
   liar.ws.send(encodeFrame({ type: "status", status }));
   await says("following from block 1");
-  await says("starting again, to join anew");
+  await says("restarting to join again");
   for (const server of servers) server.signal("SIGCONT");
   await says("joined by snapshot");
   await joiner.waitForHeight(21, WAIT_MS);

@@ -1,7 +1,7 @@
-// The node's configuration: one strict schema, pure, so that the operator writes exactly what the
-// daemon reads (`@timecoin/node/config`). Every leaf has a description and, unless it must be given,
-// a default; docs/reference/config.md, the environment variables and the flags are derived from it
-// (config/leaves.ts). Secrets never stand in it: keys and tokens are files that it names.
+// The node's configuration schema. It is strict and pure, and the operator writes its files with
+// the same schema that the daemon reads them with. Every key has a description and, unless it is
+// required, a default. The environment variables, flags and docs/reference/config.md are derived
+// from it. It never holds a secret: keys and tokens are referenced by file path.
 
 import * as z from "zod";
 import { contradictionsOf } from "./config/contradictions.ts";
@@ -23,16 +23,19 @@ const MIB = 1024 * 1024;
 export const isKeyLike = (path: string): boolean => /^[0-9a-fA-F]{64}$/.test(path);
 export const isHomePath = (path: string): boolean => /^~(\/|$)/.test(path);
 
-// The received value is left out of every message about these: it might be the secret itself.
+// Errors about these keys never quote the value: it might be the secret itself.
 const filePath = (purpose: string) =>
   z
     .string()
     .min(1)
     .max(4096)
     .refine((path) => !isKeyLike(path), "looks like a key; give the path of a file")
-    .refine((path) => !isHomePath(path), "starts with ~, which only a shell knows: write it out")
+    .refine(
+      (path) => !isHomePath(path),
+      "starts with ~, which only a shell expands: write the full path",
+    )
     .meta({
-      description: `${purpose}. Relative paths start at the file that names them.`,
+      description: `${purpose}. A relative path is resolved against the configuration file.`,
       file: true,
     });
 
@@ -50,7 +53,7 @@ const Host = z
   .string()
   .min(1, { abort: true })
   .max(253)
-  .refine(isHost, "is no IP address or host name; write it without scheme, port and brackets");
+  .refine(isHost, "is not an IP address or host name; write it without scheme, port and brackets");
 
 const host = (what: string) => Host.describe(what);
 
@@ -60,7 +63,7 @@ const port = (what: string) =>
     .min(0)
     .max(65535)
     .optional()
-    .describe(`${what}; 0 takes any free port. By profile if absent.`);
+    .describe(`${what}; 0 picks a free port. The default depends on the profile.`);
 
 const count = (maximum: number, fallback: number, what: string) =>
   z.int().min(1).max(maximum).default(fallback).describe(what);
@@ -75,11 +78,9 @@ const ADVERTISE = /^(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9_.]
 const TRUST = /^[1-9]\d{0,14}:[0-9a-fA-F]{64}$/;
 
 const Keys = z.strictObject({
-  validatorKeyFile: filePath(
-    "Key file that signs votes; absent for a node without a vote",
-  ).optional(),
+  validatorKeyFile: filePath("Key file for signing votes; omit it for a full node").optional(),
   nextValidatorKeyFile: filePath(
-    "Key file that takes the place of validatorKeyFile by `time-cli validator rotate`. The node holds both, and signs each height with the one that the chain names",
+    "Key file that replaces validatorKeyFile after `time-cli validator rotate`. The node holds both keys, and signs each height with the one that the chain lists",
   ).optional(),
   nodeKeyFile: filePath("Key file that authenticates the node's peer links"),
   signAboveHeight: z
@@ -88,7 +89,7 @@ const Keys = z.strictObject({
     .max(Number.MAX_SAFE_INTEGER - 1)
     .optional()
     .describe(
-      "Signs only above this height: for a validator key whose last-sign state is lost. Kept in the new state, and never lowered by leaving it out",
+      "Sign only above this height. Use it if a validator key's sign state is lost. The value is saved in the new sign state, and removing the setting does not lower it",
     ),
 });
 
@@ -100,92 +101,98 @@ const P2p = z.strictObject({
     .max(300)
     .regex(ADVERTISE, "is not host:port")
     .optional()
-    .describe("host:port that other nodes dial to reach this one; absent: not advertised"),
+    .describe(
+      "host:port that other nodes dial to reach this one. If unset, no address is advertised",
+    ),
   peers: z
     .array(z.string().max(300).regex(PEER, "is not nodeId@host:port (40 hex digits before the @)"))
     .max(256)
     .default([])
-    .describe("Peers to stay connected to, nodeId@host:port each"),
+    .describe("Persistent peers, each as nodeId@host:port"),
   refuse: z
     .array(z.string().regex(/^[0-9a-f]{40}$/, "is not a node id (40 hex digits, lower case)"))
     .max(256)
     .default([])
-    .describe("Node ids that this node never links with, whoever dials"),
+    .describe("Node ids that this node never connects to or accepts"),
   clusterRanges: z
     .array(
       z
         .string()
         .max(64)
-        .refine((text) => parseIpRange(text) !== undefined, "is no range such as 10.0.0.0/8"),
+        .refine((text) => parseIpRange(text) !== undefined, "is not a range such as 10.0.0.0/8"),
     )
     .max(64)
     .default([])
     .describe(
-      "Ranges of addresses of the node's own cluster: no limits and no bans by address apply there. If any is given, a Kubernetes pod adds 240.0.0.0/4, the addresses of Istio's sidecar, and the /48 of its own global IPv6 address",
+      "Address ranges of the node's own cluster, exempt from per-address limits and bans. If any is set, a Kubernetes pod adds 240.0.0.0/4, the addresses of Istio's sidecar, and the /48 of its own global IPv6 address",
     ),
   maxInbound: count(
     1024,
     128,
-    "Most links that strangers dialled; validators and configured peers have places besides",
+    "Maximum inbound links from untrusted peers; validators and configured peers have separate slots",
   ),
-  maxOutbound: count(1024, 64, "Most links that this node dialled"),
-  maxPerIp: count(1024, 8, "Most links that strangers dialled from one IP address"),
+  maxOutbound: count(1024, 64, "Maximum outbound links"),
+  maxPerIp: count(1024, 8, "Maximum inbound links from untrusted peers at one IP address"),
   maxPerNetwork: count(
     1024,
     32,
-    "Most links that strangers dialled from one network (/24, or /48 of IPv6)",
+    "Maximum inbound links from untrusted peers in one network (/24, or /48 for IPv6)",
   ),
-  handshakeTimeoutMs: durationMs(60_000, 5000, "Time for TLS and hello of a new link"),
+  handshakeTimeoutMs: durationMs(60_000, 5000, "Timeout for a new link's TLS handshake and hello"),
   rateBytesPerSec: z
     .int()
     .min(64 * 1024)
     .max(1024 * MIB)
     .default(5_000_000)
-    .describe("Bytes a second taken from one peer"),
+    .describe("Maximum bytes per second read from one peer"),
 });
 
 const Rpc = z.strictObject({
   enabled: z.boolean().default(true).describe("Serve JSON-RPC"),
   host: host("Address to listen on for RPC; it has no authentication").default("127.0.0.1"),
-  port: port("Port of JSON-RPC"),
+  port: port("JSON-RPC port"),
   maxBodyBytes: z
     .int()
     .min(1024)
     .max(16 * MIB)
     .default(MIB)
-    .describe("Largest request body"),
-  maxBatch: count(1000, 100, "Most requests in one batch"),
-  maxConnections: count(10_000, 512, "Most connections; a newcomer takes an idle one's place"),
-  maxPerAddress: count(10_000, 128, "Most connections from one IP address"),
+    .describe("Maximum request body size"),
+  maxBatch: count(1000, 100, "Maximum requests per batch"),
+  maxConnections: count(
+    10_000,
+    512,
+    "Maximum connections; at the limit, a new connection replaces an idle one",
+  ),
+  maxPerAddress: count(10_000, 128, "Maximum connections from one IP address"),
   // Google's load balancers keep an idle connection for 600 s, those of AWS for 60 s.
   idleTimeoutMs: durationMs(
     86_400_000,
     620_000,
-    "Time that a connection stays open between requests. Keep it above the idle timeout of a load balancer in front of the node",
+    "How long a connection stays open between requests. Keep it above the idle timeout of any load balancer in front of the node",
   ),
   hostNames: z
     .array(Host)
     .max(64)
     .default([])
     .describe(
-      "Names, besides addresses and localhost, that a request's Host header may have. None given: no name where rpc.host is a loopback address, else any",
+      "Names allowed in a request's Host header, besides IP addresses and localhost. If empty, no other name is allowed when rpc.host is a loopback address, and any name otherwise",
     ),
 });
 
 const Ops = z.strictObject({
   host: host("Address to listen on for metrics, probes and status").default("127.0.0.1"),
-  port: port("Port of metrics, probes and status"),
+  port: port("Port for metrics, probes and status"),
 });
 
 const Admin = z.strictObject({
   tokenFile: filePath(
-    "File with the secret that admin requests must show; absent: no admin API",
+    "File with the bearer token for admin requests. If unset, the admin API is disabled",
   ).optional(),
   walletKeyFile: filePath(
-    "Key file that pays for registervalidator, readyvalidator and exitvalidator; whoever has the token can spend its coins. Absent: the node pays for nothing",
+    "Key file that pays for registervalidator, readyvalidator and exitvalidator; anyone with the admin token can spend its coins. If unset, these methods fail",
   ).optional(),
   host: host("Address to listen on for the admin API").default("127.0.0.1"),
-  port: port("Port of the admin API, https"),
+  port: port("HTTPS port of the admin API"),
 });
 
 const Consensus = z.strictObject({
@@ -193,33 +200,42 @@ const Consensus = z.strictObject({
     .boolean()
     .default(true)
     .describe(
-      "Let timeouts follow the links' delay; timeoutProposeMs and timeoutVoteMs are the least",
+      "Adapt timeouts to the measured link delay, with timeoutProposeMs and timeoutVoteMs as minimums",
     ),
-  timeoutProposeMs: durationMs(60_000, 300, "Least wait for a proposal in round 0"),
+  timeoutProposeMs: durationMs(60_000, 300, "Minimum wait for a proposal in round 0"),
   timeoutVoteMs: durationMs(
     60_000,
     100,
-    "Least wait for further votes after a quorum of mixed ones, in round 0",
+    "Minimum wait for more votes after a quorum of mixed votes, in round 0",
   ),
-  timeoutGrowth: z.number().min(1).max(4).default(1.2).describe("Factor on timeouts per round"),
+  timeoutGrowth: z
+    .number()
+    .min(1)
+    .max(4)
+    .default(1.2)
+    .describe("Factor by which timeouts grow each round"),
   maxTimeoutMs: durationMs(600_000, 10_000, "Upper bound of every timeout"),
   voteRelay: z
     .enum(["mesh", "leader", "auto"])
     .default("auto")
-    .describe("Votes go to all, or through the leader; auto: through it above 31 validators"),
+    .describe(
+      "mesh broadcasts votes, leader relays them through the leader, auto uses leader above 31 validators",
+    ),
   compactFromBytes: z
     .int()
     .min(0)
     .max(16 * MIB)
     .default(16 * 1024)
-    .describe("Bytes of transactions from which proposals name them by id instead"),
+    .describe(
+      "Proposals with at least this many bytes of transactions carry transaction ids instead",
+    ),
   doubleSignCheckHeight: z
     .int()
     .min(0)
     .max(100_000)
     .default(10)
     .describe(
-      "Blocks in whose certificates a node without its sign state looks for its own key before it starts, and heights that it waits before it signs; 0: neither",
+      "For a node without its sign state: how many recent blocks it searches for its own signature at startup, and how many heights it waits before signing. 0 disables both",
     ),
   stopHeight: z
     .int()
@@ -227,43 +243,47 @@ const Consensus = z.strictObject({
     .max(Number.MAX_SAFE_INTEGER - 1)
     .optional()
     .describe(
-      "Last height that the node signs or takes a block of, for an upgrade at that height. It goes on answering peers and clients",
+      "Last height that the node signs or commits, for an upgrade at that height. It keeps serving peers and clients",
     ),
 });
 
 const Mempool = z.strictObject({
-  maxTxs: count(1_000_000, 20_000, "Most pending transactions"),
+  maxTxs: count(1_000_000, 20_000, "Maximum pending transactions"),
   maxBytes: z
     .int()
     .min(MIB)
     .max(4096 * MIB)
     .default(64 * MIB)
-    .describe("Most bytes of pending transactions"),
+    .describe("Maximum total size of pending transactions"),
   ttlBlocks: count(1_000_000, 600, "Blocks after which a pending transaction is dropped"),
 });
 
 const Sync = z.strictObject({
-  window: count(64, 20, "Blocks asked for ahead of the one that is applied"),
-  requestTimeoutMs: durationMs(120_000, 5000, "Wait for a peer's answer before another is asked"),
+  window: count(64, 20, "Blocks requested ahead of the one being applied"),
+  requestTimeoutMs: durationMs(
+    120_000,
+    5000,
+    "Time to wait for a peer's response before trying another peer",
+  ),
   trust: z
     .string()
     .regex(TRUST, "is not HEIGHT:HASH, a height and the 64 hex digits of its block's hash")
     .optional()
     .describe(
-      "HEIGHT:HASH of a recent block that you trust. A node without blocks then joins by a snapshot from below it; and no node follows a chain that has another block there. The node keeps it until it has that block, or is given another",
+      "HEIGHT:HASH of a recent block that you trust. A node without blocks then joins from a snapshot below it, and no node follows a chain with a different block at that height. The node remembers the value until it has that block or is given another",
     )
     .meta({ flag: "--trust" }),
   startFrom: z
     .enum(["Snapshot", "Genesis"])
     .optional()
     .describe(
-      "Genesis: a node without blocks takes every block, also with sync.trust. Absent: Snapshot",
+      "With Genesis, a node without blocks syncs every block even if sync.trust is set. Default: Snapshot",
     ),
   oldTrust: z
     .boolean()
     .optional()
     .describe(
-      "Go on unprotected against long-range forks, where the genesis or sync.trust is too old to be trusted. Absent: false",
+      "Continue without protection against long-range forks if the genesis or sync.trust is too old to trust. Default: false",
     )
     .meta({ flag: "--old-trust" }),
 });
@@ -273,26 +293,26 @@ const StoreSettings = z.strictObject({
     .enum(["quick", "full"])
     .default("quick")
     .describe(
-      "What a start reads of the chain database. quick: all unspent outputs, their lists and the newest blocks; of more than 50,000 outputs while the node works already. full: every block, and the hash of every output",
+      "How much of the chain database is checked at startup. quick: all unspent outputs, their indexes and the latest blocks; above 50,000 outputs, the check runs in the background. full: every block, and the hash of every output",
     ),
   snapshotEveryBlocks: z
     .int()
     .min(0)
     .max(1_000_000)
     .default(1_000)
-    .describe("Blocks from one snapshot for joining nodes to the next; 0: none are made"),
+    .describe("Interval in blocks between snapshots for joining nodes; 0 disables snapshots"),
   retainBlocks: z
     .int()
     .min(0)
     .max(Number.MAX_SAFE_INTEGER)
     .default(0)
     .describe(
-      "Newest blocks that are kept, at least three times snapshotEveryBlocks; 0: all. With fewer than all a node joins this one by snapshot only",
+      "Number of recent blocks to keep, at least three times snapshotEveryBlocks; 0 keeps all. New nodes can join from a pruned node only by snapshot",
     ),
 });
 
 const LogSettings = z.strictObject({
-  level: z.enum(["debug", "info", "warn", "error"]).default("info").describe("Least level logged"),
+  level: z.enum(["debug", "info", "warn", "error"]).default("info").describe("Minimum log level"),
   format: z
     .enum(["json", "pretty"])
     .default("json")
@@ -303,8 +323,8 @@ const RawNodeConfigSchema = z.strictObject({
   profile: z
     .enum(["Mainnet", "Testnet", "Devnet"])
     .default("Testnet")
-    .describe("Kind of network, for default ports; must be the genesis's profile"),
-  dataDir: filePath("Directory of blocks, state, log and sign state"),
+    .describe("Kind of network, which sets the default ports; must match the genesis's profile"),
+  dataDir: filePath("Directory for blocks, state, the write-ahead log and the sign state"),
   genesisFile: filePath("The network's genesis.json"),
   keys: Keys,
   p2p: P2p.prefault({}),
@@ -322,7 +342,7 @@ const RawNodeConfigSchema = z.strictObject({
     .max(8)
     .optional()
     .describe(
-      "Threads that verify the signatures of payments while many come; 0: none. If absent: up to 2, where the CPU limit and the load of the machine leave cores free",
+      "Threads that verify transaction signatures under load; 0 disables them. Default: up to 2, if the CPU limit and the machine's load leave cores free",
     ),
   shutdownTimeoutMs: z
     .int()
@@ -330,13 +350,13 @@ const RawNodeConfigSchema = z.strictObject({
     .max(60_000)
     .overwrite((timeoutMs) => Math.max(timeoutMs, 100))
     .default(8000)
-    .describe("Time to drain and flush before the process ends; less than 100 counts as 100"),
+    .describe("Time to drain and flush before the process exits; values below 100 count as 100"),
 });
 
-/** What may be written: everything with a default is optional. */
+/** The configuration as written: every key with a default is optional. */
 export type NodeConfigInput = z.input<typeof RawNodeConfigSchema>;
 
-/** The schema; parsing fills the defaults, the ports by profile. Unknown keys are refused. */
+/** Parsing fills in the defaults, including the profile's ports. Unknown keys are rejected. */
 export const NodeConfigSchema = RawNodeConfigSchema.transform((config, context) => {
   const ports = DEFAULT_PORTS[config.profile];
   const effective = {

@@ -31,7 +31,7 @@ describe("data directory lock", () => {
     await expect(lockDataDir(dir)).rejects.toMatchObject({
       code: "DATA_DIR_LOCK_DAMAGED",
       message: expect.stringContaining(join(dir, "lock")),
-      action: expect.stringContaining("remove its folder `lock`"),
+      action: expect.stringContaining("remove its `lock` folder"),
     });
   });
 

@@ -1,7 +1,7 @@
-// One process to a data directory. The lock is LevelDB's own on an empty database inside it: the kernel
-// holds it (fcntl), also between containers that share the volume and whatever their process ids are,
-// and lets it go when the holder dies, however it dies. A lock file with a process id could do neither.
-// The holder writes its process id and host beside it, only to name itself to whoever comes second.
+// Allows one process per data directory, using LevelDB's lock on an empty database inside it. The
+// kernel holds that lock (fcntl), so it works across containers that share the volume, and is
+// released however the holder dies. A PID file could do neither. The holder also writes its PID and
+// host, only for the error message of a second process.
 
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
@@ -13,7 +13,7 @@ import { readPlainFile } from "./bounded-read.ts";
 import { errorCodeOf } from "./disk.ts";
 
 export interface DataDirLock {
-  /** Lets the directory go. Calling it again does nothing. */
+  /** Releases the lock. Calling it again does nothing. */
   release(): Promise<void>;
 }
 
@@ -27,7 +27,7 @@ const HolderSchema = z.object({
 });
 
 /**
- * Locks `dataDir`, making it where it is missing.
+ * Locks `dataDir`, creating it if necessary.
  * @throws CodedError DATA_DIR_LOCKED (names the holder), DATA_DIR_LOCK_DAMAGED, DATA_DIR_UNUSABLE.
  */
 export async function lockDataDir(dataDir: string): Promise<DataDirLock> {
@@ -55,7 +55,7 @@ export async function lockDataDir(dataDir: string): Promise<DataDirLock> {
   return { release: () => database.close() };
 }
 
-/** With the database's own cause: "it failed to open" does not say that the disk is full. */
+/** Includes the database's cause: "failed to open" alone does not reveal a full disk. */
 function reasonOf(cause: unknown): string {
   if (!(cause instanceof Error)) return String(cause);
   return cause.cause instanceof Error ? `${cause.message}: ${cause.cause.message}` : cause.message;
@@ -66,7 +66,7 @@ function isLocked(error: unknown): boolean {
   return errorCodeOf(error) === "LEVEL_LOCKED" || errorCodeOf(error.cause) === "LEVEL_LOCKED";
 }
 
-/** What the database itself says is no lock of another process and no trouble with the directory. */
+/** Corruption of the lock database itself, as opposed to a held lock or an unusable directory. */
 const isDamaged = (error: unknown): boolean =>
   error instanceof Error && errorCodeOf(error.cause) === "LEVEL_CORRUPTION";
 
@@ -76,12 +76,12 @@ function damagedError(dataDir: string, cause: unknown): CodedError {
   return new CodedError("DATA_DIR_LOCK_DAMAGED", `${path} is damaged: ${reason}`, { cause });
 }
 
-/** @throws CodedError DATA_DIR_MISSING where no node has used the directory. */
+/** @throws CodedError DATA_DIR_MISSING if no node has used the directory. */
 export function requireDataDir(dataDir: string): void {
   const refused = (reason: string): CodedError =>
     new CodedError("DATA_DIR_MISSING", `${dataDir} ${reason}`, { details: { path: dataDir } });
   if (!existsSync(dataDir)) throw refused("does not exist");
-  if (!existsSync(join(dataDir, LOCK_DIRECTORY))) throw refused("is no data directory of a node");
+  if (!existsSync(join(dataDir, LOCK_DIRECTORY))) throw refused("is not a node's data directory");
 }
 
 function lockedError(dataDir: string): CodedError {
@@ -95,7 +95,7 @@ function lockedError(dataDir: string): CodedError {
   });
 }
 
-/** The process that says that it holds the lock; undefined where the file is missing, torn or not ours. */
+/** The recorded lock holder; undefined if the file is missing or invalid. */
 function readHolder(dataDir: string): z.output<typeof HolderSchema> | undefined {
   try {
     const text = readPlainFile(join(dataDir, HOLDER_FILE), MAX_HOLDER_BYTES).toString("utf8");

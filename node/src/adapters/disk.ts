@@ -1,6 +1,6 @@
-// The few file operations that durability is made of, synchronous and by name, so that the write-ahead
-// log and the last-sign state can be run on a disk that crashes after any of them (memory/memory-disk).
-// What is written is durable only after sync(); a new name only after syncDirectory().
+// The synchronous file operations that durability depends on, behind an interface, so that the
+// write-ahead log and the sign state can be tested on a disk that crashes after any of them. Data
+// is durable only after sync(), and a new name only after syncDirectory().
 
 import {
   closeSync,
@@ -16,15 +16,15 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 
-/** An open file: the system's descriptor, or a number of the disk in memory. */
+/** A file descriptor, real or in memory. */
 export type FileNumber = number;
 
 export interface Disk {
-  /** The whole file, or undefined where there is none. A device or a pipe is refused. */
+  /** The whole file, or undefined if it does not exist. Devices and pipes are refused. */
   read(path: string): Uint8Array | undefined;
-  /** Makes the file or empties it, for its owner alone. */
+  /** Creates or truncates the file, with owner-only access. */
   create(path: string): FileNumber;
-  /** Opens a file that exists, to write. */
+  /** Opens an existing file for writing. */
   open(path: string): FileNumber;
   /** Writes all of `bytes`. */
   write(file: FileNumber, bytes: Uint8Array, position: number): void;
@@ -72,7 +72,7 @@ export const systemDisk: Disk = {
   },
 };
 
-/** A new file takes the place of `path`: at every moment a whole one stands there. Durable when it returns. */
+/** Atomically and durably replaces the file at `path`. */
 export function replaceDurably(disk: Disk, path: string, bytes: Uint8Array): void {
   const temporary = `${path}.new`;
   const file = disk.create(temporary);
@@ -91,6 +91,6 @@ export function errorCodeOf(error: unknown): string {
   return error instanceof Error && "code" in error ? String(error.code) : "";
 }
 
-/** No room: the device is full, or the quota. */
+/** Whether the device is full or the quota is exceeded. */
 export const isDiskFull = (error: unknown): boolean =>
   ["ENOSPC", "EDQUOT"].includes(errorCodeOf(error));

@@ -1,17 +1,14 @@
-// The write-ahead log in one file. append() only collects, as the bytes that are to be written; sync()
-// writes what was collected in one write and makes it durable with one fdatasync. reset() takes effect
-// with the next sync(): the new height's records follow in the same file, behind a mark. A new file for each
-// height takes many times as long (docs/adr/0031), so there is one only where much stands before the mark.
-// That one is written and synced beside the old one, then renamed over it, then the directory is synced.
-// So at every moment the name leads to a whole log: the old height's or the new.
+// The write-ahead log, in one file. append() only buffers; sync() writes the buffer with one write
+// and one fdatasync. reset() takes effect at the next sync(): the new height's records follow a
+// mark in the same file, because a file per height is many times slower (docs/adr/0031). Once the
+// file is large, a new one atomically replaces it, so the path always holds a complete log.
 //
-// A log that is damaged before its end is set aside whole, as <path>.damaged, and a new one begun: the
+// A log that is damaged before its end is moved to <path>.damaged, and a new one is started. The
 // driver then finds that the log does not reach the last signature, and signs only above it
 // (docs/adr/0013).
 //
-// After a failed write or sync nothing is known about the disk, so every later call fails the same way
-// until the log is opened again. A log of any size is taken and opened; driver/core/height-log.ts bounds what is
-// written at one height. Called by the driver.
+// After a failed write or sync the disk's state is unknown, so every later call fails the same way
+// until the log is reopened. The log has no size limit of its own; the driver bounds each height.
 
 import { dirname } from "node:path";
 import { concatBytes, equalBytes } from "../codec/bytes.ts";
@@ -38,21 +35,22 @@ export interface FileWalOptions {
   readonly disk?: Disk;
 }
 
-/** A room that a large block has made larger than this is given back. */
+/** A buffer that has grown beyond this is released. */
 const MAX_KEPT_BYTES = 64 * 1024;
-/** Behind so much of earlier heights no other begins in the same file. */
+/** Once the file is larger than this, the next height starts a new one. */
 const MAX_PAST_BYTES = 1024 * 1024;
-/** Room for what is collected between two syncs, which is seldom more. */
+/** The initial buffer size, which usually suffices between two syncs. */
 const ROOM_BYTES = 4 * 1024;
 
 export interface FileWalLog extends Wal {
-  /** WAL_CORRUPT with the place, where a damaged log was set aside as this one was opened. */
+  /** WAL_CORRUPT with the offset, if opening set a damaged log aside. */
   readonly damage: CodedError | undefined;
 }
 
 /**
- * Opens the log, or begins one of height 0. A torn tail is cut off, durably; a damaged log is set aside.
- * @throws CodedError WAL_VERSION, WAL_DISK_FULL, WAL_IO; WAL_CORRUPT from a later replay() only.
+ * Opens the log, or starts one at height 0. A torn tail is truncated durably; a damaged log is set
+ * aside.
+ * @throws CodedError WAL_VERSION, WAL_DISK_FULL, WAL_IO; WAL_CORRUPT only from a later replay().
  */
 export function openFileWal(options: FileWalOptions): FileWalLog {
   return new FileWal(options);
@@ -65,9 +63,9 @@ class FileWal implements FileWalLog {
   #height: Height = 0;
   /** Undefined until the first sync() of a new log or height. */
   #file: FileNumber | undefined;
-  /** All of the file that is durable. */
+  /** The durable length of the file. */
   #durableBytes = 0;
-  /** Behind room for a header: the records that the next sync() writes, used again and again. */
+  /** Reused buffer: space for a header, then the records that the next sync() writes. */
   #room = newWalRoom(ROOM_BYTES);
   #endBytes = WAL_HEADER_BYTES;
   #failure: CodedError | undefined;
@@ -149,7 +147,7 @@ class FileWal implements FileWalLog {
     if (endBytes < bytes.length) {
       this.#disk.truncate(this.#file, endBytes);
     }
-    // Also where nothing is cut: the last run may have died between its write and its sync.
+    // Sync even if nothing was truncated: the last run may have died between a write and its sync.
     this.#disk.sync(this.#file);
     this.#durableBytes = endBytes;
   }
@@ -182,12 +180,12 @@ class FileWal implements FileWalLog {
   #collect(payload: Uint8Array, isMark: boolean): void {
     const endBytes = this.#endBytes + sizeOfWalRecord(payload);
     if (endBytes > this.#room.bytes.length) this.#room = largerRoom(this.#room, endBytes);
-    // What is durable now still is at the next sync(): only that and reset() change it.
+    // The durable length cannot change before this record is written, except by reset().
     const written = { payload, durableBytes: this.#durableBytes, isMark };
     this.#endBytes = writeWalRecord(this.#room, this.#endBytes, written);
   }
 
-  /** What the next sync() would leave in the file. A copy: the room is used again. */
+  /** What the file would hold after the next sync(). A copy, because the buffer is reused. */
   #wholeLog(): Uint8Array {
     const collected = this.#room.bytes.subarray(0, this.#endBytes);
     if (this.#file === undefined) {

@@ -1,6 +1,7 @@
-// The halt marker: a JSON file in the data directory that a person can read. It is written when the node has
-// seen two certified blocks at one height (docs/adr/0013), or a certified block that its ledger refuses
-// (docs/adr/0024). As long as a file of that name stands there, whatever it holds, the node does not start. Clearing keeps it under another name: it is the proof.
+// The halt marker: a human-readable JSON file in the data directory. It is written when the node
+// sees two certified blocks at one height (docs/adr/0013), or a certified block that its ledger
+// rejects (docs/adr/0024). While the file exists, whatever it holds, the node does not start.
+// Clearing renames it, because it is the proof.
 
 import { dirname, join } from "node:path";
 import * as z from "zod";
@@ -66,7 +67,7 @@ interface MarkerPlace {
   readonly nowMs: UnixMs;
 }
 
-/** What the marker says of a fork. */
+/** The marker for a fork. */
 export function haltMarkerOf(found: ForkFound, { genesisHash, nowMs }: MarkerPlace): ForkMarker {
   const { height, conflict, validators } = found;
   const named = namedIn(conflict).map((index) => ({ index, publicKey: keyAt(validators, index) }));
@@ -85,7 +86,7 @@ export function haltMarkerOf(found: ForkFound, { genesisHash, nowMs }: MarkerPla
   };
 }
 
-/** What the marker says of a certified block that the ledger refuses. */
+/** The marker for a certified block that the ledger rejects. */
 export function divergenceMarkerOf(
   { certified, reason, validators }: Divergence,
   { genesisHash, nowMs }: MarkerPlace,
@@ -123,7 +124,7 @@ export function writeHaltMarker(dataDir: string, marker: HaltMarker, disk = syst
   replaceDurably(disk, haltMarkerPath(dataDir), new TextEncoder().encode(text));
 }
 
-/** "damaged" where the file does not read back: the node is halted all the same. */
+/** "damaged" if the file cannot be parsed; the node still counts as halted. */
 export function readHaltMarker(
   dataDir: string,
   disk: Disk = systemDisk,
@@ -137,7 +138,7 @@ export function readHaltMarker(
   }
 }
 
-/** @throws CodedError NODE_HALTED where a marker stands, with what it says. */
+/** @throws CodedError NODE_HALTED with the marker's summary, if there is a marker. */
 export function refuseWhereHalted(dataDir: string, disk: Disk = systemDisk): void {
   const marker = readHaltMarker(dataDir, disk);
   if (marker === undefined) return;
@@ -145,7 +146,7 @@ export function refuseWhereHalted(dataDir: string, disk: Disk = systemDisk): voi
   throw new CodedError("NODE_HALTED", `${path}: ${summaryOf(marker)}`, { details: { path } });
 }
 
-/** One line: the fork and who is to answer for it, or the block that was refused. */
+/** One line: the fork and the validators responsible, or the rejected block. */
 export function summaryOf(marker: HaltMarker | "damaged"): string {
   if (marker === "damaged") return "a halt marker that cannot be read";
   const { height, theirs } = marker;
@@ -159,7 +160,7 @@ export function summaryOf(marker: HaltMarker | "damaged"): string {
   );
 }
 
-/** Takes the marker away, keeping it beside under the name that is returned. */
+/** Renames the marker so that the node can start, and returns its new path. */
 export function clearHaltMarker(dataDir: string, nowMs: UnixMs, disk: Disk = systemDisk): string {
   const path = haltMarkerPath(dataDir);
   const kept = `${path}.cleared-${new Date(nowMs).toISOString().replaceAll(":", "")}`;

@@ -1,4 +1,4 @@
-// The Log port on pino: one JSON object a line, or a line for people. Made once by the daemon.
+// The Log port on pino: one JSON object per line, or a human-readable line.
 
 import { type DestinationStream, destination, type Logger, pino } from "pino";
 import type { Log } from "../ports.ts";
@@ -9,9 +9,9 @@ import { prettyLine } from "./pretty-log.ts";
 export interface NodeLog extends Log {
   /** A log whose lines carry `fields` too. */
   child(fields: object): NodeLog;
-  /** Least level shown now. */
+  /** The current minimum level. */
   level(): LogLevel;
-  /** For this log, its children and their children, whenever they were made. */
+  /** Applies to the root log and all of its descendants. */
   setLevel(level: LogLevel): void;
 }
 
@@ -24,7 +24,7 @@ export interface LogOptions {
   readonly isColoured?: boolean;
 }
 
-/** `family`: all that was made from one root. There are a few for each process. */
+/** `family`: all loggers derived from one root; a process has only a few. */
 function fromPino(logger: Logger, family: Logger[]): NodeLog {
   family.push(logger);
   return {
@@ -40,7 +40,7 @@ function fromPino(logger: Logger, family: Logger[]): NodeLog {
   };
 }
 
-/** Standard output. A reader that went away must not take the node with it: only lines are lost. */
+/** Standard output. If its reader goes away, lines are lost but the node keeps running. */
 function standardOutput(): DestinationStream {
   const output = destination({ dest: 1, sync: true });
   output.on("error", () => undefined);

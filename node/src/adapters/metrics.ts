@@ -1,6 +1,6 @@
-// The Metrics port on prom-client, the only file that knows it. The list of metrics is
-// types/metrics.ts; a label that is not in it is a broken invariant, not a new series.
-// Every metric has a bound on its series: label values beyond it are counted under "other".
+// The Metrics port on prom-client. A label that is not in the metric catalogue is a broken
+// invariant, not a new series. Each metric's series are bounded; further label values are counted
+// under "other".
 
 import { type Histogram as Delays, monitorEventLoopDelay, performance } from "node:perf_hooks";
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
@@ -24,7 +24,7 @@ type Labels = Readonly<Record<string, string>>;
 type Instrument = Counter | Gauge | Histogram;
 
 const NO_LABELS: Labels = {};
-/** The key of no combination of label values. */
+/** A key that no combination of label values can produce. */
 const OTHER = "other";
 
 function instrumentOf(row: MetricRow, registry: Registry): Instrument {
@@ -41,7 +41,7 @@ function instrumentOf(row: MetricRow, registry: Registry): Instrument {
 
 interface Series {
   readonly labels: Labels;
-  /** Of a counter: what was counted since the last scrape. */
+  /** For a counter: the increase since the last scrape. */
   counted: number;
 }
 
@@ -54,7 +54,7 @@ class SeriesBound {
     this.#row = row;
   }
 
-  /** Four times for each frame of a peer, so what was seen before is looked up and judged no more. */
+  /** Runs four times per peer frame, so known label sets skip validation. */
   of(labels: Labels): Series {
     let key = "";
     for (const name of this.#row.labels) key += `${labels[name]}\u0000`;
@@ -69,7 +69,10 @@ class SeriesBound {
     return this.#seen.get(OTHER) ?? this.#add(OTHER, other);
   }
 
-  /** Hands the counts to the library. Doing so at each count took 2 % of a daemon's CPU time. */
+  /**
+   * Passes the counts to the library. Doing that on every increment costs 2 % of a daemon's CPU
+   * time.
+   */
   flush(counter: Counter): void {
     for (const series of this.#seen.values()) {
       counter.inc(series.labels, series.counted);
@@ -105,9 +108,9 @@ const LAG_PARTS: Readonly<Record<string, (delays: Delays) => number>> = {
 };
 
 /**
- * Replaces prom-client's seven figures of the event loop's delay. Sampling costs 3 to 5 ms of CPU a second, a third of
- * what an idle daemon takes, so it runs only for five minutes after each scrape. The first scrape shows zeros.
- * Returns what each scrape must call first.
+ * Replaces prom-client's seven event loop lag gauges. Sampling costs 3 to 5 ms of CPU per second, a
+ * third of an idle daemon's use, so it runs only for five minutes after each scrape. The first
+ * scrape shows zeros. Returns a function to call before each scrape.
  */
 function collectLagParts(registry: Registry): () => void {
   const delays = monitorEventLoopDelay({ resolution: LAG_SAMPLE_MS });
@@ -127,7 +130,7 @@ function collectLagParts(registry: Registry): () => void {
   };
 }
 
-/** Returns what each scrape must call first. */
+/** Returns a function to call before each scrape. */
 function collectRuntime(registry: Registry): () => void {
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: HOUR_MS });
   let last = performance.eventLoopUtilization();
@@ -145,7 +148,9 @@ function collectRuntime(registry: Registry): () => void {
   return collectLagParts(registry);
 }
 
-/** A registry of its own with every metric of the table, and Node's runtime metrics if wanted. */
+/**
+ * A separate registry with every metric of the catalogue, and optionally Node's runtime metrics.
+ */
 export function createMetrics(options: { readonly runtime: boolean }): PromMetrics {
   const registry = new Registry();
   const entries = new Map<MetricName, Entry>(

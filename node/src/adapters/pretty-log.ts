@@ -1,5 +1,5 @@
-// One JSON log line as a line for people: time, level, message, then the fields. Control characters
-// stay escaped, so that nothing a peer sends can write to the terminal. Used by log.ts.
+// Formats a JSON log line for people: time, level, message, then the fields. Control characters
+// stay escaped, so that a peer cannot inject terminal sequences.
 
 const COLOURS: Readonly<Record<string, string>> = {
   debug: "\u001B[90m",
@@ -11,7 +11,7 @@ const GREY = "\u001B[90m";
 const RESET = "\u001B[0m";
 const MESSAGE_COLUMNS = 36;
 
-/** A value that reads as itself; anything with other characters is quoted as JSON. */
+/** Plain values are shown as they are; anything else is quoted as JSON. */
 function show(value: unknown): string {
   if (typeof value === "string" && /^[\w.:/@+-]+$/.test(value)) return value;
   return JSON.stringify(value);

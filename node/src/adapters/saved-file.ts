@@ -1,8 +1,7 @@
-// A small JSON file that a node keeps for its own convenience (bans, addresses of peers): read once at
-// start, written a moment after a change, off the event loop's path. A write goes to a second file that
-// takes the first one's place, so a crash leaves the old or the new one. A file that cannot be read or is
-// not of the schema counts as absent, with a warning: nothing here is needed for safety. It is kept beside the
-// new one as `….damaged`, as it may hold what somebody wrote on purpose.
+// A small JSON file of non-critical state (bans, peer addresses), read at startup and written
+// asynchronously shortly after a change. Writes are atomic, so a crash leaves the old or the new
+// version. An unreadable or invalid file counts as absent, with a warning, because safety does not
+// depend on it. It is kept as `….damaged`, in case it holds manual edits.
 
 import { renameSync } from "node:fs";
 import { open, rename } from "node:fs/promises";
@@ -18,7 +17,7 @@ export interface SavedFileOptions<S extends z.ZodType> {
   readonly maxBytes: number;
   /** Changes within this time are written together. */
   readonly delayMs: number;
-  /** What is to be written, asked for at the moment of writing. */
+  /** Returns the contents at the time of writing. */
   readonly contents: () => z.input<S>;
   readonly clock: Clock;
   readonly log: Log;
@@ -38,7 +37,7 @@ export class SavedFile<S extends z.ZodType> {
     this.#options = options;
   }
 
-  /** What an earlier process wrote; undefined where there is nothing usable. */
+  /** The saved contents; undefined if there is nothing usable. */
   read(): z.output<S> | undefined {
     const { path, schema, maxBytes, log } = this.#options;
     try {
@@ -47,19 +46,22 @@ export class SavedFile<S extends z.ZodType> {
       if (errorCodeOf(error) === "ENOENT") return undefined;
       const kept = `${path}.damaged`;
       const detail = whyUnreadable(error);
-      log.warn({ code: "P2P_FILE_UNREADABLE", path, kept, detail }, "begun anew without it");
+      log.warn(
+        { code: "P2P_FILE_UNREADABLE", path, kept, detail },
+        "starting without the unreadable file",
+      );
       setAside(path, kept);
       return undefined;
     }
   }
 
-  /** Writes soon. */
+  /** Schedules a write. */
   changed(): void {
     this.#isDirty = true;
     this.#timer ??= this.#options.clock.startTimer(this.#options.delayMs, () => this.#write());
   }
 
-  /** Writes what is not written yet; `done` when no write is under way any more. */
+  /** Flushes pending changes, and calls `done` once all writes have finished. */
   close(done: () => void): void {
     this.#timer?.cancel();
     this.#write();
@@ -79,7 +81,7 @@ export class SavedFile<S extends z.ZodType> {
           this.#hasFailed = false;
         },
         (error: unknown) => {
-          // Once in a row: a full disk has louder lines than this one.
+          // Warn once per run of failures: a full disk causes more important errors.
           if (!this.#hasFailed) {
             const detail = reasonOf(error);
             log.warn({ code: "P2P_FILE_UNWRITABLE", path, detail }, "not saved");
@@ -93,12 +95,12 @@ export class SavedFile<S extends z.ZodType> {
 const whyUnreadable = (error: unknown): string =>
   error instanceof z.ZodError ? faultsOf(error) : reasonOf(error);
 
-/** The next write takes its place in any case. */
+/** Best effort: the next write replaces the file anyway. */
 function setAside(path: string, kept: string): void {
   try {
     renameSync(path, kept);
   } catch {
-    // On a disk that takes nothing, the next write will say so.
+    // If the disk is unwritable, the next write reports it.
   }
 }
 

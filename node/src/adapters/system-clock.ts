@@ -1,5 +1,5 @@
-// The Clock port on the machine's clocks: wall time for block times, the monotonic clock for durations.
-// The daemon gives it to everything that waits; the simulator gives the virtual clock instead.
+// The Clock port on the machine's clocks: wall time for block times, and monotonic time for
+// durations.
 
 import type { Clock } from "../ports.ts";
 

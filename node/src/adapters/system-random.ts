@@ -4,6 +4,6 @@ import { randomBytes } from "node:crypto";
 import type { Random } from "../ports.ts";
 
 export const systemRandom: Random = {
-  // A copy of its own: small Buffers share one pool, and whoever holds such a slice can reach the rest.
+  // Copy: small Buffers share a pool, and the holder of one slice could read the rest.
   bytes: (sizeBytes) => Uint8Array.from(randomBytes(sizeBytes)),
 };

@@ -4,14 +4,14 @@
 //   record  length (4) ‖ durable (4) ‖ CRC (4) ‖ payload
 //   mark    a record whose length has its highest bit set; its payload is a height (8)
 //
-// The header names the height of the first records. Behind a mark the log of its height begins, and what stands
-// before it is over.
+// The header gives the height of the first records. A mark starts the log of its height, and makes
+// everything before it obsolete.
 //
-// Big-endian; each CRC covers all of its header or record but itself. `durable` is the length of the
-// file that was synced when the record was written. It tells a torn tail from damage: bytes below the
-// durable length that any later record names were once on disk whole, so if they do not read back, the
-// disk has lost them; bytes above it never had to survive. The CRC is zlib's CRC-32, which runs natively
-// (4.0 GB/s here; CRC-32C in JavaScript 0.3 GB/s, 3 ms for a block) and detects the same errors.
+// Integers are big-endian, and each CRC covers the rest of its header or record. `durable` is the
+// file's synced length when the record was written. It distinguishes a torn tail from damage: bytes
+// below any later record's durable length were once on disk, so if they are unreadable the disk
+// lost them; bytes above it never had to survive. The CRC is zlib's native CRC-32 (4.0 GB/s), which
+// detects the same errors as CRC-32C in JavaScript (0.3 GB/s, 3 ms per block).
 
 import { crc32 } from "node:zlib";
 import { fail, ok, type Result } from "../types/errors.ts";
@@ -35,7 +35,7 @@ export interface WalHeader {
 export interface WalContents {
   /** With the height of the last log in the file. */
   readonly header: WalHeader;
-  /** Those of that height. They lie in the bytes that were read. */
+  /** The records of that height, as views of the input. */
   readonly records: readonly Uint8Array[];
   /** Where the last whole record ends; what follows is a torn tail. */
   readonly endBytes: number;
@@ -44,7 +44,7 @@ export interface WalContents {
 const viewOf = (bytes: Uint8Array): DataView =>
   new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
-/** Bytes that are written as numbers too: both views are of the same. */
+/** Two views of the same memory. */
 export interface WalRoom {
   readonly bytes: Uint8Array;
   readonly view: DataView;
@@ -55,7 +55,7 @@ export function newWalRoom(sizeBytes: number): WalRoom {
   return { bytes, view: viewOf(bytes) };
 }
 
-/** Writes the header to the first WAL_HEADER_BYTES of the room. */
+/** Writes the header to the buffer's first WAL_HEADER_BYTES. */
 export function writeWalHeader({ bytes, view }: WalRoom, { genesisHash, height }: WalHeader): void {
   bytes.set(MAGIC);
   bytes[MAGIC.length] = WAL_VERSION;
@@ -71,7 +71,7 @@ interface WalRecord {
   readonly isMark?: boolean;
 }
 
-/** Writes a record at `at`; answers where it ends. */
+/** Writes a record at `at`, and returns its end offset. */
 export function writeWalRecord(
   { bytes, view }: WalRoom,
   at: number,
@@ -80,7 +80,7 @@ export function writeWalRecord(
   const length = payload.length + (isMark ? MARK_BIT : 0);
   const endBytes = at + sizeOfWalRecord(payload);
   bytes.set(payload, at + WAL_RECORD_HEAD_BYTES);
-  // What the checksum covers stands together for a moment, so that one native call takes it.
+  // Briefly make the checksummed bytes contiguous, so that one native call covers them.
   view.setUint32(at + 4, length);
   view.setUint32(at + 8, durableBytes);
   const crc = crc32(bytes.subarray(at + 4, endBytes));
@@ -93,7 +93,7 @@ export function writeWalRecord(
 export const sizeOfWalRecord = (payload: Uint8Array): number =>
   WAL_RECORD_HEAD_BYTES + payload.length;
 
-/** The payload of the mark behind which the log of `height` begins. */
+/** The payload of the mark that starts the log of `height`. */
 export function heightMark(height: number): Uint8Array {
   const payload = new Uint8Array(8);
   viewOf(payload).setBigUint64(0, BigInt(height));
@@ -103,7 +103,7 @@ export function heightMark(height: number): Uint8Array {
 const recordCrc = (record: Uint8Array): number =>
   crc32(record.subarray(WAL_RECORD_HEAD_BYTES), crc32(record.subarray(0, 8)));
 
-/** The whole log. A torn tail is left out; damage before it is WAL_CORRUPT with the place. */
+/** Decodes the whole log. A torn tail is dropped; earlier damage is WAL_CORRUPT with its offset. */
 export function decodeWal(bytes: Uint8Array): Result<WalContents, "WAL_CORRUPT" | "WAL_VERSION"> {
   const header = decodeHeader(bytes);
   if (!header.ok) return header;
@@ -160,14 +160,14 @@ function recordAt(bytes: Uint8Array, offset: number): RecordAt | undefined {
   const isMark = length >= MARK_BIT;
   const endBytes = offset + WAL_RECORD_HEAD_BYTES + length - (isMark ? MARK_BIT : 0);
   const durableBytes = view.getUint32(offset + 4);
-  // A record never claims that bytes behind its own start were durable.
+  // A record never claims that bytes beyond its own start were durable.
   if (endBytes > bytes.length || durableBytes > offset) return undefined;
   const record = bytes.subarray(offset, endBytes);
   if (view.getUint32(offset + 8) !== recordCrc(record)) return undefined;
   return { payload: record.subarray(WAL_RECORD_HEAD_BYTES), durableBytes, isMark, endBytes };
 }
 
-/** The greatest durable length that any whole record after `offset` names; 0 where there is none. */
+/** The largest durable length in any intact record after `offset`; 0 if there is none. */
 function durableBytesBeyond(bytes: Uint8Array, offset: number): number {
   let durableBytes = 0;
   for (let at = offset + 1; at + WAL_RECORD_HEAD_BYTES <= bytes.length; at++) {

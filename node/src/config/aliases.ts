@@ -1,5 +1,5 @@
-// Renames the deprecated keys of one layer, so that an alias has the precedence of the layer that it is written in.
-// If a layer has both keys, the current one wins. Pure.
+// Renames the deprecated keys of one layer, so that an alias keeps that layer's precedence. If a
+// layer has both keys, the current one wins.
 
 import { type ConfigLayer, mergeTrees, type Tree, treeOf, valueAt } from "./layer.ts";
 import { CONFIG_LEAVES } from "./leaves.ts";

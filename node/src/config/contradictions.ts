@@ -1,10 +1,10 @@
-// Values that are each right alone and contradict each other. The node would start with some of them, and fail
-// in ways that do not name them. Pure; called by the schema in ../config.ts.
+// Finds settings that are valid alone but contradict each other. The node would start with some of
+// them, and then fail with an error that does not name them.
 
 import type { NodeConfig } from "../config.ts";
 
-type Place = readonly (string | number)[];
-export type Contradiction = readonly [path: Place, message: string];
+type KeyPath = readonly (string | number)[];
+export type Contradiction = readonly [path: KeyPath, message: string];
 
 export function contradictionsOf(config: NodeConfig): readonly Contradiction[] {
   return [ofKeys, ofBlocksKept, ofPeers, ofTimeouts, ofPorts].flatMap((check) => check(config));
@@ -12,7 +12,7 @@ export function contradictionsOf(config: NodeConfig): readonly Contradiction[] {
 
 function ofKeys({ keys }: NodeConfig): readonly Contradiction[] {
   if (keys.nextValidatorKeyFile === undefined || keys.validatorKeyFile !== undefined) return [];
-  const message = "needs keys.validatorKeyFile: name the only key there";
+  const message = "needs keys.validatorKeyFile: if there is only one key, set it there";
   return [[["keys", "nextValidatorKeyFile"], message]];
 }
 
@@ -22,17 +22,17 @@ function ofBlocksKept({ store }: NodeConfig): readonly Contradiction[] {
   if (retainBlocks === 0 || (snapshotEveryBlocks > 0 && retainBlocks >= least)) return [];
   const message =
     snapshotEveryBlocks === 0
-      ? "drops blocks, and without snapshots nobody could join any more: set store.snapshotEveryBlocks, or 0 here"
+      ? "prunes blocks, so without snapshots no new node could join: set store.snapshotEveryBlocks, or 0 here"
       : `is less than three times store.snapshotEveryBlocks: ${least} at least, or 0 for all`;
   return [[["store", "retainBlocks"], message]];
 }
 
 function ofPeers({ p2p }: NodeConfig): readonly Contradiction[] {
-  return p2p.peers.flatMap((peer, place) => {
+  return p2p.peers.flatMap((peer, index) => {
     const id = peer.slice(0, peer.indexOf("@"));
     if (!p2p.refuse.includes(id)) return [];
-    const message = `names ${id}, which p2p.refuse refuses: take it out of one of the two`;
-    return [[["p2p", "peers", place], message]];
+    const message = `names ${id}, which is also in p2p.refuse: remove it from one of them`;
+    return [[["p2p", "peers", index], message]];
   });
 }
 
@@ -47,7 +47,7 @@ function ofTimeouts({ consensus }: NodeConfig): readonly Contradiction[] {
 
 const ANY_ADDRESS: readonly string[] = ["0.0.0.0", "::"];
 
-/** Two listeners of this node in one place: the second would find the port in use, by this very process. */
+/** Two listeners on one address and port: the second would fail with a misleading "port in use". */
 function ofPorts({ p2p, rpc, ops, admin }: NodeConfig): readonly Contradiction[] {
   const listeners = [
     { name: "p2p", ...p2p },

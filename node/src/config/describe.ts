@@ -1,6 +1,5 @@
-// The effective configuration as YAML, each line with where it came from: what `timed config` prints.
-// Anything that looks like a key or a token is masked, although the schema asks only for file names.
-// Pure.
+// What `timed config` prints: the effective configuration as YAML, with each value's source.
+// Anything that looks like a key or token is masked, even though the schema only takes file names.
 
 import { stringify } from "yaml";
 import { valueAt } from "./layer.ts";
@@ -16,7 +15,7 @@ const COMMENT_COLUMN = 48;
 const maskSecrets = (text: string): string =>
   text.replace(SECRET_SHAPE, "******").replace(CREDENTIALS, "//******@");
 
-/** YAML that loads again as the same configuration (but for masked secrets). */
+/** YAML that loads as the same configuration, apart from masked secrets. */
 export function describeConfig({ config, sources, warnings }: LoadedConfig): string {
   const lines = warnings.map((warning) => `# ${warning}`);
   let section = "";

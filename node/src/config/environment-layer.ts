@@ -1,14 +1,14 @@
-// The environment as a configuration layer: TIMECOIN_RPC_PORT sets rpc.port. A variable with this prefix that
-// names no key is refused like any unknown key. Two kinds are passed over, because others set them: those of
-// the development tooling, and those by which Kubernetes describes every Service to every pod of its
-// namespace (a Service called timecoin becomes TIMECOIN_SERVICE_HOST). Called by load.ts.
+// The environment as a configuration layer: TIMECOIN_RPC_PORT sets rpc.port. A TIMECOIN_ variable
+// that names no key is rejected like any unknown key. Two kinds are ignored because others set
+// them: the development tooling's, and Kubernetes service links (a Service named timecoin becomes
+// TIMECOIN_SERVICE_HOST in every pod of its namespace).
 
 import { closest } from "../types/errors/closest.ts";
 import { fail, firstFaults, ok, type Result } from "../types/errors.ts";
 import { type ConfigLayer, textLayer } from "./layer.ts";
 import { CONFIG_LEAVES, type ConfigLeaf } from "./leaves.ts";
 
-/** Names the configuration file where no flag does. */
+/** Names the configuration file if no flag does. */
 export const CONFIG_FILE_VARIABLE = "TIMECOIN_CONFIG";
 
 const OTHERS = new Set([
@@ -35,7 +35,7 @@ export function environmentLayer(
     if (!name.startsWith("TIMECOIN_") || value === undefined || OTHERS.has(name)) continue;
     const leaf = leaves.get(name);
     if (isServiceLink(name, value)) {
-      // The same name for a Service's port and a key of ours: guessing would be wrong either way.
+      // A Service's port variable collides with one of our keys, and either guess could be wrong.
       if (leaf !== undefined) {
         problems.push(
           `${leaf.path} (environment variable ${name}): set by Kubernetes for a Service of that ` +

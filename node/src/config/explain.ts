@@ -1,6 +1,5 @@
-// Turns the schema's issues into lines a person can act on: the key, where it was written, what is
-// wrong, and the key that was probably meant. A value is shown only where it cannot be a secret.
-// Pure; called by load.ts.
+// Turns schema issues into actionable lines: the key, where it was set, what is wrong, and the key
+// that was probably meant. A value is shown only if it cannot be a secret.
 
 import type { z } from "zod";
 import { DURATION_EXAMPLES } from "../types/duration.ts";
@@ -23,7 +22,7 @@ export function sourceOf(layers: readonly ConfigLayer[], path: Path): string | u
   );
 }
 
-/** The same for a line: with a space and in brackets, or "". */
+/** The source as " (source)", or "" if there is none. */
 function placeOf(layers: readonly ConfigLayer[], path: Path): string {
   const source = sourceOf(layers, path);
   return source === undefined ? "" : ` (${source})`;
@@ -85,7 +84,7 @@ export function explainIssues(
     }
     const value = valueAt(values, issue.path);
     const where = placeOf(layers, issue.path);
-    // What contradicts another value may be a default.
+    // A value that contradicts another one may be a default.
     if (value === undefined && issue.code !== "custom") return missing(path, where);
     const leaf = leafAt(issue.path.filter((part) => typeof part === "string").join("."));
     const reason = describeIssue(issue, value, leaf !== undefined && !leaf.isPath);

@@ -1,10 +1,13 @@
-// One command-line flag for each leaf of the configuration, for commander: --rpc-port sets rpc.port.
-// Derived from the leaves; a value stays text until load.ts reads it, so that an error names the flag.
+// One command-line flag per configuration key: --rpc-port sets rpc.port. A value stays text until
+// load.ts parses it, so that an error can name the flag.
 
 import { type Command, Option } from "commander";
 import { CONFIG_LEAVES, type ConfigLeaf } from "./leaves.ts";
 
-/** Adds every configuration flag to `command`. The help lists only those with a short name: all are 50 lines. */
+/**
+ * Adds every configuration flag. --help lists only those with a short name: all would take 50
+ * lines.
+ */
 export function addConfigFlags(command: Command): Command {
   for (const leaf of CONFIG_LEAVES) {
     const placeholder = leaf.kind === "list" ? "<items,...>" : `<${leaf.kind}>`;

@@ -1,6 +1,5 @@
-// One layer of configuration: a tree of values and where each of them was written. Layers are laid
-// over each other (file < environment < flags); objects are merged, everything else is replaced.
-// Pure; the loader builds the layers, explain.ts asks them for the place of an error.
+// One layer of configuration: a tree of values, and where each was set. Layers are merged in order
+// (file < environment < flags): objects are merged, and everything else is replaced.
 
 import { settingInMs } from "../types/duration.ts";
 import { CONFIG_LEAVES, type ConfigLeaf } from "./leaves.ts";
@@ -10,9 +9,9 @@ export type Tree = { [key: string]: unknown };
 
 export interface ConfigLayer {
   readonly values: Tree;
-  /** Directory from which the layer's relative paths start. */
+  /** Base directory of the layer's relative paths. */
   readonly directory: string;
-  /** Where the value at `path` was written, or undefined where this layer does not set it. */
+  /** Where the value at `path` was set, or undefined if this layer does not set it. */
   locate(path: Path): string | undefined;
 }
 
@@ -34,7 +33,7 @@ export function valueAt(values: unknown, path: Path): unknown {
 export const treeOf = (path: string, value: unknown): Tree =>
   path.split(".").reduceRight((inner, key) => ({ [key]: inner }), value) as Tree;
 
-/** Lays `over` upon `base` and returns the new tree. Keys are data: `__proto__` is one like any. */
+/** Merges `over` into a copy of `base`. `__proto__` is treated as an ordinary key. */
 export function mergeTrees(base: Tree, over: Tree): Tree {
   const merged = Object.assign(Object.create(null) as Tree, base);
   for (const [key, value] of Object.entries(over)) {
@@ -49,7 +48,7 @@ const BOOLEANS = new Map([
   ...["false", "0", "no", "off"].map((word) => [word, false] as const),
 ]);
 
-/** A value written as text, as its kind; what does not fit stays text. A path is taken as it is. */
+/** Parses text as the leaf's kind. Text that does not parse, and paths, are returned unchanged. */
 function valueOfText(leaf: ConfigLeaf, typed: string): unknown {
   if (leaf.isPath) return typed;
   const text = typed.trim();
@@ -67,7 +66,7 @@ function valueOfText(leaf: ConfigLeaf, typed: string): unknown {
   }
 }
 
-/** The values of a file, with its texts read as those of variables and flags are. */
+/** Parses a file's string values the same way as variables and flags. */
 export function withTextsRead(values: Tree): Tree {
   return CONFIG_LEAVES.reduce((tree, leaf) => {
     const value = valueAt(values, leaf.path.split("."));

@@ -1,6 +1,6 @@
-// The leaves of the configuration schema: one row each with its path, environment variable, flag,
-// kind and description. Derived from the schema, so that variables, flags and the reference page
-// can never lag behind it. Pure; used by the loader, the flags, describeConfig and the generator.
+// The leaves of the configuration schema, each with its path, environment variable, flag, kind and
+// description. They are derived from the schema, so variables, flags and the reference page cannot
+// drift from it.
 
 import * as z from "zod";
 import { NodeConfigSchema } from "../config.ts";
@@ -14,27 +14,27 @@ export interface ConfigLeaf {
   readonly variable: string;
   /** E.g. `--rpc-max-body-bytes`; the schema may name a shorter one. */
   readonly flag: string;
-  /** `--help` lists the flag. The others stand on the reference page only. */
+  /** Whether `--help` lists the flag. The others appear only on the reference page. */
   readonly inHelp: boolean;
   readonly kind: LeafKind;
   readonly description: string;
   readonly required: boolean;
-  /** Undefined where there is none, or where it depends on the profile. */
+  /** The default; undefined if there is none or it depends on the profile. */
   readonly fallback: unknown;
-  /** Allowed values or range, for people; empty where any value of the kind will do. */
+  /** Allowed values or range, for display; empty if any value of the kind is allowed. */
   readonly bounds: string;
-  /** The words that it may be; empty if it is not one of several words. */
+  /** The values of an enum; otherwise empty. */
   readonly choices: readonly string[];
   /** The value names a file or directory. */
   readonly isPath: boolean;
-  /** Of a deprecated key: the path of the key that it sets. */
+  /** For a deprecated key: the path of the key that it sets. */
   readonly aliasOf?: string;
 }
 
 /** Deprecated keys, each with the key that it sets. They are not in the schema: load.ts renames them. */
 const ALIASES: Readonly<Record<string, string>> = { "ops.adminTokenFile": "admin.tokenFile" };
 
-/** What is read of the JSON Schema that zod makes. */
+/** The parts of zod's JSON Schema output that are used here. */
 interface SchemaNode {
   readonly type?: string;
   readonly properties?: Readonly<Record<string, SchemaNode>>;

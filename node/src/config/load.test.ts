@@ -135,7 +135,8 @@ describe("loadConfig", () => {
 
   it.each(["0.0.0.0:24101", "http://localhost", "[::1]", "a b", "*", "10.0.0.256", "10.0.0.0/8"])(
     "refuses the host %s",
-    (host) => expect(reason(MINIMAL, { TIMECOIN_RPC_HOST: host })).toContain("is no IP address"),
+    (host) =>
+      expect(reason(MINIMAL, { TIMECOIN_RPC_HOST: host })).toContain("is not an IP address"),
   );
 
   it("cuts a long list of problems", () => {
@@ -203,7 +204,7 @@ describe("loadConfig", () => {
     const peers = `p2p: {peers: ["${"cd".repeat(20)}@a:1", "${id}@b:1"], refuse: ["${id}"]}\n`;
     const text = reason(`${MINIMAL}${peers}`);
     expect(text).toContain("p2p.peers.1 (");
-    expect(text).toContain(`names ${id}, which p2p.refuse refuses`);
+    expect(text).toContain(`names ${id}, which is also in p2p.refuse`);
     expect(text).not.toContain("cdcd");
   });
 
@@ -236,7 +237,7 @@ describe("loadConfig", () => {
   it("refuses cluster ranges that are none", () => {
     const text = reason(`${MINIMAL}p2p: {clusterRanges: [10.0.0.0/8, 10.0.0.0/40, "fd00::/8"]}\n`);
     expect(text).toContain("p2p.clusterRanges.1 (");
-    expect(text).toContain("is no range such as 10.0.0.0/8");
+    expect(text).toContain("is not a range such as 10.0.0.0/8");
   });
 
   it("never shows a key that was put in place of a file name", () => {

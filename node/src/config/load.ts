@@ -1,6 +1,5 @@
-// Reads the configuration: defaults < YAML file < environment < flags, then the schema. Refuses as a
-// whole, naming every problem with its place; nothing is half applied. The adapter side of config.ts;
-// the daemon and `timed config` call it.
+// Loads the configuration: defaults < YAML file < environment < flags, validated by the schema. An
+// invalid configuration is rejected as a whole, with every problem and its location.
 
 import { dirname, resolve } from "node:path";
 import { readPlainFile } from "../adapters/bounded-read.ts";
@@ -17,12 +16,12 @@ import { MAX_CONFIG_FILE_BYTES, yamlLayer } from "./yaml-layer.ts";
 export type ConfigErrorCode = "CONFIG_INVALID" | "CONFIG_UNREADABLE";
 
 export interface ConfigRequest {
-  /** Path of the YAML file; else TIMECOIN_CONFIG; else there is none. */
+  /** Path of the YAML file. Defaults to TIMECOIN_CONFIG, or no file. */
   readonly file?: string | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Texts by leaf, from configFlags. */
   readonly flags?: ReadonlyMap<ConfigLeaf, string>;
-  /** Where relative paths of variables, flags and `file` itself start. */
+  /** Base directory of relative paths in variables, flags and `file` itself. */
   readonly directory: string;
 }
 
@@ -50,7 +49,8 @@ function resolvePaths(layer: ConfigLayer): Tree {
   let values = layer.values;
   for (const { path } of CONFIG_LEAVES.filter(({ isPath }) => isPath)) {
     const value = valueAt(values, path.split("."));
-    // What the schema refuses stays as it is, so that it still sees it, and no path shows a key.
+    // Leave invalid values unresolved, so that the schema still rejects them and no path reveals a
+    // key.
     if (typeof value !== "string" || value === "" || isKeyLike(value) || isHomePath(value))
       continue;
     values = mergeTrees(values, treeOf(path, resolve(layer.directory, value)));
@@ -58,7 +58,7 @@ function resolvePaths(layer: ConfigLayer): Tree {
   return values;
 }
 
-/** The effective configuration, or every reason why there is none, one a line. */
+/** The effective configuration, or all of its problems, one per line. */
 export function loadConfig(request: ConfigRequest): Result<LoadedConfig, ConfigErrorCode> {
   const { env, directory } = request;
   const written: ConfigLayer[] = [];

@@ -1,6 +1,5 @@
-// The YAML file as a configuration layer. Knows the line and column of every key, so that an error
-// points at the place to edit. Aliases are refused: they could make values without end. Pure (text
-// in, layer out); called by load.ts.
+// The YAML file as a configuration layer. It tracks each key's line and column, so that an error
+// points at what to edit. YAML aliases are rejected, because they can expand without bound.
 
 import { isMap, isScalar, isSeq, type Node, visit } from "yaml";
 import { fail, firstFaults, ok, type Result } from "../types/errors.ts";
@@ -12,21 +11,21 @@ export const MAX_CONFIG_FILE_BYTES = 1024 * 1024;
 /** The node at which `path` was written: the key of a mapping's pair, or a list's element. */
 function nodeAt(root: unknown, path: Path): Node | undefined {
   let node = root;
-  let place: unknown;
+  let written: unknown;
   for (const key of path) {
     if (isMap(node)) {
       const pair = node.items.find(({ key: name }) => isScalar(name) && String(name.value) === key);
       if (pair === undefined) return undefined;
-      place = pair.key;
+      written = pair.key;
       node = pair.value;
     } else if (isSeq(node)) {
       node = node.items[Number(key)];
-      place = node;
+      written = node;
     } else {
       return undefined;
     }
   }
-  return place as Node | undefined;
+  return written as Node | undefined;
 }
 
 /** `text` of the file `name`, whose relative paths start at `directory`. */

@@ -1,4 +1,4 @@
-// The program's version: what the image was built as, or the package's version in a checkout.
+// The program's version: the image's build version, or the package version in a checkout.
 
 import { VERSION } from "../cli/version.ts";
 

@@ -1,5 +1,4 @@
-// What is done with the chain beside following it: a snapshot for nodes that join every so many blocks, and old
-// blocks dropped where not all are kept. Told of each commit by daemon.ts.
+// Background maintenance after commits: periodic snapshots for joining nodes, and pruning.
 
 import type { LevelStore } from "../adapters/level-store/level-store.ts";
 import type { NodeConfig } from "../config.ts";
@@ -14,19 +13,22 @@ export interface ChainUpkeepOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly log: Log;
   readonly metrics: Metrics;
-  /** A damaged disk or state: the process cannot go on. */
+  /** The disk or state is damaged: the process cannot continue. */
   readonly onFatal: (error: unknown) => void;
 }
 
-/** A snapshot is offered for two of these at least: so long somebody has who begins with it. */
+/**
+ * Minimum time between snapshots. Each is offered for two intervals, so a download has at least
+ * that long.
+ */
 const LEAST_AGE_MS = 30_000;
-/** Blocks below a snapshot's that whoever joins by it may want. */
+/** Blocks below a snapshot that a joining node may request. */
 const BELOW_SNAPSHOT = 100;
 
 export class ChainUpkeep {
   readonly #options: ChainUpkeepOptions;
   #madeAtMs = -LEAST_AGE_MS;
-  /** The height of the snapshot in the making. */
+  /** The height of the snapshot in progress. */
   #making: Height | undefined;
 
   constructor(options: ChainUpkeepOptions) {
@@ -39,11 +41,11 @@ export class ChainUpkeep {
   committed(height: Height): void {
     const { config, store, metrics, onFatal } = this.#options;
     const { snapshotEveryBlocks, retainBlocks } = config.store;
-    // Of several blocks in one write only the last one's state can be read.
+    // If several blocks were written together, only the last one's state is readable.
     const isHead = store.head()?.height === height;
     if (isHead && snapshotEveryBlocks > 0 && height % snapshotEveryBlocks === 0) this.#snapshot();
     if (!isHead || retainBlocks === 0) return;
-    // The one in the making is offered later, and its blocks must be here then.
+    // The snapshot in progress will be offered later, and needs its blocks then.
     const oldest = Math.min(store.snapshots.oldestHeight ?? Infinity, this.#making ?? Infinity);
     const needed = oldest - BELOW_SNAPSHOT;
     store.prune(Math.min(height - retainBlocks + 1, needed), (error) => {

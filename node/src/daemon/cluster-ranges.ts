@@ -1,20 +1,20 @@
-// The ranges in which a node applies no limits and no bans by address. In a Kubernetes pod the node adds what only
-// the platform knows, so that one configuration fits every cluster.
+// The address ranges exempt from per-address limits and bans. In a Kubernetes pod the node adds the
+// platform-specific ones, so that one configuration fits every cluster.
 
 import { parseIp, rangeOf, SIDECAR_ADDRESSES } from "../types/ip-range.ts";
 
 /** Not routed on the internet. Some clusters take their pod addresses from it. */
 const RESERVED_RANGE = "240.0.0.0/4";
-/** A site's share of the global IPv6 addresses. The pods of a cluster usually have a part of one. */
+/** The prefix length of an IPv6 site. A cluster's pods usually share one. */
 const SITE_BITS = 48;
 
 export interface HostFacts {
   readonly isPod: boolean;
-  /** Of all network interfaces. */
+  /** The addresses of all network interfaces. */
   readonly addresses: readonly string[];
 }
 
-/** A node that is configured without any range gets none. */
+/** Adds nothing if no range is configured. */
 export function clusterRangesOf(configured: readonly string[], host: HostFacts): readonly string[] {
   if (configured.length === 0 || !host.isPod) return configured;
   const sites = host.addresses

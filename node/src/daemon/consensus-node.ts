@@ -1,5 +1,5 @@
-// The chain, the mempool and the driver of one node, put together over given ports. The daemon gives it
-// the real adapters; tests give it the in-memory ones and get the whole node in a few lines.
+// Builds one node's chain, mempool and driver on the given ports. The daemon passes the real
+// adapters; tests pass the in-memory ones.
 
 import type { NodeConfig } from "../config.ts";
 import { faultyPower, quorumPower, totalPowerOf } from "../crypto/certificate.ts";
@@ -31,13 +31,13 @@ type DriverPorts =
   | "log";
 
 export interface NodePorts extends Pick<DriverOptions, DriverPorts | "decode" | "snapshots"> {
-  /** Of the key that the chain is to put in the place of the key of `signer`. */
+  /** The signer of the key that will replace `signer`'s in a rotation. */
   readonly nextSigner?: LastingSigner | undefined;
-  /** Decides every signature that arrives; by default libsodium behind a cache (crypto/verify/verify.ts). */
+  /** Verifies every incoming signature; by default libsodium behind a cache. */
   readonly verify?: VerifyFunction;
-  /** Stands behind that cache, for transactions; without it this thread verifies them all. */
+  /** Verifies transaction signatures behind that cache; without it, the main thread does. */
   readonly verifier?: Verifier;
-  /** When the key may sign; by default driver/watches/sign-hold.ts with what signer and store remember. */
+  /** Decides when the key may sign; by default a SignHold based on the signer and the store. */
   readonly hold?: SignHold;
 }
 
@@ -46,7 +46,10 @@ export interface NodeOptions
     Partial<Pick<DriverOptions, "onFork" | "onDivergence">> {
   readonly genesis: Genesis;
   readonly config: Pick<NodeConfig, "consensus" | "mempool" | "sync">;
-  /** This node's key is seen to have signed up to here, and the signer does not know it. */
+  /**
+   * The chain shows signatures of this node's key up to this height, which the signer has no record
+   * of.
+   */
   readonly signedElsewhere?: Height | undefined;
 }
 
@@ -54,12 +57,12 @@ export interface ConsensusNode {
   readonly chain: ChainState;
   readonly driver: Driver;
   readonly mempool: Mempool;
-  /** What the driver signs with: both keys as one, where there are two. */
+  /** The driver's signer; during a rotation it combines both keys. */
   readonly signer: LastingSigner | undefined;
   readonly nextKey: Uint8Array | undefined;
 }
 
-/** How long a voter gives its own consensus before it asks for the block in progress. */
+/** How long a validator waits for its own consensus before requesting the current block. */
 const SYNC_GRACE_MS = 300;
 
 /**
@@ -75,7 +78,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
   const params = ledgerParamsOf(genesis, genesisHash);
   const rules = { params, verify: cache?.verify ?? verify, verifyAhead };
   const rulesOnce = { params, verify, verifyAhead };
-  // Blocks ask the mempool what it has checked, so it adds nothing to the memory of signatures.
+  // Block validation reuses the mempool's checks, so the mempool need not fill the signature cache.
   const poolRules = { params, verify: cache?.verifyOnce ?? verify };
   const mempool = new Mempool(poolRules, { ...DEFAULT_MEMPOOL_LIMITS, ...config.mempool });
   const { store, signer: first, nextSigner: next, log } = ports;
@@ -83,7 +86,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     genesisHash,
     rules: { ...rules, checked: (tx, witnessId) => mempool.checked(tx, witnessId) },
     rulesOnce,
-    // Votes have a memory of their own (driver/chain/verified-votes.ts).
+    // Votes have their own cache.
     verify: plain,
     self: first?.publicKey,
     nextSelf: next?.publicKey,

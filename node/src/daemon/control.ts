@@ -1,6 +1,6 @@
-// How a running node is changed: by its configuration read again (SIGHUP, or the admin API), and by the admin
-// API itself, which is open only where a token file is configured. What this changes lasts until the
-// process ends, except bans. Opened by daemon.ts.
+// Runtime control of a node: configuration reload (SIGHUP or the admin API), and the admin API
+// itself, which opens only if a token file is configured. Apart from bans, changes last only until
+// the process exits.
 
 import type { HttpListener } from "../adapters/http/http-server.ts";
 import type { NodeLog } from "../adapters/log.ts";
@@ -28,7 +28,7 @@ export interface ControlOptions {
 }
 
 export interface Control {
-  /** Undefined where no token file is configured. */
+  /** Undefined if no token file is configured. */
   readonly admin: HttpListener | undefined;
   readonly reload: () => Result<Reloaded>;
 }
@@ -41,7 +41,7 @@ export async function openControl(options: ControlOptions): Promise<Control> {
   const { token } = configuration;
   if (token === undefined) return { admin: undefined, reload };
   const facts = adminFacts(options, reload);
-  // A reload may bring another token, never none.
+  // A reload can change the token, but never remove it.
   const current = () => configuration.token ?? token;
   const admin = await openAdmin({ config, log, identity, facts, faults, rpc, token: current });
   return { admin, reload };

@@ -1,11 +1,11 @@
-// The composition root: builds the adapters, starts them in order, and stops them in reverse with a
-// deadline. What can be refused is refused before a port opens: the verify rule, the data directory's
-// lock, its formats, halt marker, genesis, store, log and keys.
+// The composition root: starts the parts in order, and stops them in reverse within a deadline.
+// Everything that can refuse a start is checked before a port opens: the verification rule, the
+// data directory's lock and formats, the halt marker, genesis, store, write-ahead log and keys.
 //
-// Start: verify rule -> lock -> chain -> keys -> peer port -> operations -> a snapshot, where the node joins by one
-// -> driver -> RPC.
-// Stop: RPC (no new work) -> waiting transactions -> driver (a block being written is finished) -> peers
-// -> operations -> log, store, keys -> lock.
+// Start: verification rule -> lock -> chain -> keys -> peer port -> operations listener -> snapshot
+// sync, if needed -> driver -> RPC.
+// Stop: RPC (no new work) -> pending transactions -> driver (finishes a block being written) ->
+// peers -> operations listener -> write-ahead log, store, keys -> lock.
 
 import { lockDataDir } from "../adapters/data-dir-lock.ts";
 import {
@@ -60,15 +60,15 @@ export interface DaemonOptions {
   readonly config: NodeConfig;
   readonly log: NodeLog;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Whether this is the first start of the validator key: open-signer.ts. */
+  /** Whether this is the validator key's first start (--init). */
   readonly isFirstStart: boolean;
-  /** The configuration as it is written now. */
+  /** Reads the current configuration. */
   readonly readConfig: () => Result<NodeConfig>;
-  /** Aborted when the process is told to stop, also before the start is complete. */
+  /** Aborted on a stop request, even during startup. */
   readonly stopAsked: AbortSignal;
-  /** The process cannot go on; the caller ends it with an error code. */
+  /** The process cannot continue; the caller exits with an error code. */
   readonly onFatal: (error: unknown) => void;
-  /** It was to join by snapshot, and has no block after a while: the caller stops it and starts it again. */
+  /** The node should have joined by snapshot but still has no block; the caller restarts it. */
   readonly onNoBlocks: () => void;
 }
 
@@ -76,24 +76,24 @@ export interface Daemon {
   readonly nodeId: string;
   readonly opsUrl: string;
   readonly rpcUrl: string | undefined;
-  /** Reads the configuration again, applies what a running node can change, and says what it did. */
+  /** Reloads the configuration, applies what can change at runtime, and returns what it did. */
   reload(): Result<Reloaded>;
-  /** Stops everything in order; resolves when all is closed, at the latest after the deadline. Gives the steps that failed. */
+  /** Stops everything in order, within the deadline. Resolves with the steps that failed. */
   stop(): Promise<readonly string[]>;
 }
 
-/** Facts of the running process that the status shows. */
+/** Process state that /status reports. */
 interface Lifecycle {
   lastCommitAtMs: number | null;
   draining: boolean;
   started: boolean;
-  /** What it does while it joins by snapshot. */
+  /** Describes the current step while joining by snapshot. */
   joining: (() => string) | undefined;
-  /** Aborted when the node is told to stop. */
+  /** Aborted when the node stops. */
   readonly stopping: AbortController;
 }
 
-/** @throws CodedError where something must be put right first; what was opened is closed again. */
+/** @throws CodedError if the start is refused; whatever was opened is closed again. */
 export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   assertVerifyRule(verifySignature, verifyBackend());
   const steps = new ShutdownSteps(options.log, options.config.shutdownTimeoutMs);
@@ -105,15 +105,15 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   }
 }
 
-/** Everything that was opened before the node is put together. */
+/** Everything that is opened before the node is assembled. */
 interface Opened extends OpenChain, OpenTrust, Tools, Signers {
   readonly identity: NodeIdentity;
   readonly transport: WsTransport;
-  /** The same as the node uses it: with faults between, where an experiment may ask for them. */
+  /** The transport as the node uses it: wrapped for fault injection, if that is enabled. */
   readonly links: Transport;
   readonly faults: Faults | undefined;
   readonly verifier: Verifier;
-  /** The store that is closed at the end: joining by snapshot puts another in its place. */
+  /** The store to close at shutdown; joining by snapshot replaces it. */
   readonly held: { store: LevelStore };
 }
 
@@ -130,7 +130,8 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   let assembled = assemble(opened, lifecycle, options);
   const ops = await openOps(opened, {
     status: () => assembled.status(),
-    // A node that joins by snapshot has started, however long that takes; it is not ready.
+    // A node that is joining by snapshot counts as started, however long that takes, but not as
+    // ready.
     isStarted: () => lifecycle.started || lifecycle.joining !== undefined,
   });
   steps.add("operations listener", () => ops.close(500));
@@ -175,7 +176,9 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
 const joinsBySnapshot = ({ trust, sync }: Opened): boolean =>
   trust !== undefined && sync.startFrom !== "Genesis";
 
-/** With the store of a snapshot, where this node joined by one. */
+/**
+ * Returns `opened` with the snapshot's store, or undefined if the node did not join by snapshot.
+ */
 async function join(
   opened: Opened,
   lifecycle: Lifecycle,
@@ -254,7 +257,7 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   };
 }
 
-/** The node over what was opened, and what RPC and operations show of it. */
+/** Builds the node from the opened parts, with its /status and RPC views. */
 function assemble(
   opened: Opened & Pick<NodeOptions, "signedElsewhere">,
   lifecycle: Lifecycle,
@@ -286,7 +289,7 @@ function assemble(
       protectValidators(transport, chain);
       commits.tell(height);
       if (height === config.consensus.stopHeight)
-        log.warn({ height }, "consensus.stopHeight is reached: no further block is taken");
+        log.warn({ height }, "consensus.stopHeight is reached: no further block is committed");
     },
   });
   const { chain } = node;
@@ -316,7 +319,7 @@ function assemble(
   };
 }
 
-/** What makes the end of a node durable that must not go on. */
+/** Persists a halt, so that a restart does not resume. */
 const haltMarkers = ({
   config: { dataDir },
   genesisHash,

@@ -1,5 +1,6 @@
-// Refuses a directory with a file of an unknown version, before anything in it is opened. The readers of these files
-// would take it for damaged, and replace or delete it. The store, the log and the sign state check their own versions.
+// Refuses a directory that has a file of an unknown format version, before anything in it is
+// opened: the file's reader would treat it as damaged, and replace or delete it. The store,
+// write-ahead log and sign state check their own versions.
 
 import { join } from "node:path";
 import { readPlainFile } from "../adapters/bounded-read.ts";
@@ -35,7 +36,7 @@ function check(path: string, known: StoredFormat, typeIn = typeInJson): void {
   try {
     text = readPlainFile(path, MAX_BYTES).toString();
   } catch {
-    return; // A missing or unreadable file is its reader's to report.
+    return; // A missing or unreadable file is reported by its reader.
   }
   refuseOtherVersion(path, known, typeIn(text));
 }

@@ -1,5 +1,4 @@
-// `timed halt show|clear`: what a halted node saw, and the operator's word that it may go on. Works on the
-// data directory of a node that is down.
+// `timed halt show|clear`: shows why a stopped node halted, and lets it start again.
 
 import { existsSync, renameSync } from "node:fs";
 import type { Command } from "commander";
@@ -23,14 +22,14 @@ interface Options {
 export function addHaltCommands(program: Command, out: (text: string) => void): void {
   const halt = program
     .command("halt")
-    .description("the halt marker of a node that saw a fork, or a certified block that it refuses");
-  add("show", "print what the node saw and who is to answer for it", (options) => {
+    .description("the halt marker of a node that saw a fork, or a certified block that it rejects");
+  add("show", "print what the node saw and which validators are responsible", (options) => {
     requireDataDir(options.dataDir);
     checkDataFormats(options.dataDir);
     const marker = readHaltMarker(options.dataDir);
     return { marker, text: marker === undefined ? "not halted" : describe(options, marker) };
   });
-  add("clear", "let the node start again; the marker is kept beside", async (options) => {
+  add("clear", "allow the node to start again; a copy of the marker is kept", async (options) => {
     requireDataDir(options.dataDir);
     const lock = await lockDataDir(options.dataDir);
     try {
@@ -41,7 +40,7 @@ export function addHaltCommands(program: Command, out: (text: string) => void): 
       const kept = clearHaltMarker(options.dataDir, Date.now());
       const text = `cleared: ${summaryOf(marker)}\nkept as ${kept}`;
       if (chain === undefined) return { marker, kept, text };
-      const next = `the chain is kept as ${chain}; the next start fetches it anew from its peers`;
+      const next = `the chain is kept as ${chain}; the next start syncs it again from peers`;
       return { marker, kept, chain, text: `${text}\n${next}` };
     } finally {
       await lock.release();
@@ -68,8 +67,9 @@ export function addHaltCommands(program: Command, out: (text: string) => void): 
 }
 
 /**
- * Gives the new place. A state that is not the network's is of no use: the next start begins with none. Keys, sign state and log stay.
- * Before the marker goes: a clear that is interrupted is done again.
+ * Moves a diverged chain aside, so that the next start syncs from scratch, and returns its new
+ * path. Keys, sign state and write-ahead log stay. This runs before the marker is removed, so an
+ * interrupted clear can be repeated.
  */
 function setAside(dataDir: string, marker: HaltMarker | "damaged"): string | undefined {
   if (marker === "damaged" || marker.kind !== "diverged") return undefined;

@@ -1,6 +1,7 @@
-// A client that was told "taken" does not send its transaction again, and the pool is in memory only. So a node that is
-// told to stop first goes on until the transactions that wait in it are final. Those that are left go into a file, and
-// the next start takes them up: all nodes may stop at once. Called by daemon.ts.
+// Keeps accepted transactions across a shutdown. A client does not resend an accepted transaction,
+// and the mempool is in memory only. So a stopping node first waits for its pending transactions to
+// become final. It saves the rest to a file for the next start, because all nodes may be stopping
+// at once.
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +15,7 @@ import type { HashHex, Transaction } from "../types/chain.ts";
 import { reasonOf } from "../types/errors.ts";
 import { STORED_FORMATS } from "../types/stored-formats.ts";
 
-/** Longer than gossip takes to pass a transaction on. */
+/** Longer than gossip takes to spread a transaction. */
 const HAND_OVER_MS = 3_000;
 
 export interface HandOverOptions {
@@ -27,8 +28,9 @@ export interface HandOverOptions {
 }
 
 /**
- * One transaction a line, as hex, parents before their children. The first line ends with a space and the format.
- * Older nodes ignore what follows the hex, and would drop the whole file for a line that holds no transaction.
+ * One transaction per line, as hex, parents first. The first line ends with a space and the format:
+ * older nodes ignore what follows the hex, but would drop the whole file for a line without a
+ * transaction.
  */
 export const WAITING_FILE = "waiting-transactions";
 
@@ -36,7 +38,10 @@ export const formatOfWaiting = (text: string): unknown => /^\S* (\S+)/.exec(text
 
 const fileOf = ({ config }: HandOverOptions): string => join(config.dataDir, WAITING_FILE);
 
-/** Call it once no client can bring more. What peers bring meanwhile is theirs to keep. */
+/**
+ * Call once clients can no longer submit. Transactions that peers gossip meanwhile are theirs to
+ * keep.
+ */
 export async function handOver(options: HandOverOptions): Promise<void> {
   const { mempool, log } = options;
   const ids = Array.from(mempool.entries(), ({ id }) => id);
@@ -68,12 +73,15 @@ function untilFinal(ids: readonly HashHex[], options: HandOverOptions): Promise<
   });
 }
 
-/** Submits what the last stop has kept. Each transaction is checked anew. A damaged file does not refuse the start. */
+/**
+ * Resubmits, and so revalidates, what the last shutdown saved. A damaged file does not prevent the
+ * start.
+ */
 export function takeOver(options: HandOverOptions): void {
   const kept = takeFile(options);
   if (kept.length === 0) return;
   const taken = kept.filter((tx) => options.driver.submit(tx).ok).length;
-  options.log.info({ kept: kept.length, taken }, "transactions of the last stop wait again");
+  options.log.info({ kept: kept.length, taken }, "resubmitted the transactions saved at shutdown");
 }
 
 function takeFile(options: HandOverOptions): readonly Transaction[] {
@@ -83,8 +91,9 @@ function takeFile(options: HandOverOptions): readonly Transaction[] {
     rmSync(path, { force: true });
     return (lines.match(/^\S+/gm) ?? []).map((hex) => decodeTransaction(Buffer.from(hex, "hex")));
   } catch (cause) {
-    const words = "the transactions of the last stop cannot be read: clients must send them again";
-    options.log.warn({ path, reason: reasonOf(cause) }, words);
+    const message =
+      "the transactions saved at shutdown cannot be read: clients must send them again";
+    options.log.warn({ path, reason: reasonOf(cause) }, message);
     return [];
   }
 }

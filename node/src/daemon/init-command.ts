@@ -1,6 +1,6 @@
-// `timed init`: begins the sign state of a new validator, once, before its first start (docs/adr/0015). It
-// is the word of whoever runs it that the key has signed nothing under this genesis. Works on the data
-// directory of a node that is down.
+// `timed init`: creates a new validator's sign state, once, before its first start (docs/adr/0015).
+// Whoever runs it asserts that the key has signed nothing under this genesis. The node must be
+// stopped.
 
 import { lockDataDir } from "../adapters/data-dir-lock.ts";
 import type { InitOutcome } from "../adapters/signer/init-sign-state.ts";
@@ -14,8 +14,9 @@ import { initKey, nextKeyFileOf } from "./open-signer.ts";
 import { validatorWith } from "./own-keys.ts";
 
 /**
- * What was done, for the user.
- * @throws CodedError INIT_WITHOUT_KEY, KEY_NOT_VALIDATOR, SIGN_STATE_KEPT, SIGN_STATE_UNKNOWN, WAL_CORRUPT, and what opening the directory throws.
+ * Returns a message for the user.
+ * @throws CodedError INIT_WITHOUT_KEY, KEY_NOT_VALIDATOR, SIGN_STATE_KEPT, SIGN_STATE_UNKNOWN,
+ * WAL_CORRUPT, and the errors of opening the directory.
  */
 export async function initValidator(
   config: NodeConfig,
@@ -33,10 +34,11 @@ export async function initValidator(
       const publicKey = readPublicKey(validatorKeyFile);
       const files = [validatorKeyFile, nextKeyFileOf(config) ?? validatorKeyFile];
       if (files.every((file) => validatorWith(chain, readPublicKey(file)) === undefined)) {
-        const reason = `${validatorKeyFile} holds no validator of ${chain.genesis.chainId}; nothing was begun`;
+        const reason = `${validatorKeyFile} holds no validator of ${chain.genesis.chainId}; no sign state was created`;
         throw new CodedError("KEY_NOT_VALIDATOR", reason);
       }
-      // It may have shown a signature of the key: only a person's word goes on without it.
+      // The damaged log may have held a signature of the key, so only --signed-up-to may proceed
+      // without it.
       if (chain.wal.damage !== undefined && signedUpTo === undefined) throw chain.wal.damage;
       return describe(initKey(config, publicKey, chain, signedUpTo), config, signedUpTo);
     } finally {
@@ -57,13 +59,13 @@ function describe(
   switch (outcome) {
     case "begun":
       return signedUpTo === undefined
-        ? `${path}: begun. The key has signed nothing; start the node with \`timed run\``
-        : `${path}: begun. The key signs above height ${signedUpTo}; start the node with \`timed run\``;
+        ? `${path}: created. The key has signed nothing; start the node with \`timed run\``
+        : `${path}: created. The key signs above height ${signedUpTo}; start the node with \`timed run\``;
     case "kept":
       if (signedUpTo === undefined)
-        return `${path}: nothing to do, the key has its sign state already`;
+        return `${path}: nothing to do, the key already has a sign state`;
       throw new CodedError("SIGN_STATE_KEPT", `${path}: nothing was changed`);
     case "lost":
-      throw new CodedError("SIGN_STATE_UNKNOWN", `${path}: it knows nothing of the past`);
+      throw new CodedError("SIGN_STATE_UNKNOWN", `${path}: the key's past signatures are unknown`);
   }
 }

@@ -1,6 +1,5 @@
-// The HTTP listeners of the daemon: operations and RPC, and the admin API over TLS. Each has its own
-// port and its own places for connections, so that none is filled by the clients of another. Opened by
-// daemon.ts and control.ts.
+// The daemon's HTTP listeners: operations, RPC, and the admin API over TLS. Each has its own port
+// and connection slots, so that the clients of one cannot exhaust another.
 
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import type { NodeLog } from "../adapters/log.ts";
@@ -75,10 +74,12 @@ interface AdminListenerOptions {
   readonly rpc: RpcOptions;
 }
 
-/** Its certificate is the one of the peer links: a client that knows the node id knows whom it talks to. */
+/**
+ * Uses the peer links' certificate, so a client that knows the node id can authenticate the node.
+ */
 export async function openAdmin(options: AdminListenerOptions): Promise<HttpListener> {
   const { config, log, identity, facts, token, faults, rpc } = options;
-  // It brings express, 1.2 MB of code that a node without an admin token does not need.
+  // Loaded lazily: express is 1.2 MB of code that a node without an admin token does not need.
   const { createAdminApp } = await import("../ops/admin-app.ts");
   const { nodeWallet } = await import("./node-wallet.ts");
   const app = createAdminApp({

@@ -1,5 +1,5 @@
-// Faults for experiments (docs/adr/0039): only where the genesis allows them, and where there is an admin API that
-// could ask for any. Otherwise their code is not even loaded. Called by daemon.ts.
+// Fault injection (docs/adr/0039) is enabled only if the genesis allows it and the admin API is
+// configured. Otherwise its code is not even loaded.
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -27,7 +27,10 @@ const filesIn = (dataDir: string): DataFiles => ({
   signState: signStatePath(dataDir),
 });
 
-/** Wipes or damages the data where a fault of the last process has ordered it. Called before the chain is opened. */
+/**
+ * Wipes or damages the data if the previous process left a disk fault. Call before opening the
+ * chain.
+ */
 export async function harmDiskAsOrdered({
   config,
   log,
@@ -40,7 +43,7 @@ export async function harmDiskAsOrdered({
   if (action !== undefined) log.warn({ action }, "a fault has changed the data directory");
 }
 
-/** By what opening the chain has found, and not by what a fault says it did. */
+/** Based on what opening the chain found, not on what a fault claims to have done. */
 function diskStateOf({ store, wal }: OpenChain, isValidator: boolean): () => DiskState {
   // Only a validator writes a log.
   const isDamaged = store.damage !== undefined && (wal.damage !== undefined || !isValidator);

@@ -1,6 +1,7 @@
-// The wallet behind the RPC methods registervalidator, readyvalidator and exitvalidator (docs/adr/0062). It pays for
-// requests of this node's own validator, as `time-cli validator` does. It makes one request at a time, and none that
-// the chain or the mempool has already. Key files are read for each request. Loaded by listeners.ts.
+// The wallet behind the RPC methods registervalidator, readyvalidator and exitvalidator
+// (docs/adr/0062). It pays for the requests of this node's own validator, as `time-cli validator`
+// does. It sends one request at a time, and none that is already in the chain or the mempool. Key
+// files are read for each request.
 
 import { readSeedFile } from "../adapters/signer/seed-file.ts";
 import type { RpcClient } from "../cli/rpc-client.ts";
@@ -43,7 +44,7 @@ export function nodeWallet(options: NodeWalletOptions): NodeWallet {
   return {
     request(wish) {
       const answer = last.then(() => requestOnce(wish, options));
-      // The caller gets the error. The next request only waits for the end.
+      // The caller gets the error; the next request only waits for this one to settle.
       last = answer.catch(() => undefined);
       return answer;
     },
@@ -64,14 +65,14 @@ async function requestOnce(
     const before = madeBefore(wish, keys, facts);
     if (before !== undefined) return { publicKey, ...before };
     const txid = await send(wish, keys, facts);
-    log.info({ kind: wish.kind, txid }, "admin: request of the validator sent");
+    log.info({ kind: wish.kind, txid }, "admin: validator request sent");
     return { publicKey, status: "sent", txid };
   } finally {
     for (const { seed } of Object.values(keys)) seed.fill(0);
   }
 }
 
-/** Once the chain has taken a change of the key, it takes requests of the next key only. */
+/** Once a key rotation is on chain, only the next key's requests are accepted. */
 function validatorKeyOf(files: NodeConfig["keys"], facts: NodeFacts): KeyPair {
   if (files.nextValidatorKeyFile !== undefined) {
     const next = keyIn(files.nextValidatorKeyFile, "keys.nextValidatorKeyFile");
@@ -90,7 +91,7 @@ function keyIn(file: string | undefined, setting: string): KeyPair {
   }
 }
 
-/** Undefined where neither the chain nor the mempool has such a request of this key. */
+/** Undefined if neither the chain nor the mempool has such a request from this key. */
 function madeBefore(
   wish: WalletRequest,
   keys: Keys,
@@ -100,7 +101,8 @@ function madeBefore(
   const isOwn = (key: Uint8Array): boolean => equalBytes(key, keys.validator.publicKey);
   const member = facts.head().validatorState.members.find((one) => keysOf(one).some(isOwn));
   const { from = NEVER, until = NEVER } = member ?? {};
-  // A validator that has left is not registered again, and gets no vote. The chain says so in its own words.
+  // A validator that has left can neither register nor become ready: let the chain report that
+  // error.
   const stays = member !== undefined && until === NEVER;
   const isDone = { register: stays, ready: stays && from !== NEVER, exit: until !== NEVER };
   if (stays) refuseOtherTerms(wish, member, keys, facts);
@@ -119,7 +121,7 @@ function madeBefore(
   return undefined;
 }
 
-/** A second registration with another tier or owner is not the first one again. */
+/** A registration with a different tier or owner is not a repeat of the first. */
 function refuseOtherTerms(
   wish: WalletRequest,
   made: Pick<Member, "bond" | "owner">,
@@ -135,14 +137,14 @@ function refuseOtherTerms(
   );
 }
 
-/** 20 bytes: who gets the bond back. Without an address it is the payer. */
+/** The 20-byte key hash that gets the bond back; the payer's by default. */
 function ownerOf(address: string | undefined, keys: Keys, { profile }: Genesis): Uint8Array {
   const network = addressNetworkOf(profile);
   const owner = address ?? addressOf(keys.payer.publicKey, network);
   return orThrow(decodeAddress(owner, network), "owner ");
 }
 
-/** The id of the transaction. */
+/** Returns the transaction id. */
 async function send(wish: WalletRequest, keys: Keys, facts: NodeFacts): Promise<string> {
   const client = ownClient(facts);
   const asking = askingFor(wish, keys, facts);
@@ -174,7 +176,7 @@ function askingFor(wish: WalletRequest, keys: Keys, { genesis }: NodeFacts): Ask
   if (admissionKey !== undefined && wish.admission === undefined)
     throw new CodedError(
       "RPC_INVALID_PARAMS",
-      `this network admits its validators: admission is missing. The holder of the key ${toHex(admissionKey)} makes it with time-cli validator admit`,
+      `this network requires admission, which is missing. The holder of the key ${toHex(admissionKey)} creates it with time-cli validator admit`,
     );
   return askToRegister(validator, node, {
     validatorBond,
@@ -184,7 +186,7 @@ function askingFor(wish: WalletRequest, keys: Keys, { genesis }: NodeFacts): Ask
   });
 }
 
-/** Asks this very node, without a link. Its errors are CodedErrors. */
+/** An in-process RPC client of this node. Its errors are CodedErrors. */
 const ownClient = (facts: NodeFacts): RpcClient => ({
   url: "this node",
   async call(name, params) {

@@ -1,5 +1,5 @@
-// Everything about the chain that a start needs before any port opens: the genesis file, the store
-// that belongs to it, and the write-ahead log. A data directory of another genesis is refused.
+// Opens what a start needs before any port: the genesis file, its store, and the write-ahead log. A
+// data directory of another genesis is refused.
 
 import { join } from "node:path";
 import { readPlainFile } from "../adapters/bounded-read.ts";
@@ -45,7 +45,7 @@ export async function openChain(config: NodeConfig): Promise<OpenChain> {
   return { genesis, genesisHash, store, wal };
 }
 
-/** What opening the chain found and mended. */
+/** Logs the damage that opening the chain found. */
 export function sayWhatIsDamaged({ store, wal }: OpenChain, log: Pick<Log, "error">): void {
   if (store.damage !== undefined) log.error({ code: "STORE_CORRUPT" }, store.damage);
   if (wal.damage !== undefined) {

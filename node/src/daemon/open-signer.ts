@@ -1,5 +1,5 @@
-// The validator keys of a node, each opened behind its sign state, and the one beginning of that state. Both look
-// at what the chain data shows of the key's signatures first. Called by daemon.ts and init-command.ts.
+// Opens a node's validator keys, each guarded by its sign state, and initializes that state. Both
+// first look for the key's signatures in the chain data.
 
 import { rmSync } from "node:fs";
 import { type FileSigner, openFileSigner } from "../adapters/signer/file-signer.ts";
@@ -19,15 +19,17 @@ import { seenSigning } from "./seen-signing.ts";
 export interface SignerOptions {
   readonly config: NodeConfig;
   readonly log: Log;
-  /** The caller vouches that the key has signed nothing: a sign state that is not there begins as new. */
+  /**
+   * The caller asserts that the key has signed nothing, so a missing sign state is created as new.
+   */
   readonly isFirstStart: boolean;
 }
 
 const LOST =
-  "what this key has signed is not known: its data was lost, or the validator was never initialised (`timed init` before its first start). It follows the chain, and signs once others have made enough further blocks. Where no validator was initialised no block can come: `timed init --signed-up-to 0` on each, and start them again";
+  "this key's past signatures are unknown: its data was lost, or the validator was never initialised (`timed init` before its first start). It follows the chain, and signs once the others have produced enough further blocks. If no validator was initialised, no block can be produced: run `timed init --signed-up-to 0` on each, and restart them";
 
 export interface Signers {
-  /** Undefined for a node without a vote. */
+  /** Undefined for a node without a validator key. */
   readonly signer: FileSigner | undefined;
   readonly nextSigner: FileSigner | undefined;
 }
@@ -37,7 +39,8 @@ export function openSigners(options: SignerOptions, chain: OpenChain): Signers {
   const { config, log, isFirstStart } = options;
   const { validatorKeyFile: keyPath, signAboveHeight: minHeight } = config.keys;
   if (keyPath === undefined) return { signer: undefined, nextSigner: undefined };
-  // A damaged log was set aside, and with it what it showed of the key: this is no first start.
+  // A damaged log was set aside and may have held signatures of the key, so this is not a first
+  // start.
   if (isFirstStart && chain.wal.damage === undefined) beginKey(options, keyPath, chain);
   const { genesisHash } = chain;
   const statePath = signStatePath(config.dataDir);
@@ -47,7 +50,8 @@ export function openSigners(options: SignerOptions, chain: OpenChain): Signers {
     keyPath,
     formerKey: (publicKey) => joinedWith(chain.store, publicKey)?.former?.publicKey,
   });
-  // The state that it had as the next key is taken up now. What is left there would become an older copy.
+  // The state that it had as the next key has been adopted. Left behind, it would become a stale
+  // copy.
   rmSync(asidePath(statePath, { genesisHash, publicKey: signer.publicKey }), { force: true });
   const nextPath = nextKeyFileOf(config);
   const nextSigner =
@@ -56,7 +60,7 @@ export function openSigners(options: SignerOptions, chain: OpenChain): Signers {
       : guardNextKey(openSigningKey(readSeedFile(nextPath).seed), signer, state);
   const holdBlocks = config.consensus.doubleSignCheckHeight;
   const isLost = signer.isLost && nextSigner?.last === undefined;
-  // A key that the chain does not know has nothing to forget; that it has no vote is said already.
+  // A key unknown to the chain has no signatures to lose, and has already been reported.
   const isKnown = [signer, nextSigner].some((one) => one && validatorWith(chain, one.publicKey));
   if (isLost && isKnown) log.warn({ code: "SIGN_STATE_UNKNOWN", holdBlocks }, LOST);
   if (isLost && isFirstStart)
@@ -64,20 +68,22 @@ export function openSigners(options: SignerOptions, chain: OpenChain): Signers {
   return { signer, nextSigner };
 }
 
-/** Undefined also where both files hold one key: that must not get two sign states. */
+/** Also undefined if both files hold the same key, which must not get two sign states. */
 export function nextKeyFileOf({ keys }: NodeConfig): string | undefined {
   const { validatorKeyFile: first, nextValidatorKeyFile: next } = keys;
   if (first === undefined || next === undefined) return undefined;
   return equalBytes(readPublicKey(first), readPublicKey(next)) ? undefined : next;
 }
 
-/** A key without a vote needs no sign state; the start itself warns of it. */
+/** A key that cannot vote needs no sign state; startup warns about it separately. */
 function beginKey({ config }: SignerOptions, keyPath: string, chain: OpenChain): void {
   const publicKey = readPublicKey(keyPath);
   if (memberOf(chain.genesis, publicKey) !== undefined) initKey(config, publicKey, chain);
 }
 
-/** Begins the sign state of the key, as in initSignState. The word `signedUpTo` holds for the next key, too. */
+/**
+ * Creates the key's sign state, as initSignState does. `signedUpTo` also applies to the next key.
+ */
 export function initKey(
   config: NodeConfig,
   publicKey: Uint8Array,

@@ -1,5 +1,4 @@
-// Opens the peer port with what the configuration says of it, and protects the validators of the chain on it.
-// Called by daemon.ts.
+// Opens the peer port as configured, and reserves slots on it for the chain's validators.
 
 import { lookup } from "node:dns";
 import { networkInterfaces } from "node:os";
@@ -57,7 +56,7 @@ function hostFacts(): HostFacts {
   return { isPod, addresses: interfaces.flatMap((each) => each ?? []).map((one) => one.address) };
 }
 
-/** The validators of the height in progress and of the next one always have a place. */
+/** The validators of the current and the next height always get a slot. */
 export function protectValidators(transport: WsTransport, chain: ChainState): void {
   const { validators, nextValidators } = chain.head.validatorState;
   transport.protect([...validators, ...nextValidators].map(({ nodeKey }) => nodeKey));

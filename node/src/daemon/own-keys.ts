@@ -1,6 +1,6 @@
-// What the chain says of the keys that a node was given: whether its validator key has a vote, and that
-// validator key and node key are of one member. What cannot work is refused before a port opens, as it
-// would only show as a validator that never signs. Called by daemon.ts and init-command.ts.
+// Checks a node's keys against the chain: whether the validator key can vote, and that the
+// validator key and node key belong to the same member. A mismatch is refused before a port opens,
+// because it would otherwise show only as a validator that never signs.
 
 import { foreignAccess } from "../adapters/local-files.ts";
 import { readPublicKey } from "../adapters/signer/seed-file.ts";
@@ -13,14 +13,11 @@ import type { Log, Store } from "../ports.ts";
 import { CodedError, type ErrorCode } from "../types/errors.ts";
 import type { Member } from "../types/validator-state.ts";
 
-/**
- * The member of the genesis that votes with this key. A validator that joins later is known from the chain, once it is
- * at hand.
- */
+/** The genesis validator with this key. For one that joined later, see joinedWith. */
 export const memberOf = (genesis: Genesis, publicKey: Uint8Array) =>
   genesis.validators.find((member) => equalBytes(member.publicKey, publicKey));
 
-/** The member that signs with this key, as far as the blocks that are here tell. */
+/** The member that signs with this key, according to the local chain. */
 export const joinedWith = (store: Pick<Store, "head">, publicKey: Uint8Array): Member | undefined =>
   store
     .head()
@@ -39,7 +36,7 @@ export const isValidatorOf =
     genesis.validators.some((member) => equalBytes(member.nodeKey, nodeKey));
 
 /**
- * Warns of a validator key without a vote, and of a key file that everybody can read.
+ * Warns about a validator key that cannot vote, and about a world-readable key file.
  * @throws CodedError KEY_FILE_*, KEY_PAIR_MISMATCH.
  */
 export function checkOwnKeys(
@@ -57,10 +54,10 @@ export function checkOwnKeys(
   );
   if (members.length === 0) {
     const facts = { code: "KEY_NOT_VALIDATOR", publicKey: toHex(publicKey) };
-    const known = `up to block ${store.head()?.height ?? 0}, the last one here`;
+    const known = `as of block ${store.head()?.height ?? 0}, this node's latest`;
     log.warn(
       facts,
-      `the key in ${validatorKeyFile} is no validator of ${genesis.chainId} ${known}`,
+      `the key in ${validatorKeyFile} is not a validator of ${genesis.chainId} ${known}`,
     );
   }
   const member = members.find((each) => !equalBytes(each.nodeKey, nodeKey));
@@ -73,10 +70,10 @@ export function checkOwnKeys(
   );
 }
 
-/** Of foreignAccess(): every user of the machine may read it. */
+/** The world-readable bit of a file mode. */
 const READABLE_BY_ALL = 0o004;
 
-/** A file with a secret, that every user of the machine can read. */
+/** Warns if a file that holds a secret is world-readable. */
 export function warnOfOpenFile(path: string, code: ErrorCode, log: Pick<Log, "warn">): void {
   if ((foreignAccess(path) & READABLE_BY_ALL) !== 0)
     log.warn({ code }, `${path} can be read by every user: chmod 600`);

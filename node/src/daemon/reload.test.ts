@@ -86,7 +86,7 @@ it("changes nothing where the configuration or the token is refused", () => {
   const reload = started();
   written = fail("CONFIG_INVALID", "rcp: unknown key");
   expect(reload.reload()).toMatchObject({ ok: false, code: "CONFIG_INVALID" });
-  expect(lines.join()).toContain("rcp: unknown key; the node goes on as it was");
+  expect(lines.join()).toContain("rcp: unknown key; the node keeps its current configuration");
   written = ok(configOf({ log: { level: "debug" } }));
   writeFileSync(tokenFile, "short");
   expect(reload.reload()).toMatchObject({ ok: false, code: "ADMIN_TOKEN_FILE" });

@@ -1,6 +1,6 @@
-// Reading the configuration again while the node runs. The log level and the admin token take effect at once.
-// Every other change is named and waits for the next start. A configuration that is refused changes
-// nothing: the node goes on as it was, and says why. Called on SIGHUP and by the admin API.
+// Reloads the configuration of a running node, on SIGHUP or through the admin API. The log level
+// and admin token take effect at once; every other change is reported and waits for the next start.
+// An invalid configuration is logged and changes nothing.
 
 import { readPlainFile } from "../adapters/bounded-read.ts";
 import type { NodeLog } from "../adapters/log.ts";
@@ -13,12 +13,15 @@ import { decodeText } from "../types/user-text.ts";
 import { warnOfOpenFile } from "./own-keys.ts";
 
 const MAX_TOKEN_FILE_BYTES = 1024;
-/** Applied to a running node. The token is read anew each time, whether or not its path changed. */
+/**
+ * Keys that apply at runtime. The token file is reread on every reload, even if its path is
+ * unchanged.
+ */
 const LEVEL = "log.level";
 const TOKEN = "admin.tokenFile";
 
 export interface ReloadOptions {
-  /** What the node was started with. */
+  /** The configuration at startup. */
   readonly config: NodeConfig;
   readonly readConfig: () => Result<NodeConfig>;
   readonly log: NodeLog;
@@ -28,7 +31,7 @@ export class ConfigReload {
   readonly #options: ReloadOptions;
   #token: BearerToken | undefined;
 
-  /** @throws CodedError ADMIN_TOKEN_FILE where the file that is configured holds no token. */
+  /** @throws CodedError ADMIN_TOKEN_FILE if the configured file holds no token. */
   constructor(options: ReloadOptions) {
     this.#options = options;
     const { tokenFile } = options.config.admin;
@@ -36,7 +39,7 @@ export class ConfigReload {
     this.#token = orThrow(this.#read(tokenFile));
   }
 
-  /** Undefined where there is no admin API. */
+  /** Undefined if the admin API is disabled. */
   get token(): BearerToken | undefined {
     return this.#token;
   }
@@ -45,12 +48,15 @@ export class ConfigReload {
     const { config, log } = this.#options;
     const reloaded = this.#apply();
     if (!reloaded.ok) {
-      log.error({ code: reloaded.code }, `${reloaded.reason}; the node goes on as it was`);
+      log.error(
+        { code: reloaded.code },
+        `${reloaded.reason}; the node keeps its current configuration`,
+      );
     } else if (reloaded.value.needRestart.length > 0) {
-      // Seen also where the new level is "warn".
-      log.warn({ ...reloaded.value }, "configuration read again; some of it waits for a restart");
+      // A warning, so that it still appears if the new level is "warn".
+      log.warn({ ...reloaded.value }, "configuration reloaded; some changes need a restart");
     } else {
-      log.info({ ...reloaded.value }, "configuration read again");
+      log.info({ ...reloaded.value }, "configuration reloaded");
     }
     if (reloaded.ok && reloaded.value.applied.includes(LEVEL)) {
       log.info({ logLevel: log.level(), started: config.log.level }, "log level");
@@ -82,7 +88,7 @@ export class ConfigReload {
     return ok({ applied, needRestart });
   }
 
-  /** Warns of a file that everybody can read. */
+  /** Also warns if the file is world-readable. */
   #read(path: string): Result<BearerToken, "ADMIN_TOKEN_FILE"> {
     const token = readToken(path);
     if (token.ok) warnOfOpenFile(path, "ADMIN_TOKEN_FILE", this.#options.log);

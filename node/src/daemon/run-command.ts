@@ -1,6 +1,5 @@
-// `timed run`: configuration, log, daemon, and the life of the process around it. Signals are heard
-// before the start is complete: a node that is told to stop while it starts stops. Exit codes are in
-// exit-codes.ts.
+// The commands of `timed`, and the process lifecycle of `timed run`. Signal handlers are installed
+// first, so a stop request during startup is honoured. Exit codes are in exit-codes.ts.
 
 import { type Command } from "commander";
 import { createLog, type NodeLog } from "../adapters/log.ts";
@@ -27,17 +26,17 @@ export function addRunCommands(program: Command): void {
     .option("-c, --config <file>", "configuration file (YAML)")
     .option(
       "--init",
-      "as `timed init` first, where no sign state is there: only for the very first start of a key",
+      "run `timed init` first if there is no sign state; use only for a key's very first start",
       false,
     );
   addConfigFlags(run).action(() => runNode(run));
   const init = program
     .command("init")
-    .description("begin the sign state of a new validator, once, before its first start")
+    .description("create the sign state of a new validator, once, before its first start")
     .option("-c, --config <file>", "configuration file (YAML)")
     .option(
       "--signed-up-to <height>",
-      "your word that the key signed nothing above this height: where its sign state was lost for good",
+      "assert that the key signed nothing above this height, if its sign state is permanently lost",
       wholeNumber(0, Number.MAX_SAFE_INTEGER - 1),
     );
   addConfigFlags(init).action(async () => {
@@ -86,7 +85,7 @@ async function runNode(command: Command): Promise<void> {
   void stopAsked.then(() => stopping.abort());
   let daemon: Daemon | undefined;
   process.on("SIGHUP", () => {
-    if (daemon === undefined) log.info({}, "SIGHUP while the node starts: nothing to read again");
+    if (daemon === undefined) log.info({}, "SIGHUP during startup: nothing to reload");
     else daemon.reload();
   });
   process.once("uncaughtException", (error) => giveUp(log, error));
@@ -103,11 +102,11 @@ async function runNode(command: Command): Promise<void> {
       onNoBlocks: () => noBlocks.resolve(undefined),
     });
     const reason = await Promise.race([stopAsked, noBlocks.promise]);
-    if (reason === undefined) log.warn({}, "no peer gives block 1: starting again, to join anew");
+    if (reason === undefined) log.warn({}, "no peer provides block 1: restarting to join again");
     else log.info({ reason }, "node stopping");
     const failed = await daemon.stop();
     if (failed.length > 0) {
-      log.error({ code: "NODE_FATAL", failed }, "node stopped, but a step of its stop failed");
+      log.error({ code: "NODE_FATAL", failed }, "node stopped, but a shutdown step failed");
       process.exit(DAEMON_EXITS.fatal.number);
     }
     daemon = undefined;
@@ -118,14 +117,14 @@ async function runNode(command: Command): Promise<void> {
   process.exit(DAEMON_EXITS.stopped.number);
 }
 
-/** Resolves at the first request to stop; a second Ctrl-C ends the process at once. */
+/** Resolves at the first stop request; a second Ctrl-C exits immediately. */
 function hearSignals(log: NodeLog): Promise<string> {
   return new Promise((resolve) => {
     const isAgain = repeatedSignal(() => performance.now());
     process.on("SIGTERM", () => resolve("SIGTERM"));
     process.on("SIGINT", () => {
       if (isAgain()) {
-        log.warn({}, "interrupted twice: ending at once");
+        log.warn({}, "interrupted twice: exiting immediately");
         process.exit(DAEMON_EXITS.interrupted.number);
       }
       resolve("SIGINT");
@@ -134,11 +133,13 @@ function hearSignals(log: NodeLog): Promise<string> {
   });
 }
 
-/** The node cannot go on. It signs nothing more; log and sign state make the next start safe. */
+/**
+ * Exits at once, signing nothing more. The write-ahead log and sign state make the next start safe.
+ */
 function giveUp(log: NodeLog, error: unknown): void {
   const code = error instanceof CodedError ? error.code : "NODE_FATAL";
   const fatal = DAEMON_EXITS.fatal.number;
-  log.error({ code, cause: error }, "node gives up: it cannot go on safely");
+  log.error({ code, cause: error }, "node exits: it cannot continue safely");
   leaveLastWord(code);
   process.exit(code === "NODE_FATAL" ? fatal : exitFor(code, fatal));
 }

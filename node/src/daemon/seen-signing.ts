@@ -1,6 +1,6 @@
-// What the chain data shows of a key's past: its signatures in the certificates of the last blocks and
-// its own messages in the write-ahead log. The sign state must know at least as much (file-signer.ts);
-// where it does not, it was lost or is an older copy, or the key is in use elsewhere. Called at start.
+// Looks for a key's past signatures at startup: in the certificates of the last blocks, and in the
+// write-ahead log. The sign state must be at least as recent. If it is not, it was lost or is an
+// old copy, or the key is in use elsewhere.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { proposalSignBytes, voteSignBytes } from "../codec/sign-bytes.ts";
@@ -19,13 +19,13 @@ export interface SeenSigningOptions {
   readonly genesisHash: Uint8Array;
   readonly store: Pick<Store, "base" | "head" | "block">;
   readonly wal: Pick<Wal, "height" | "replay">;
-  /** Blocks looked at, from the head down: with 1, the head's certificate. */
+  /** How many blocks to search, from the head down; 1 checks only the head. */
   readonly lastBlocks: number;
 }
 
 /**
- * The highest height at which the key is seen to have signed; 0 where it is not.
- * @throws CodedError STORE_CORRUPT where a block that may show it is lost.
+ * The highest height at which the key is known to have signed; 0 if none.
+ * @throws CodedError STORE_CORRUPT if a block that must be searched is lost.
  */
 export function seenSigning(options: SeenSigningOptions): Height {
   return Math.max(seenInStore(options), seenInLog(options));
@@ -41,7 +41,7 @@ function seenInStore(options: SeenSigningOptions): Height {
     const certified = store.block(height);
     if (certified === undefined) throw lost(height);
     if (signed(certified.certificate)) return height;
-    // Precommits that came after the quorum stand in the certificate inside the next block only.
+    // Precommits that arrived after the quorum appear only in the next block's lastCommit.
     if (signed(certified.block.lastCommit)) return height - 1;
   }
   return 0;
@@ -50,13 +50,14 @@ function seenInStore(options: SeenSigningOptions): Height {
 const lost = (height: Height): CodedError =>
   new CodedError(
     "STORE_CORRUPT",
-    `block ${height} is lost, one of the last blocks, in which a validator looks for its own signatures before it starts`,
+    `block ${height} is lost, and a validator must search the last blocks for its own signatures before it starts`,
   );
 
 function seenInLog(options: SeenSigningOptions): Height {
   const { wal, store } = options;
   const inputs = wal.replay(wal.height).map((record) => decodeWalRecord(record).input);
-  // After a restore the log is ahead of the store. Its places are those of a set that the store does not know.
+  // After a restore the log is ahead of the store, and its validator indexes refer to a set that
+  // the store lacks.
   if (wal.height > (store.head()?.height ?? 0) + 2)
     return inputs.some((input) => isSignedBy(input, options)) ? wal.height : 0;
   const self = placeAt(wal.height, options);
@@ -71,7 +72,7 @@ function isSignedBy(input: Input, { genesisHash, publicKey }: SeenSigningOptions
   return verifySignature(proposal.signature, proposalSignBytes(genesisHash, proposal), publicKey);
 }
 
-/** The key's place in the set of a height, up to two above the store's head; -1 where it is not in it. */
+/** The key's index in the set of a height, up to two above the store's head; -1 if absent. */
 function placeAt(height: Height, { publicKey, store }: SeenSigningOptions): number {
   const head = store.head();
   invariant(head !== undefined, "the store holds a genesis");

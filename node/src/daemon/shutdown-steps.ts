@@ -1,6 +1,6 @@
-// The way down: each thing that was opened adds how it is closed, and closing goes in reverse. A step
-// that fails or takes too long is logged and passed over, so that the lock and the store are always
-// reached; the whole ends within the deadline.
+// Orderly shutdown: each resource registers a close step, and the steps run in reverse. A step that
+// fails or times out is logged and skipped, so the store and the lock are always reached within the
+// deadline.
 
 import type { Log } from "../ports.ts";
 
@@ -24,7 +24,10 @@ export class ShutdownSteps {
     this.#steps.push({ what, close });
   }
 
-  /** Closes everything, once; calling it again waits for the same end. Gives the names of the steps that failed. */
+  /**
+   * Closes everything once; a second call waits for the same run. Returns the names of the failed
+   * steps.
+   */
   run(): Promise<readonly string[]> {
     this.#running ??= this.#closeAll();
     return this.#running;

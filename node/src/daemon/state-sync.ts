@@ -1,5 +1,5 @@
-// Joining by snapshot, as a step of the start: the sink that makes a database of what driver/state-sync proves,
-// and the change from the empty database to it. Called by daemon.ts before the driver starts.
+// Joining by snapshot, a startup step before the driver runs: writes what the driver's StateSync
+// has verified into a new database, and then replaces the empty database with it.
 
 import { realpathSync } from "node:fs";
 import type { LevelStore } from "../adapters/level-store/level-store.ts";
@@ -15,9 +15,9 @@ import type { Clock, Log, Metrics, Peer, Transport } from "../ports.ts";
 import type { ChainHead } from "../types/ledger.ts";
 import { chainDirectory, finished, type OpenChain } from "./open-chain.ts";
 
-/** Blocks up to the snapshot's that come along at least: /status looks at the certificates of the last ones. */
+/** Minimum blocks to fetch up to the snapshot's: /status reads the latest certificates. */
 const LEAST_BLOCKS = 16;
-/** A node that follows from block 1 has that block much sooner, also over slow links. */
+/** A node that syncs from block 1 has that block much sooner, even over slow links. */
 const NO_BLOCKS_MS = 30_000;
 
 export interface JoinOptions {
@@ -29,15 +29,15 @@ export interface JoinOptions {
   readonly isValidator: (peer: Peer) => boolean;
   readonly log: Log;
   readonly metrics: Metrics;
-  /** Aborted when the node is told to stop. */
+  /** Aborted on a stop request. */
   readonly stopping: AbortSignal;
-  /** Given what says, at any time, what is done. */
+  /** Receives a function that describes the current step. */
   readonly tells: (state: () => string) => void;
 }
 
 /**
- * The store to go on with: the one of a snapshot, or the empty one where no peer has one, or where the node is to
- * stop. A store that has blocks already is not replaced.
+ * The store to continue with: the snapshot's, or the empty one if no peer has a snapshot or the
+ * node is stopping. A store that already has blocks is never replaced.
  * @throws CodedError TRUST_MISMATCH, STORE_*.
  */
 export async function joinBySnapshot(options: JoinOptions): Promise<LevelStore> {
@@ -45,13 +45,14 @@ export async function joinBySnapshot(options: JoinOptions): Promise<LevelStore> 
   const { store, genesisHash } = chain;
   const head = store.head();
   if (head === undefined || head.height > 0) return store;
-  // The chain may lie on another disk, behind a link: what replaces it must lie beside it there.
+  // The chain may be a symlink to another disk, and its replacement must be on that disk for the
+  // rename.
   const directory = realpathSync(chainDirectory(config.dataDir));
   const sink = new DatabaseSink(await RestoredDatabase.begin(directory, genesisHash), () =>
     RestoredDatabase.begin(directory, genesisHash),
   );
   const outcome = await runToItsEnd(options, sink, head).catch(async (error: unknown) => {
-    // What cannot be removed now is removed at the next start; why it ended is what must be said.
+    // The next start removes any leftovers; the original error is the one to report.
     await sink.abandon().catch(() => undefined);
     throw error;
   });
@@ -67,8 +68,9 @@ export async function joinBySnapshot(options: JoinOptions): Promise<LevelStore> 
 }
 
 /**
- * A peer may have given block 1 while the node joined, and give nothing to the driver. Then only joining again helps.
- * @returns ends the wait
+ * Calls `none` if no block arrives in time. A peer may offer block 1 during the join and then give
+ * the driver nothing, and only joining again recovers from that.
+ * @returns a function that cancels the wait
  */
 export function waitForBlocks(
   store: Pick<LevelStore, "head">,
@@ -81,7 +83,7 @@ export function waitForBlocks(
   return () => timer.cancel();
 }
 
-/** Undefined where the node is to stop. */
+/** Undefined if the node is stopping. */
 function runToItsEnd(
   { config, chain, stopping, tells, ...options }: JoinOptions,
   sink: SnapshotSink,

@@ -1,6 +1,6 @@
-// The signers of a validator's key and of its next key, as one signer for the driver (docs/adr/0061). The set of a
-// height says which of them signs. Each has its own sign state, and together these are the memory of one validator.
-// Made by consensus-node.ts.
+// Combines a validator's current and next key into one signer during a rotation (docs/adr/0061).
+// Each height's validator set determines which key signs. Each key has its own sign state, and
+// together they form one validator's history.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
@@ -22,7 +22,7 @@ export class TwoKeys implements LastingSigner {
     this.#options = options;
   }
 
-  /** Of the height in progress. */
+  /** The key of the current height. */
   get publicKey(): Uint8Array {
     return this.#signerAt(this.#options.chain.head.height + 1).publicKey;
   }
@@ -36,7 +36,10 @@ export class TwoKeys implements LastingSigner {
     return Math.max(this.#options.first.minHeight, this.#options.next.minHeight);
   }
 
-  /** One lost state is enough, until either key has signed above the floor: by then the validator has waited. */
+  /**
+   * Lost if either state is, until either key has signed above the floor: by then the validator has
+   * waited.
+   */
   get isLost(): boolean {
     const { first, next } = this.#options;
     return (first.isLost || next.isLost) && (this.last?.height ?? 0) <= this.minHeight;
@@ -51,7 +54,7 @@ export class TwoKeys implements LastingSigner {
     return signer.sign(request);
   }
 
-  /** After a crash between the two writes the validator is lost, too. */
+  /** A crash between the two writes also leaves the validator lost. */
   forget(height: Height): void {
     const floor = Math.max(height, this.last?.height ?? 0);
     this.#options.first.forget(floor);

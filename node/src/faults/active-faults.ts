@@ -1,6 +1,6 @@
-// The faults that this node has now. Each ends by itself when its time is over, also where nobody is left who could
-// end it; none outlives the process. What a kind of fault does is told to its effect: all that hold of that kind,
-// after each change. Changed by the admin API (fault-routes.ts).
+// The node's active faults. Each expires on its own, even if the client that started it is gone,
+// and none outlives the process. After every change, the effect of the changed kind receives all
+// active faults of that kind.
 
 import type { Clock, Log, Metrics, Timer } from "../ports.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
@@ -17,20 +17,20 @@ import type { Hits } from "./hits.ts";
 
 export const MAX_FAULTS = 64;
 
-/** Makes the faults of one kind happen: is given all that hold from now on, and when the last one ends. */
+/** Applies one kind of fault, given all active specs and the time until the last one expires. */
 export type Effects = {
   readonly [K in FaultKind]: (specs: readonly SpecOf<K>[], lastsMs: number) => void;
 };
 
 export interface ActiveFaultsOptions {
-  /** The true one, whatever faults do to the clock of the node. */
+  /** The real clock, unaffected by clock faults. */
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Metrics;
   readonly effects: Effects;
   /** Written by the effects. */
   readonly hits: Hits;
-  /** Why this node cannot have the fault; undefined: it can. */
+  /** Why the fault cannot be injected into this node; undefined if it can. */
   readonly refusal: (fault: Fault) => string | undefined;
 }
 
@@ -52,19 +52,19 @@ export class ActiveFaults {
     return Array.from(this.#entries.values(), ({ begun }) => this.#listed(begun));
   }
 
-  /** Begins a fault, in the place of the one with the same id. */
+  /** Starts a fault, replacing any with the same id. */
   begin(id: string, { ttlMs, fault }: FaultRequest): Result<ListedFault, "FAULT_REFUSED"> {
     const { clock, log, refusal } = this.#options;
     const reason = refusal(fault);
     if (reason !== undefined) return fail("FAULT_REFUSED", reason);
     const before = this.#entries.get(id);
     if (before === undefined && this.#entries.size >= MAX_FAULTS) {
-      return fail("FAULT_REFUSED", `this node has ${MAX_FAULTS} faults, and can have no more`);
+      return fail("FAULT_REFUSED", `this node already has the maximum of ${MAX_FAULTS} faults`);
     }
     before?.end.cancel();
     const startedAtMs = clock.nowMs();
     const begun = { id, fault, startedAtMs, endsAtMs: startedAtMs + ttlMs };
-    const end = clock.startTimer(ttlMs, () => this.#remove(id, "its time is over"));
+    const end = clock.startTimer(ttlMs, () => this.#remove(id, "it expired"));
     this.#entries.set(id, { begun, end });
     log.warn({ id, fault, ttlMs }, "fault begins");
     if (before !== undefined) this.#apply(before.begun.fault);
@@ -72,12 +72,12 @@ export class ActiveFaults {
     return ok(this.#listed(begun));
   }
 
-  /** False where there is none of this id. */
+  /** False if there is no fault with this id. */
   end(id: string): boolean {
     return this.#remove(id, "it was ended");
   }
 
-  /** How many have ended. */
+  /** Returns how many were ended. */
   endAll(): number {
     const ids = [...this.#entries.keys()];
     for (const id of ids) this.end(id);
@@ -101,7 +101,7 @@ export class ActiveFaults {
     return true;
   }
 
-  /** Tells the effect of this fault's kind what holds now. */
+  /** Passes the active faults of this kind to its effect. */
   #apply(changed: Fault): void {
     const kind = kindOf(changed);
     this.#tell(kind, this.#options.effects[kind]);

@@ -1,8 +1,9 @@
-// An object that does some things itself and leaves the rest to another one. For ports with many methods of which a
-// fault or the simulator changes one or two. Made once for each port: a call of what was not changed costs no more
-// than a call.
+// Overrides one or two methods of a port with many, for faults and the simulator. The wrapper is
+// built once per port, so a method that is not overridden costs no more than a plain call.
 
-/** `port` with `changes` in the place of its own; what is read of it is read anew each time. */
+/**
+ * `port` with `changes` overriding its members. Other properties are read through on each access.
+ */
 export function around<T extends object>(port: T, changes: Partial<T>): T {
   const result: object = {};
   for (const name of namesOf(port)) {
@@ -16,7 +17,7 @@ export function around<T extends object>(port: T, changes: Partial<T>): T {
   return Object.defineProperties(result, Object.getOwnPropertyDescriptors(changes)) as T;
 }
 
-/** Of its own and of its classes. */
+/** Own and inherited property names. */
 function namesOf(port: object): ReadonlySet<string> {
   const names = new Set<string>();
   for (let at: object | null = port; at !== null && at !== Object.prototype; ) {

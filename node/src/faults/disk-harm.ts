@@ -1,7 +1,7 @@
-// A wiped or damaged disk (docs/adr/0057). The running node only writes an order into its data directory. If it is
-// killed while the fault holds, its next start carries the order out, before it opens any file. Only a node that still
-// runs can take the order back: when the fault ends, or at an orderly stop.
-// Called by open-faults.ts and daemon/load-faults.ts.
+// Wipes or damages a node's data (docs/adr/0057). The running node only writes an order file into
+// its data directory. If it is killed while the fault is active, its next start carries out the
+// order before opening any file. Only a running node can cancel the order: when the fault ends, or
+// on a clean shutdown.
 
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import * as z from "zod";
@@ -22,13 +22,13 @@ export interface DataFiles {
 const Order = z.object({ action: z.enum(["Wipe", "Damage"]), endsAtMs: z.number() });
 type Order = z.output<typeof Order>;
 
-/** Writes the order. Without one it takes the written order back. */
+/** Writes the order, or cancels it if `order` is undefined. */
 export function orderHarm(files: DataFiles, order: Order | undefined): void {
   if (order === undefined) rmSync(files.order, { force: true });
   else replaceDurably(systemDisk, files.order, Buffer.from(JSON.stringify(order)));
 }
 
-/** Carries out the written order once, unless its time is over. The caller holds the lock of the data directory. */
+/** Carries out the order once, unless it has expired. The caller holds the data directory lock. */
 export async function harmDisk(
   files: DataFiles,
   nowMs: number,
@@ -37,7 +37,8 @@ export async function harmDisk(
   rmSync(files.order);
   const { action, endsAtMs } = Order.parse(JSON.parse(text));
   const state = readSignState(files.signState, systemDisk);
-  // A validator that has not signed since its last wipe may lack blocks that only its copy of that time has.
+  // A validator that has not signed since its last wipe may still lack blocks that only the
+  // set-aside copy has.
   if (nowMs > endsAtMs || state?.last === "unknown") return undefined;
   if (action === "Damage") {
     await damageBlock(files.chain);
@@ -46,9 +47,10 @@ export async function harmDisk(
   }
   setAside(files.chain);
   setAside(files.wal);
-  // Last, and never removed: a start with `--init` would take a missing state for that of a new key.
+  // Rewritten last, and never removed: a start with `--init` would treat a missing state as a new
+  // key.
   if (state !== undefined) {
-    // A node without blocks may take its key for a new one. The floor holds then, too.
+    // A node without blocks may consider its key new, so the floor must protect it.
     const minHeight = Math.max(state.minHeight, state.last === "none" ? 0 : state.last.height);
     writeSignState(files.signState, { ...state, minHeight, last: "unknown" }, systemDisk);
   }
@@ -61,7 +63,10 @@ function setAside(path: string): void {
   renameSync(path, `${path}.wiped`);
 }
 
-/** The block below the newest one. A node can mend that; damage to its state would refuse every start. */
+/**
+ * Damages the block below the newest. A node can repair that, whereas damaged state would prevent
+ * every start.
+ */
 async function damageBlock(directory: string): Promise<void> {
   const db = await openDatabase(directory);
   try {
@@ -78,4 +83,4 @@ function damageLog(path: string): void {
 }
 
 const flipped = (bytes: Uint8Array, at: number): Uint8Array =>
-  bytes.map((byte, place) => (place === at ? byte ^ 0xff : byte));
+  bytes.map((byte, index) => (index === at ? byte ^ 0xff : byte));

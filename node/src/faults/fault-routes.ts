@@ -1,5 +1,5 @@
-// What the admin API has for faults (docs/reference/admin.md): begin, end and list them, and measure the links as
-// proof that they bite. Added to the admin application, so each request has shown its token.
+// The admin API's fault routes (docs/reference/admin.md): start, stop and list faults, and measure
+// their effect. They are part of the admin application, so every request is authenticated.
 
 import type { Express } from "express";
 import * as z from "zod";
@@ -28,7 +28,7 @@ export function addFaultRoutes(app: Express, options: FaultRoutesOptions): void 
     if (!id.success)
       throw new CodedError(
         "ADMIN_REQUEST",
-        `${JSON.stringify(request.params.id)} is no name of a fault: 1 to 64 letters, digits, dots, - and _`,
+        `${JSON.stringify(request.params.id)} is not a valid fault name: use 1 to 64 letters, digits, dots, - and _`,
       );
     response.json(orThrow(faults.begin(id.data, bodyOf(request, FaultRequestSchema))));
   });

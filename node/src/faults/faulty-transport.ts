@@ -1,6 +1,6 @@
-// The Transport port with network faults between the node and its links. A link without faults costs one look into
-// an empty map. Links that have some get a lane each way, and keep it until nothing is left on it. What travels on
-// a link that ends is gone. Its caller is open-faults.ts.
+// Wraps the Transport port with network faults. A link without faults costs one lookup in an empty
+// map. A link with faults gets a lane in each direction, and keeps them until they are empty.
+// Frames in flight are lost when their link closes.
 
 import { isUrgent } from "../adapters/ws-transport/links/outbox.ts";
 import type { Clock, Peer, Transport, TransportEvents } from "../ports.ts";
@@ -31,13 +31,13 @@ interface FaultyLink {
   readonly ingress: Lane;
 }
 
-const FULL = "more waits on the link than it holds, because of a fault";
+const FULL = "the link's queue is full because of a fault";
 
 export class FaultyTransport implements Transport {
   readonly #options: FaultyTransportOptions;
   readonly #inner: Transport;
   readonly #probe: LinkProbe;
-  /** Only those that have faults, or had some a moment ago. */
+  /** Only links that have faults, or still have frames in their lanes. */
   readonly #links = new Map<string, FaultyLink>();
   #faults: LinkFaults = { network: [], partition: [] };
   #events: TransportEvents | undefined;
@@ -50,18 +50,18 @@ export class FaultyTransport implements Transport {
     this.#probe = new LinkProbe({ clock: options.clock, send });
   }
 
-  /** These hold from now on, and no others. */
+  /** Replaces the active faults. */
   follow(faults: LinkFaults): void {
     this.#faults = faults;
     for (const peer of this.#inner.peers()) this.#adjust(peer);
   }
 
-  /** Changes what this node says; undefined: nobody does. */
+  /** Sets what alters this node's outgoing messages; undefined makes it honest. */
   lie(liar: Liar | undefined): void {
     this.#liar = liar;
   }
 
-  /** The round trip of every link, on the way that all frames take. */
+  /** Measures every link's round trip, on the same path as all other frames. */
   measure(): Promise<readonly MeasuredLink[]> {
     return this.#probe.measure(this.#inner.peers().map(({ id }) => id));
   }
@@ -94,7 +94,7 @@ export class FaultyTransport implements Transport {
     const link = this.#link(peerId);
     if (link === undefined) return this.#inner.send(peerId, frame);
     if (link.egress.put(frame)) return true;
-    // As on a link without faults: others are told no, consensus frames end it.
+    // As on a healthy link, overflow by a consensus frame closes it; other frames are just refused.
     if (isUrgent(frame)) this.disconnect(peerId, FULL, 0);
     return false;
   }
@@ -147,7 +147,7 @@ export class FaultyTransport implements Transport {
     return ids.toSorted().indexOf(peerId) % 2 === 0 ? 0 : 1;
   }
 
-  /** Undefined where frames go straight on. */
+  /** Undefined if frames bypass the lanes. */
   #link(peerId: string): FaultyLink | undefined {
     const link = this.#links.get(peerId);
     if (link === undefined || !link.egress.isOver || !link.ingress.isOver) return link;
@@ -202,7 +202,9 @@ export class FaultyTransport implements Transport {
     if (!this.#probe.takes(peer.id, frame)) this.#events?.frame(peer, frame);
   }
 
-  /** The link has counted no work for a frame that it handed over at once. */
+  /**
+   * Charges the peer for a delayed frame: the link measured no work when it handed the frame over.
+   */
   #deliverLate(peer: Peer, frame: Uint8Array): void {
     const { clock } = this.#options;
     const startMs = clock.monotonicMs();

@@ -1,17 +1,17 @@
-// How often each fault has acted: the proof of what no round trip shows, such as a lie or a slow disk. A fault is known
-// by what it was asked for, the very object.
+// Counts how often each fault took effect, as evidence for faults that no round trip shows, such as
+// a Byzantine vote or a slow disk. A fault is identified by its spec object.
 
 export class Hits {
   readonly #counts = new WeakMap<object, number>();
   readonly #named = new WeakMap<object, Record<string, number>>();
 
-  /** @param effect the setting that has acted, where a fault can have several. */
+  /** @param effect the setting that took effect, if a fault can have several. */
   add(specs: readonly object[], effect?: string): void {
     for (const spec of specs) this.#counts.set(spec, this.of(spec) + 1);
     if (effect !== undefined) this.count(specs, effect);
   }
 
-  /** Counts under a name only: it is no hit. */
+  /** Increments a named counter without counting a hit. */
   count(specs: readonly object[], name: string): void {
     for (const spec of specs) {
       const named = this.#named.get(spec) ?? {};

@@ -1,9 +1,9 @@
-// One direction of one link that has faults. A frame first waits for its turn where the link carries only so many
-// bytes a second, consensus frames before others, and then travels for the time of the delay. Frames keep their
-// order unless reordering is asked for: beneath them is TCP, which loses nothing. So a lost packet is a later frame,
-// and a cut holds what is sent until it ends.
+// One direction of a link with faults. A frame first queues for bandwidth, consensus frames first,
+// and then travels for the delay. The lane models TCP: frames keep their order unless reordering is
+// requested, a lost packet makes its frame late, and a partition holds frames until it ends.
 //
-// Bound: MAX_LANE_BYTES wait or travel, and MAX_CUT_BYTES on a cut; then put() refuses.
+// Bound: MAX_LANE_BYTES queued or in flight, or MAX_CUT_BYTES during a partition; beyond that put()
+// refuses.
 
 import { FRAME_OVERHEAD_BYTES, FrameQueue } from "../adapters/ws-transport/links/frame-queue.ts";
 import { isUrgent } from "../adapters/ws-transport/links/outbox.ts";
@@ -12,17 +12,20 @@ import { TokenBucket } from "../types/token-bucket.ts";
 import { SENT_AGAIN_MS } from "./fault-spec.ts";
 import { CLEAR, type LinkAct, type LinkRules } from "./link-rules.ts";
 
-/** What a link itself lets wait for one peer. */
+/** The same as a real link's queue for one peer. */
 export const MAX_LANE_BYTES = 8 * 1024 * 1024;
-/** What both kernels hold of a link that stands still, about; and a partition parts all links at once. */
+/**
+ * Roughly what both kernels buffer for a stalled link. Small, because a partition stalls all links
+ * at once.
+ */
 export const MAX_CUT_BYTES = 1024 * 1024;
-/** What TCP puts into one packet, about. */
+/** The approximate payload of one TCP packet. */
 const PACKET_BYTES = 1_400;
 const MAX_SENT_AGAIN = 8;
 const MAX_LATE_MS = 100;
-/** Frames leave so long before their turn, so that small ones do not each take a timer. */
+/** Frames may leave this early, so that small ones do not each need a timer. */
 const AHEAD_MS = 5;
-/** Timers fire up to 1 ms late: what is due within half of one arrives now. */
+/** Timers fire up to 1 ms late, so a frame due within half of that arrives now. */
 const EARLY_MS = 0.5;
 
 interface Travelling {
@@ -35,9 +38,9 @@ export interface LaneOptions {
   /** From 0 to 1. */
   readonly chance: () => number;
   readonly arrive: (frame: Uint8Array) => void;
-  /** Told of each thing that a fault has done to a frame. */
+  /** Called for each effect that a fault had on a frame. */
   readonly acted: (act: LinkAct) => void;
-  /** Told of each frame that leaves, whatever was done to it. */
+  /** Called for each frame that leaves, affected or not. */
   readonly passed: () => void;
 }
 
@@ -45,12 +48,12 @@ export class Lane {
   readonly #options: LaneOptions;
   readonly #urgent = new FrameQueue();
   readonly #bulk = new FrameQueue();
-  /** In the order in which they are due. */
+  /** Sorted by due time. */
   #travelling: Travelling[] = [];
   #travellingBytes = 0;
   #rules = CLEAR;
   #budget: TokenBucket | undefined;
-  /** No frame overtakes the one that is due then. */
+  /** The due time of the last in-order frame, which no later frame may overtake. */
   #lastDueMs = 0;
   #wakeAtMs = Infinity;
   #timer: Timer | undefined;
@@ -59,17 +62,17 @@ export class Lane {
     this.#options = options;
   }
 
-  /** Without faults and empty: frames may go around it. */
+  /** No faults and empty, so frames may bypass it. */
   get isOver(): boolean {
     return this.#rules === CLEAR && this.#travelling.length === 0 && this.waitingBytes === 0;
   }
 
-  /** What has not left yet. */
+  /** Bytes that have not left yet. */
   get waitingBytes(): number {
     return this.#urgent.sizeBytes + this.#bulk.sizeBytes;
   }
 
-  /** For all that leaves from now on; a cut also holds what is on its way. */
+  /** Applies to frames that leave from now on; a partition also holds those in flight. */
   follow(rules: LinkRules): void {
     const { bytesPerSecond } = rules;
     if (bytesPerSecond !== this.#rules.bytesPerSecond) {
@@ -82,7 +85,7 @@ export class Lane {
     this.#move();
   }
 
-  /** False where it is full. */
+  /** False if the lane is full. */
   put(frame: Uint8Array): boolean {
     const heldBytes = this.waitingBytes + this.#travellingBytes;
     const mostBytes = this.#rules.isCut ? MAX_CUT_BYTES : MAX_LANE_BYTES;
@@ -93,7 +96,7 @@ export class Lane {
     return true;
   }
 
-  /** The link is gone, and all on it. */
+  /** Drops everything, because the link is closed. */
   clear(): void {
     this.#urgent.clear();
     this.#bulk.clear();
@@ -103,7 +106,7 @@ export class Lane {
     this.#wakeAtMs = Infinity;
   }
 
-  /** Lets everything leave and arrive whose time has come. */
+  /** Sends and delivers every frame that is due. */
   #move(): void {
     const nowMs = this.#options.clock.monotonicMs();
     const nextLeavesMs = this.#leave(nowMs);
@@ -112,7 +115,7 @@ export class Lane {
     this.#wake(Math.min(nextLeavesMs, nextDueMs), nowMs);
   }
 
-  /** When the next frame may leave; Infinity where none waits. */
+  /** Returns when the next frame may leave; Infinity if none is queued. */
   #leave(nowMs: number): number {
     while (this.waitingBytes > 0) {
       const waitMs = this.#budget?.take(0, nowMs) ?? 0;
@@ -148,9 +151,9 @@ export class Lane {
   }
 
   #add(one: Travelling): void {
-    let place = this.#travelling.length;
-    while (place > 0 && (this.#travelling[place - 1]?.dueMs ?? 0) > one.dueMs) place--;
-    this.#travelling.splice(place, 0, one);
+    let index = this.#travelling.length;
+    while (index > 0 && (this.#travelling[index - 1]?.dueMs ?? 0) > one.dueMs) index--;
+    this.#travelling.splice(index, 0, one);
     this.#travellingBytes += one.frame.length + FRAME_OVERHEAD_BYTES;
   }
 
@@ -174,7 +177,7 @@ export class Lane {
   }
 }
 
-/** How much later a frame is whole where packets of it were lost, and perhaps lost again. */
+/** The extra delay of a frame from retransmitting its lost packets, possibly several times. */
 function sentAgainMs({ length }: Uint8Array, loss: number, chance: () => number): number {
   let packets = Math.ceil(length / PACKET_BYTES);
   let laterMs = 0;

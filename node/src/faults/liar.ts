@@ -1,7 +1,6 @@
-// A Byzantine validator, for experiments: the node itself stays honest, and what it says is changed on its way out
-// and signed anew with the node's own key, past the guard against double signing. So an honest network must find it
-// out, and it may lose its vote and a part of its bond for good. Loaded only where the genesis allows faults; used by
-// faulty-transport.ts.
+// A Byzantine validator, for experiments. The node itself stays honest: its outgoing messages are
+// altered and signed again with its own key, bypassing the double-sign guard. An honest network
+// must detect this, so the validator may permanently lose its vote and part of its bond.
 
 import { equalBytes, isZero, ZERO_HASH } from "../codec/bytes.ts";
 import { decodeFrame, encodeFrame, type Message } from "../codec/frames.ts";
@@ -17,7 +16,7 @@ import type { Hits } from "./hits.ts";
 
 type Behaviour = SpecOf<"byzantine">["behaviour"];
 
-/** Its peers fall into two halves, which can be told different things. */
+/** Peers are split into two halves, which can be sent different messages. */
 export type Half = 0 | 1;
 
 export interface LiarOptions {
@@ -27,7 +26,7 @@ export interface LiarOptions {
   readonly hits: Hits;
 }
 
-/** What is said in the place of a message, and which behaviour wants it. */
+/** The messages that replace an honest one, and the behaviour responsible. */
 interface Lie {
   readonly messages: readonly Message[];
   readonly by: Behaviour;
@@ -35,15 +34,15 @@ interface Lie {
 
 interface Said {
   readonly frames: readonly Uint8Array[];
-  /** Undefined where it is the truth. */
+  /** Undefined if the frame is unchanged. */
   readonly by: Behaviour | undefined;
 }
 
-/** Later than any timeout of a network at rest, and a part of the longest. */
+/** Longer than any timeout of an idle network, but well below the maximum. */
 const LATE_MS = 1_000;
-/** So far ahead it claims to be. */
+/** How far ahead it claims to be. */
 const FALSE_BLOCKS = 1_000;
-/** Blocks of its own that it has shown differently, and whose votes are changed as well. */
+/** How many of its altered blocks it remembers, in order to alter the votes for them too. */
 const MAX_SHOWN = 64;
 const ONES_HASH = new Uint8Array(32).fill(1);
 
@@ -54,9 +53,9 @@ const isStatus = (frame: Uint8Array): boolean => frame[0] === 0x20;
 export class Liar {
   readonly #options: LiarOptions;
   readonly #specs: readonly SpecOf<"byzantine">[];
-  /** By own block and half of the peers: the hash of the block that they were shown in its place. */
+  /** By own block and half of the peers: the hash of the block that they were sent instead. */
   readonly #shown = new BoundedMap<string, Uint8Array>(MAX_SHOWN);
-  /** One frame goes to many peers. */
+  /** Cached, because one frame goes to many peers. */
   readonly #said = new WeakMap<Uint8Array, Partial<Record<Half, Said>>>();
 
   constructor(options: LiarOptions, specs: readonly SpecOf<"byzantine">[]) {
@@ -64,7 +63,7 @@ export class Liar {
     this.#specs = specs;
   }
 
-  /** Sends something else than this frame, later, or nothing. False: the frame is to go out as it is. */
+  /** Alters, delays or drops the frame. Returns false if the caller should send it unchanged. */
   says(frame: Uint8Array, half: () => Half, send: (frame: Uint8Array) => void): boolean {
     if (!isConsensus(frame) && !isStatus(frame)) return false;
     if (isConsensus(frame) && this.#does("Silent")) {
@@ -101,7 +100,7 @@ export class Liar {
     return said;
   }
 
-  /** Undefined where it says the truth. */
+  /** Undefined if the message is sent unchanged. */
   #lieFor(message: Message, half: Half): Lie | undefined {
     switch (message.type) {
       case "status": {
@@ -139,7 +138,7 @@ export class Liar {
     return shown && by && say(by, this.#signed(vote, shown));
   }
 
-  /** Whether these peers see another block in the place of its own: an invalid one for all, or a valid one for half. */
+  /** Whether these peers get a different block: an invalid one for all, or a valid one for half. */
   #showsAnother(half: Half): "InvalidProposal" | "Equivocate" | undefined {
     if (this.#does("InvalidProposal")) return "InvalidProposal";
     return half === 1 && this.#does("Equivocate") ? "Equivocate" : undefined;
@@ -170,7 +169,10 @@ export class Liar {
     return this.#options.key.sign(message);
   }
 
-  /** Signatures are deterministic, and messages of others pass here, too. */
+  /**
+   * Other validators' messages pass through here too. Signatures are deterministic, so sign and
+   * compare.
+   */
   #isOwnVote(vote: Vote): boolean {
     const own = this.#sign(voteSignBytes(this.#options.genesisHash, vote));
     return equalBytes(own, vote.signature);

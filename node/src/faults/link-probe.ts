@@ -1,6 +1,6 @@
-// Measures each link as the node itself feels it: its pings pass the same faults as all other frames, and the peer
-// answers them as it answers any ping. So it proves that a fault bites, and that it is over. Used by
-// faulty-transport.ts.
+// Measures each link as the node experiences it. Its pings pass through the same faults as all
+// other frames, and the peer replies as to any ping. This shows that a fault works, and that it has
+// ended.
 
 import { decodeFrame, encodeFrame, frameTypeOf } from "../codec/frames.ts";
 import type { Clock, Timer } from "../ports.ts";
@@ -9,9 +9,11 @@ import { PING_WAIT_MS } from "./fault-spec.ts";
 export interface MeasuredLink {
   /** Node id of the peer. */
   readonly id: string;
-  /** The fastest ping, as a busy machine only adds to a round trip; null where none was answered in time. */
+  /** The fastest ping, since load only adds to a round trip; null if no pong arrived in time. */
   readonly rttMs: number | null;
-  /** The slowest ping, which shows lost packets. One without an answer counts with the time that it has waited. */
+  /**
+   * The slowest ping, which reveals packet loss. A ping without a pong counts as the time waited.
+   */
   readonly slowestMs: number;
   readonly pings: number;
   /** Whether anything came from the peer meanwhile. */
@@ -22,7 +24,10 @@ const MAX_PINGS_PER_LINK = 5;
 /** A node with many links pings each less often, and at least once. */
 const MAX_PINGS = 100;
 const MIN_GAP_MS = 7;
-/** All members measure at once, and may share a machine. So the more they are, the slower each one pings. */
+/**
+ * All members measure at once and may share a machine, so each pings more slowly in a larger
+ * network.
+ */
 const GAP_MS_PER_LINK = 0.4;
 const MAX_SENDING_MS = 2_000;
 /** The driver counts its own pings from 1. */
@@ -42,7 +47,7 @@ export interface LinkProbeOptions {
 export class LinkProbe {
   readonly #options: LinkProbeOptions;
   #sent = 0;
-  /** The pings that are not answered yet, by nonce. */
+  /** Outstanding pings, by nonce. */
   readonly #open = new Map<number, { readonly peerId: string; readonly atMs: number }>();
   readonly #links = new Map<string, Measuring>();
   #running: Promise<readonly MeasuredLink[]> | undefined;
@@ -52,7 +57,7 @@ export class LinkProbe {
     this.#options = options;
   }
 
-  /** A caller that asks while a measurement runs gets its result. */
+  /** A call during a measurement shares its result. */
   measure(peerIds: readonly string[]): Promise<readonly MeasuredLink[]> {
     this.#running ??= this.#measure(peerIds).finally(() => {
       this.#running = undefined;
@@ -62,7 +67,9 @@ export class LinkProbe {
     return this.#running;
   }
 
-  /** Looks at each frame that comes; true where it answers a ping of this probe and is for nobody else. */
+  /**
+   * Inspects each incoming frame; true if it is a pong for this probe and must not be delivered.
+   */
   takes(peerId: string, frame: Uint8Array): boolean {
     if (this.#links.size === 0) return false;
     const link = this.#links.get(peerId);
@@ -93,7 +100,9 @@ export class LinkProbe {
     });
   }
 
-  /** One after the other: pings that leave together wait for each other. Late timers do not add up. */
+  /**
+   * One at a time, because simultaneous pings delay each other. Timer lateness does not accumulate.
+   */
   async #pingAll(peerIds: readonly string[]): Promise<void> {
     const { clock } = this.#options;
     const links = peerIds.length;
@@ -116,7 +125,7 @@ export class LinkProbe {
       this.#open.set(nonce, { peerId, atMs });
   }
 
-  /** Ends after so long, or when what `early` is given is called. */
+  /** Resolves after `ms`, or when the callback passed to `early` is called. */
   #pause(ms: number, early?: (end: () => void) => void): Promise<void> {
     return new Promise((resolve) => {
       const timer: Timer = this.#options.clock.startTimer(ms, resolve);
@@ -128,7 +137,7 @@ export class LinkProbe {
   }
 }
 
-/** Undefined where the peer has garbled it: then it is the driver's affair. */
+/** Undefined for a malformed frame, which is left to the driver. */
 function nonceOf(frame: Uint8Array): number | undefined {
   try {
     const message = decodeFrame(frame);

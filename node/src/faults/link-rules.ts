@@ -1,5 +1,5 @@
-// What the network faults of a node mean for one direction of one link. Several that fit a link act together:
-// delays add up, the least bandwidth counts, and one cut is enough. Pure.
+// Combines a node's network faults into the rules for one direction of one link: delays add up, the
+// lowest bandwidth wins, and any partition cuts it.
 
 import type { SpecOf } from "./fault-spec.ts";
 
@@ -13,7 +13,7 @@ export type Direction = "Egress" | "Ingress";
 export interface LinkRules {
   readonly delayMs: number;
   readonly jitterMs: number;
-  /** Parts of 1. */
+  /** Probabilities from 0 to 1. */
   readonly loss: number;
   readonly duplicate: number;
   readonly reorder: number;
@@ -41,10 +41,10 @@ const isFor = ({ peers }: Scope, peerId: string): boolean => peers?.includes(pee
 export const fits = (scope: Scope, peerId: string, direction: Direction): boolean =>
   isFor(scope, peerId) && (scope.direction === "Both" || scope.direction === direction);
 
-/** Of two things that happen by chance, at least one. */
+/** The probability of at least one of two independent events. */
 const either = (a: number, permille = 0): number => 1 - (1 - a) * (1 - permille / 1_000);
 
-/** CLEAR itself where no fault fits. */
+/** Returns CLEAR itself if no fault applies. */
 export function rulesOf(faults: LinkFaults, peerId: string, direction: Direction): LinkRules {
   let rules = CLEAR;
   for (const fault of faults.network) {
@@ -64,7 +64,7 @@ export function rulesOf(faults: LinkFaults, peerId: string, direction: Direction
   return isCut ? { ...rules, isCut } : rules;
 }
 
-/** What a lane does to a frame, by the setting that asks for it. */
+/** A lane's effect on a frame, named by the setting that causes it. */
 export type LinkAct =
   | "delayMs"
   | "jitterMs"
@@ -74,7 +74,7 @@ export type LinkAct =
   | "bytesPerSecond"
   | "isCut";
 
-/** The faults that ask for it there. */
+/** The faults that cause this effect on this link. */
 export function askersOf(
   faults: LinkFaults,
   peerId: string,
@@ -87,6 +87,8 @@ export function askersOf(
   );
 }
 
-/** Whether no new link can be made: that takes both directions, so a cut of one is enough. */
+/**
+ * Whether new links are impossible. A handshake needs both directions, so cutting one is enough.
+ */
 export const isApart = (faults: LinkFaults, peerId: string): boolean =>
   faults.partition.some((fault) => isFor(fault, peerId));

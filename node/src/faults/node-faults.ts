@@ -1,5 +1,5 @@
-// Faults of the machine under a node, at its ports: a clock that is wrong, a disk that is slow or full, a name service
-// that fails, and a process that stands still. Its caller is open-faults.ts.
+// Machine faults, applied at the node's ports: a skewed clock, a slow or full disk, failing DNS,
+// and a paused process.
 
 import type { LookupFunction } from "node:net";
 import type { Clock, LastingSigner, Store, Timer, Wal } from "../ports.ts";
@@ -8,7 +8,7 @@ import { around } from "./around.ts";
 import type { SpecOf } from "./fault-spec.ts";
 import type { Hits } from "./hits.ts";
 
-/** The ports that faults of the machine change. */
+/** The ports that machine faults wrap. */
 export interface MachinePorts {
   readonly clock: Clock;
   readonly store: Store;
@@ -17,13 +17,13 @@ export interface MachinePorts {
   readonly nextSigner?: LastingSigner | undefined;
 }
 
-/** The answer to the request is on its way before the process stands still. */
+/** Lets the admin response go out before the process pauses. */
 const PAUSE_AFTER_MS = 100;
-const FULL = "no space left on device, as a fault of the admin API says";
+const FULL = "no space left on device (injected fault)";
 
 const stillness = new Int32Array(new SharedArrayBuffer(4));
 
-/** Nothing of this process runs meanwhile but what other threads do. */
+/** Blocks the main thread; other threads keep running. */
 const standStill = (ms: number): void => void Atomics.wait(stillness, 0, 0, ms);
 
 export class NodeFaults {
@@ -34,7 +34,7 @@ export class NodeFaults {
   #names: readonly SpecOf<"dns">[] = [];
   #pause: Timer | undefined;
 
-  /** @param clock the true one. */
+  /** @param clock the real clock. */
   constructor(clock: Clock, hits: Hits) {
     this.#clock = clock;
     this.#hits = hits;
@@ -52,7 +52,7 @@ export class NodeFaults {
     this.#names = specs;
   }
 
-  /** Stands still for so long, beginning in a moment. */
+  /** Pauses the process, starting shortly. */
   pause(specs: readonly SpecOf<"process">[], lastsMs: number): void {
     this.#pause?.cancel();
     if (specs.length === 0) return;
@@ -63,7 +63,7 @@ export class NodeFaults {
     });
   }
 
-  /** What the node is to use in the place of its ports. */
+  /** The node's ports, wrapped with these faults. */
   around<P extends MachinePorts>(ports: P): P {
     const { clock, store, wal } = ports;
     const onDisk = (signer: LastingSigner | undefined) =>
@@ -107,7 +107,7 @@ export class NodeFaults {
     return this.#clocks.reduce((sum, { skewMs }) => sum + skewMs, 0);
   }
 
-  /** How much longer a write takes; "full" where there is no room. */
+  /** The extra latency of a write, or "full". */
   #troubleOfWrite(): number | "full" {
     if (this.#disks.length === 0) return 0;
     this.#hits.add(this.#disks);
@@ -115,7 +115,10 @@ export class NodeFaults {
     return this.#disks.reduce((sum, { delayMs = 0 }) => sum + delayMs, 0);
   }
 
-  /** Log and sign state are written while everything waits, so a slow disk holds up the whole node. */
+  /**
+   * The write-ahead log and sign state are written synchronously, so a slow disk blocks the whole
+   * node.
+   */
   #write(code: "WAL_DISK_FULL" | "SIGN_DISK"): void {
     const trouble = this.#troubleOfWrite();
     if (trouble === "full") throw new CodedError(code, FULL);

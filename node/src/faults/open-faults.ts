@@ -1,5 +1,5 @@
-// The faults of one node, put together. Loaded only where the genesis allows faults and there is an admin API to ask
-// for them (daemon/load-faults.ts): no other node has this code in its memory.
+// Assembles one node's fault injection. It is loaded only if the genesis allows faults and the
+// admin API is enabled, so no other node has this code in memory.
 
 import type { LookupFunction } from "node:net";
 import type { Express } from "express";
@@ -23,15 +23,15 @@ export interface OpenFaultsOptions {
   readonly log: Log;
   readonly metrics: Metrics;
   readonly genesisHash: Uint8Array;
-  /** The validator's, to lie with; undefined for a node without a vote. */
+  /** The validator key, for Byzantine faults; undefined on a full node. */
   readonly key: SigningKey | undefined;
-  /** Absent where the node has no data directory. */
+  /** Absent if the node has no data directory. */
   readonly disk?: { readonly files: DataFiles; readonly state: () => DiskState };
 }
 
 export class Faults {
   readonly #options: OpenFaultsOptions;
-  /** What the admin API begins and ends. */
+  /** The faults that the admin API starts and stops. */
   readonly active: ActiveFaults;
   readonly notes: RoundNotes;
   readonly #hits = new Hits();
@@ -45,7 +45,7 @@ export class Faults {
     this.#machine = new NodeFaults(options.clock, this.#hits);
     const refusal = ({ byzantine }: Fault): string | undefined =>
       byzantine !== undefined && options.key === undefined
-        ? "this node has no validator key, so it has nothing to lie with"
+        ? "this node has no validator key, which a Byzantine fault needs"
         : undefined;
     this.active = new ActiveFaults({
       ...options,
@@ -62,12 +62,12 @@ export class Faults {
       .map(({ id, fault, endsAtMs }) => ({ id, kind: kindOf(fault), endsAtMs }));
   }
 
-  /** A partition parts this node from the peer: no new link can be made. */
+  /** Whether a partition prevents new links to the peer. */
   isApart(peerId: string): boolean {
     return isApart(this.#links, peerId);
   }
 
-  /** What the node is to use in the place of its transport. */
+  /** Wraps the node's transport. */
   transport(inner: Transport): Transport {
     const chance = (): number => Math.random();
     const { clock } = this.#options;
@@ -76,22 +76,22 @@ export class Faults {
     return this.#transport;
   }
 
-  /** And in the place of its other ports. */
+  /** Wraps the node's other ports. */
   around<P extends MachinePorts & { readonly log: Log }>(ports: P): P {
     return { ...this.#machine.around(ports), log: this.notes.around(ports.log) };
   }
 
-  /** And in the place of the system's name resolution. */
+  /** Wraps the system's name resolution. */
   lookup(resolve: LookupFunction): LookupFunction {
     return this.#machine.lookup(resolve);
   }
 
-  /** The round trip of each link, as proof of what faults do to it. */
+  /** Each link's round trip, as evidence of the faults' effect. */
   async measure(): Promise<readonly MeasuredLink[]> {
     return (await this.#transport?.measure()) ?? [];
   }
 
-  /** Adds what the admin API has beside its own. */
+  /** Adds the fault routes to the admin API. */
   addRoutes(app: Express): void {
     addFaultRoutes(app, {
       faults: this.active,

@@ -1,5 +1,5 @@
-// When this node entered the rounds of the heights that needed more than one. An experiment measures view changes
-// with it. It listens at the driver's log, whatever the log level is. Used by open-faults.ts.
+// Records when this node entered each round of the heights that needed more than one, so that an
+// experiment can measure view changes. It intercepts the driver's log, at any log level.
 
 import type { Clock, Log } from "../ports.ts";
 import { around } from "./around.ts";
@@ -13,21 +13,21 @@ export class RoundNotes {
   /** The newest ones. */
   readonly #rounds: Note[] = [];
   readonly #clock: Clock;
-  /** Round 0 of the height in progress, until another round follows it. */
+  /** Round 0 of the current height, until another round follows it. */
   #first: Note | undefined;
 
-  /** @param clock the true one. */
+  /** @param clock the real clock. */
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** With the latest round, also where that is a round 0: it may be one that hangs. */
+  /** Includes the latest round even if it is round 0, which may be stuck. */
   told(): EnteredRounds {
     const open = this.#first === undefined ? [] : [this.#first];
     return { rounds: [...this.#rounds, ...open], nowMs: this.#clock.nowMs() };
   }
 
-  /** What the driver is to use in the place of its log. */
+  /** Wraps the driver's log. */
   around(log: Log): Log {
     return around(log, {
       debug: (fields, message) => {

@@ -1,5 +1,5 @@
-// Takes CPU time and memory away from the node, as a neighbour on its machine or in its container does: threads of
-// this process that work for nothing, or hold memory. They end when the fault ends. Its caller is open-faults.ts.
+// Competes with the node for CPU time and memory, like a noisy neighbour: worker threads spin or
+// hold memory until the fault ends.
 
 import { Worker } from "node:worker_threads";
 import type { Log } from "../ports.ts";
@@ -8,7 +8,10 @@ import type { Hits } from "./hits.ts";
 
 const FULL_PERCENT = 100;
 
-/** Works for a part of each 10 ms; pages count only once they are written to, so memory is filled. */
+/**
+ * Spins for a share of every 10 ms. Memory is filled, because pages count only once they are
+ * written.
+ */
 const IDLER = `
 const { workerData } = require("node:worker_threads");
 const held = [];
@@ -50,7 +53,7 @@ export class Stress {
   }
 }
 
-/** One thread for each core that is to be busy, the last one for a part of it. */
+/** One thread per busy core; the last may take a fraction of one. */
 function sharesOf(percent: number): number[] {
   const count = Math.ceil(percent / FULL_PERCENT);
   return Array.from({ length: count }, (_, i) => Math.min(1, percent / FULL_PERCENT - i));

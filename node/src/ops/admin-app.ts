@@ -1,6 +1,6 @@
-// The admin API on express: what changes a running node. Every request must show the token; nothing else is
-// answered without it, not even which paths there are. What is changed is logged, with no secret in it.
-// The daemon serves it over TLS, on a listener of its own.
+// The admin API, which changes a running node. Every request needs the token; without it the API
+// does not even reveal which paths exist. Changes are logged, without secrets. The daemon serves it
+// over TLS on a separate listener.
 
 import type { RequestListener } from "node:http";
 import express, { type Express, type Response } from "express";
@@ -14,10 +14,10 @@ import type { BearerToken } from "./bearer-token.ts";
 
 export interface AdminAppOptions {
   readonly facts: AdminFacts;
-  /** Asked for each request: a reload may have changed it. */
+  /** Read for each request, because a reload may change it. */
   readonly token: () => BearerToken;
   readonly log: Log;
-  /** Answers at /rpc. It reads the body itself. */
+  /** Handles /rpc, and reads the body itself. */
   readonly rpc?: RequestListener;
   /** Adds routes that only some nodes have. */
   readonly addMore?: ((app: Express) => void) | undefined;
@@ -68,7 +68,7 @@ function addReads(app: Express, { facts }: AdminAppOptions): void {
 function addChanges(app: Express, { facts, log }: AdminAppOptions): void {
   app.put("/log-level", (request, response) => {
     const { level } = bodyOf(request, LevelBody);
-    // First, so that the line is seen whatever the new level is.
+    // Log first, so that the line appears whatever the new level is.
     log.warn({ logLevel: level }, "admin: log level");
     facts.setLogLevel(level);
     response.json({ level });
@@ -163,7 +163,7 @@ export function createAdminApp(options: AdminAppOptions): Express {
     if (token().isShownBy(request.headers.authorization)) return next();
     warnRefused(request.socket.remoteAddress);
     response.set("www-authenticate", "Bearer");
-    return refuse(response, "ADMIN_UNAUTHORIZED", "the request shows no valid admin token");
+    return refuse(response, "ADMIN_UNAUTHORIZED", "the request has no valid admin token");
   });
   if (options.rpc !== undefined) app.use("/rpc", options.rpc);
   app.use(express.json({ limit: MAX_BODY, type: () => true }));

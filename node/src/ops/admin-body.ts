@@ -1,10 +1,10 @@
-// The body of an admin request, read by its schema.
+// Validates the body of an admin request against a schema.
 
 import type { Request } from "express";
 import type { z } from "zod";
 import { CodedError, faultsOf } from "../types/errors.ts";
 
-/** @throws CodedError ADMIN_REQUEST where the body is of another form. */
+/** @throws CodedError ADMIN_REQUEST if the body does not match. */
 export function bodyOf<T>(request: Request, schema: z.ZodType<T>): T {
   const parsed = schema.safeParse(request.body ?? {});
   if (parsed.success) return parsed.data;

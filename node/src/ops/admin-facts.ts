@@ -1,4 +1,4 @@
-// What the admin API may see and change of a running node. The daemon implements it.
+// What the admin API can read and change in a running node. The daemon implements it.
 
 import type { Bans } from "../types/bans.ts";
 import type { Result } from "../types/errors.ts";
@@ -7,17 +7,17 @@ import type { LogLevel } from "../types/log-level.ts";
 export interface AdminPeer {
   readonly id: string;
   readonly address: string;
-  /** What bans of addresses look at. */
+  /** The IP address that address bans apply to. */
   readonly linkIp?: string | undefined;
   readonly role: "validator" | "full";
   readonly inbound: boolean;
   readonly connectedAtMs: number;
 }
 
-/** What a reload of the configuration did: keys by their dotted paths. */
+/** The result of a configuration reload, as dotted key paths. */
 export interface Reloaded {
   readonly applied: readonly string[];
-  /** Changed in the configuration, and used from the next start on. */
+  /** Changed keys that take effect at the next start. */
   readonly needRestart: readonly string[];
 }
 
@@ -26,13 +26,13 @@ export interface AdminFacts {
   logLevel(): LogLevel;
   setLogLevel(level: LogLevel): void;
   peers(): readonly AdminPeer[];
-  /** Tries an address, "nodeId@host:port", as if another node had told of it. */
+  /** Dials "nodeId@host:port" as if a peer had advertised it. */
   addPeer(address: string): Result<string>;
-  /** Ends the link; false where there is none. It may come back: a ban keeps it away. */
+  /** Closes the link; false if there is none. The peer may reconnect unless it is banned. */
   dropPeer(id: string): boolean;
   isDraining(): boolean;
-  /** A draining node is not ready, and serves and signs as before. */
+  /** A draining node reports not ready, but keeps serving and signing. */
   setDraining(isDraining: boolean): void;
-  /** Reads the configuration again and applies what can be applied to a running node. */
+  /** Reloads the configuration and applies the keys that can change at runtime. */
   reload(): Result<Reloaded>;
 }

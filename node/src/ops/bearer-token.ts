@@ -1,5 +1,5 @@
-// The secret of the admin API. Compared in a time that does not depend on where two texts differ, by their
-// hashes, so that not even the length shows. It stands in no log, no error and no answer.
+// The admin API's token. Tokens are compared by hash in constant time, so timing reveals neither
+// content nor length. The token never appears in a log, an error or a response.
 
 import { createHash, timingSafeEqual } from "node:crypto";
 import { fail, ok, type Result } from "../types/errors.ts";
@@ -16,7 +16,7 @@ export class BearerToken {
     this.#digest = digest(text);
   }
 
-  /** The token in the text of its file; space and line ends around it do not count. */
+  /** Parses the token file's text, ignoring surrounding whitespace. */
   static read(text: string): Result<BearerToken, "ADMIN_TOKEN_FILE"> {
     const token = text.trim();
     if (!TOKEN.test(token)) {
@@ -29,7 +29,7 @@ export class BearerToken {
     return timingSafeEqual(this.#digest, other.#digest);
   }
 
-  /** Whether an Authorization header shows this token. */
+  /** Whether an Authorization header carries this token. */
   isShownBy(header: string | undefined): boolean {
     const shown = /^Bearer (\S+)$/i.exec(header ?? "")?.[1];
     return shown !== undefined && timingSafeEqual(digest(shown), this.#digest);

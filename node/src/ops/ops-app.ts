@@ -1,6 +1,6 @@
-// The operations endpoints: metrics, probes and status; GET only, no state is changed.
-// Every probe answers JSON with `ok` and a reason. /livez proves no more than that the event loop
-// turns: a node that waits for others must not be restarted for it. The daemon mounts it.
+// The read-only operations endpoints: metrics, probes and status. Every probe returns JSON with
+// `ok` and a reason. /livez proves only that the event loop runs: a node that is waiting for others
+// must not be restarted for that.
 
 import type { RequestListener } from "node:http";
 import type { PromMetrics } from "../adapters/metrics.ts";
@@ -14,10 +14,12 @@ export interface OpsAppOptions {
   readonly log: Log;
 }
 
-/** The text of the metrics takes milliseconds to make: 100 clients that asked for nothing else stopped a chain. */
+/**
+ * Rendering the metrics takes milliseconds, so 100 clients scraping in a loop could halt a chain.
+ */
 const SHARED_MS = 250;
 
-/** One result for everybody who asks until a moment after it is there. */
+/** Shares one result among all callers until SHARED_MS after it resolves. */
 function shared<T>(make: () => Promise<T>): () => Promise<T> {
   let current: Promise<T> | undefined;
   const forget = (): void => {
@@ -46,7 +48,7 @@ const json = (status: number, value: unknown): Answer => ({
   text: JSON.stringify(value),
 });
 
-/** `refusal` is the HTTP status where the verdict is no. */
+/** `refusal` is the HTTP status of a failed probe. */
 const verdict = ({ ok, reason }: Verdict, refusal = 503): Answer =>
   json(ok ? 200 : refusal, { ok, reason });
 
@@ -55,7 +57,7 @@ const started = (ok: boolean): Verdict => ({ ok, reason: ok ? "started" : "is st
 function routesOf({ facts, metrics }: OpsAppOptions): ReadonlyMap<string, Route> {
   const metricsText = shared(() => metrics.text());
   return new Map<string, Route>([
-    ["/livez", () => verdict({ ok: true, reason: "the event loop turns" })],
+    ["/livez", () => verdict({ ok: true, reason: "the event loop is running" })],
     ["/startupz", () => verdict(started(facts.isStarted()))],
     ["/readyz", () => verdict(ready(facts.isStarted(), facts.status()))],
     ["/caught-up", () => verdict(caughtUp(facts.status()))],

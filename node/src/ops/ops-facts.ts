@@ -1,5 +1,5 @@
-// What the operations endpoints need to know of the node. The daemon implements it; answers must be
-// cheap, as probes come every few seconds from several sides.
+// What the operations endpoints read from the node. Every method must be cheap, because several
+// clients probe every few seconds.
 
 import type { UnixMs } from "../types/chain.ts";
 import type { NodeStatus } from "./status-schema.ts";

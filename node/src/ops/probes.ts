@@ -1,10 +1,10 @@
-// The judgements behind the probes, as pure functions of /status. Readiness never asks for a quorum: a node
-// that serves well must stay in its Service while others are down, or the network could never form again.
-// Whether a stop is safe is judged by the power that signed recently.
+// The probes, as pure functions of /status. Readiness never requires a quorum: a healthy node must
+// stay in its Service while others are down, or the network could never form again. Whether a stop
+// is safe depends on the voting power that signed recently.
 
 import type { NodeStatus } from "./status-schema.ts";
 
-/** A probe's answer: true, or false with the reason for a person. */
+/** A probe's result, with a human-readable reason. */
 export interface Verdict {
   readonly ok: boolean;
   readonly reason: string;
@@ -13,13 +13,13 @@ export interface Verdict {
 const yes = (reason: string): Verdict => ({ ok: true, reason });
 const no = (reason: string): Verdict => ({ ok: false, reason });
 
-/** Below this power no fault can be held in reserve while one member stops. */
+/** Below this total power, no reserve is possible while one member is stopped. */
 const RESERVE_FROM = 7;
 
 /** Power that must be able to fail while this node is down. */
 export const reserveOf = (totalPower: number): number => (totalPower < RESERVE_FROM ? 0 : 1);
 
-/** Knows all blocks its peers have. */
+/** Whether the node has all blocks that its peers have. */
 export function caughtUp({ sync, height }: NodeStatus): Verdict {
   if (sync.joining !== null) return no(`joining by snapshot: ${sync.joining}`);
   if (sync.state === "caughtUp") return yes(`at height ${height}`);
@@ -27,7 +27,9 @@ export function caughtUp({ sync, height }: NodeStatus): Verdict {
   return no(`at height ${height} of ${sync.targetHeight}`);
 }
 
-/** Serving and caught up. A validator that signs nothing serves all the same, and says so. */
+/**
+ * Serving and caught up. A validator that is not signing is still ready; the reason mentions it.
+ */
 export function ready(isStarted: boolean, status: NodeStatus): Verdict {
   if (!isStarted) return no("is still starting");
   if (status.draining) return no("is draining or stopping");
@@ -37,8 +39,8 @@ export function ready(isStarted: boolean, status: NodeStatus): Verdict {
 }
 
 /**
- * How old the last commit may be for its signers to count as present: two empty blocks and 3 s. The
- * operator's condition CommitsFresh uses the same bound.
+ * Maximum age of the last commit for its signers to count as present: two empty blocks plus 3 s.
+ * The operator's CommitsFresh condition uses the same bound.
  */
 export const freshWithinMs = ({ emptyBlockIntervalMs }: NodeStatus): number =>
   2 * emptyBlockIntervalMs + 3_000;
@@ -48,7 +50,7 @@ export function safeToStop(status: NodeStatus, nowMs: number): Verdict {
   const { self, validators, lastCommitAtMs } = status;
   if (!self.validator) return yes("has no vote");
   if (lastCommitAtMs === null) return no("saw no commit since it started: cannot tell who signs");
-  // A commit with a time in the future was seen before the clock was set back: it says nothing of who signs now.
+  // A commit time in the future predates a clock step backwards, so it does not show who signs now.
   const ageMs = Math.abs(nowMs - lastCommitAtMs);
   if (ageMs > freshWithinMs(status)) {
     return no(`the last commit is ${Math.round(ageMs / 1000)} s old: cannot tell who signs`);

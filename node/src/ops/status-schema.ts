@@ -1,6 +1,6 @@
-// The JSON of /status: what a node says of itself. The operator, the end-to-end tests and the devnet
-// parse it with this very schema (`@timecoin/node/status`). It changes additively only; readers drop
-// fields they do not know. Claims, not proofs: whoever must be sure verifies certificates. Pure.
+// The schema of /status, shared by the node and its clients. Fields are only ever added, and
+// readers ignore unknown ones. The values are the node's own claims: a client that needs proof
+// verifies certificates.
 
 import * as z from "zod";
 
@@ -18,60 +18,62 @@ export const NodeStatusSchema = z.object({
   chainId: z.string().describe("Name of the chain"),
   genesisHash: hash("Identity of the network"),
   height: whole("Last committed height; 0 before the first block"),
-  blockHash: hash("Its hash; the genesis hash at height 0"),
+  blockHash: hash("Hash of that block; the genesis hash at height 0"),
   lastCommitAtMs: z
     .int()
     .nullable()
-    .describe("Local time of the last commit since the process started; null before it"),
+    .describe(
+      "Local time of the last commit; null if there has been none since the process started",
+    ),
   emptyBlockIntervalMs: whole("Time between blocks while there are no transactions"),
-  round: whole("Round of the height that consensus works on"),
+  round: whole("Current consensus round"),
   step: z.string().describe("Step of that round"),
   timeouts: z
     .object({
       proposeMs: whole("Wait for a proposal in round 0"),
-      voteMs: whole("Wait for further votes after a quorum of mixed ones, in round 0"),
+      voteMs: whole("Wait for more votes after a quorum of mixed votes, in round 0"),
     })
     .optional()
-    .describe("Of the height that consensus works on; they follow the links' delay"),
+    .describe("Timeouts of the current height; they adapt to the link delay"),
   validators: z.object({
     count: whole("Validators of the current height"),
     total: whole("Their voting power"),
-    quorum: whole("Least power that decides: floor(2 × total / 3) + 1"),
+    quorum: whole("Minimum power to decide: floor(2 × total / 3) + 1"),
     signedRecently: z
       .array(hash("Validator key"))
       .max(256)
       .describe("Validators in any of the last 3 certificates"),
     signedRecentlyPower: whole("Their voting power"),
     membersHash: hash(
-      "Of the chain's list of validators (getvalidators): equal where two nodes have the same list",
+      "Hash of the chain's validator list (getvalidators); equal on two nodes if their lists are equal",
     ).optional(),
-    listHash: hash("As membersHash, and it also covers formerKey and signsFrom").optional(),
+    listHash: hash("Like membersHash, but also covers formerKey and signsFrom").optional(),
     ejected: z
       .array(
         z.object({
           publicKey: hash("Validator key"),
-          nodeId: z.string().describe("Of its node"),
+          nodeId: z.string().describe("Its node id"),
           height: whole("Height of the block that carries the evidence"),
           outFrom: whole(
-            "First height at which it votes no more; it leads none from the one before",
+            "First height at which it no longer votes; it stops leading one height earlier",
           ),
         }),
       )
       .max(256)
       .default([])
-      .describe("Validators that signed two messages which exclude each other, since genesis"),
+      .describe("Validators that have signed two conflicting messages since genesis"),
   }),
   self: z.object({
     nodeId: z.string().describe("Hex of the first 20 bytes of SHA-256(node key)"),
-    publicKey: hash("Validator key").nullable().describe("Validator key; null where there is none"),
+    publicKey: hash("Validator key").nullable().describe("Validator key; null if there is none"),
     nextPublicKey: hash("Validator key")
       .nullable()
       .default(null)
       .describe(
-        "The key in keys.nextValidatorKeyFile; null where there is none. Once it votes, it is publicKey, too",
+        "The key in keys.nextValidatorKeyFile; null if there is none. Once it votes, publicKey has the same value",
       ),
-    validator: z.boolean().describe("True where that key votes at the current height"),
-    power: whole("Its voting power; 0 where it does not vote"),
+    validator: z.boolean().describe("True if that key votes at the current height"),
+    power: whole("Its voting power; 0 if it does not vote"),
     lastSignedHeight: whole("Last height whose certificate it signed; 0 if none is known"),
     signsFrom: whole("First height that it may sign").default(1),
     signState: z
@@ -79,56 +81,56 @@ export const NodeStatusSchema = z.object({
       .nullable()
       .default(null)
       .describe(
-        "What is known of the key's signatures: new (there is none), kept (the last one), lost (nothing: it waits); null without a key",
+        "The key's sign state: new (it has never signed), kept (its last signature is known), lost (unknown, so it waits); null without a key",
       ),
     notSigning: z
       .string()
       .nullable()
       .default(null)
       .describe(
-        "Why its validator key signs nothing now, and until when, if ever; null where it may sign, and without a key",
+        "Why the validator key is not signing, and until when; null if it may sign or there is no key",
       ),
     clockOffsetMs: z
       .int()
       .nullable()
       .default(null)
       .describe(
-        "Median of the other validators' clocks less the own one, as far as no delay of the links explains it; null below 2f of them",
+        "Median offset of the other validators' clocks from this node's, beyond what link delay explains; null with fewer than 2f samples",
       ),
   }),
   peers: z.object({
     connected: whole("Open links"),
-    inbound: whole("Of these, dialled by the other side"),
-    validators: whole("Of these, with validators"),
+    inbound: whole("Inbound links"),
+    validators: whole("Links to validators"),
   }),
   sync: z.object({
-    state: SyncState.describe("Where catching up stands"),
+    state: SyncState.describe("Progress of block sync"),
     targetHeight: whole("Highest height that peers with a verified certificate have"),
     joining: z
       .string()
       .nullable()
       .default(null)
-      .describe("What it does or waits for while it joins by snapshot; null at any other time"),
+      .describe("The current step while the node joins by snapshot; otherwise null"),
   }),
-  draining: z.boolean().describe("True once the process was told to stop"),
+  draining: z.boolean().describe("True while the node is draining or stopping"),
   halted: z
     .string()
     .nullable()
     .default(null)
     .describe(
-      "Deprecated: use self.notSigning and `timed halt show`. Always null, because a node that halts ends with exit code 71",
+      "Deprecated: use self.notSigning and `timed halt show`. Always null, because a node that halts exits with code 71",
     ),
   faults: z
     .array(
       z.object({
         id: z.string().describe("Name of the fault"),
-        kind: z.string().describe("What kind of fault it is"),
-        endsAtMs: whole("When the node ends it by itself"),
+        kind: z.string().describe("Kind of the fault"),
+        endsAtMs: whole("When the fault expires"),
       }),
     )
     .max(64)
     .default([])
-    .describe("What this node has been made to do wrong, for an experiment"),
+    .describe("Faults injected into this node for an experiment"),
 });
 
 export type NodeStatus = z.output<typeof NodeStatusSchema>;

@@ -1,20 +1,20 @@
-// How many bytes of answers may wait to be sent: for one request, and for all together. Clients that ask
-// for much and read nothing fill this room and no more memory; others are told RPC_BUSY meanwhile. Made
-// by rpc-app.ts, which ends a request's part when its answer is out or its client has gone.
+// Bounds the response bytes waiting to be sent, per request and in total. Slow readers can use only
+// this buffer; while it is full, other calls get RPC_BUSY. A request's share is released when its
+// response is sent or its client disconnects.
 
 export const ANSWER_LIMITS = {
-  /** Of one HTTP answer: a whole batch counts as one. */
+  /** Per HTTP response: a batch counts as one. */
   maxAnswerBytes: 8 * 1024 * 1024,
   maxPendingBytes: 24 * 1024 * 1024,
 };
 
 export type AnswerLimits = Readonly<typeof ANSWER_LIMITS>;
 
-/** The part of one request. */
+/** One request's share of the buffer. */
 export interface AnswerPart {
-  /** Bytes may still be added, as far as all requests together go. */
+  /** Whether the shared buffer still has space. */
   hasRoom(): boolean;
-  /** False where the answer would become too large: nothing was added then. */
+  /** Returns false, and adds nothing, if the response would become too large. */
   add(sizeBytes: number): boolean;
   end(): void;
 }

@@ -1,7 +1,7 @@
-// JSON-RPC without the HTTP: one text in, one text out (or none, for notifications). Runs each request in
-// its turn, and turns every failure into an error object. The requests of a batch run one after the
-// other, and their answers together are bounded. An error that no code describes is logged and answered
-// as RPC_INTERNAL: its message never leaves the node. Called by rpc-app.ts.
+// JSON-RPC dispatch, independent of HTTP: text in, text out (none for notifications). Each request
+// is scheduled, and every failure becomes an error object. The requests of a batch run in order,
+// and their total response size is bounded. An error without an RPC code is logged and returned as
+// RPC_INTERNAL, so its message never leaves the node.
 
 import type { Log, Metrics } from "../ports.ts";
 import { closest } from "../types/errors/closest.ts";
@@ -31,21 +31,21 @@ export interface DispatchOptions {
   readonly turns: Turns;
 }
 
-/** What belongs to one HTTP request. */
+/** The context of one HTTP request. */
 export interface RequestContext extends CallContext {
-  /** The client that the calls are for: clients have turns in rotation. */
+  /** Identifies the client; clients are served round-robin. */
   readonly client: string;
   readonly answers: AnswerPart;
   /** The client sends its batches as 2.0, but expects an array whose responses all have `error`, as in 1.x. */
   readonly readsBatchesAsVersion1?: boolean;
 }
 
-/** Reading more than this takes its time, so it needs a turn as a call does. */
+/** Parsing a larger body is slow enough to be scheduled like a call. */
 const SMALL_BODY_CHARACTERS = 16 * 1024;
 
 type Outcome = { readonly result: unknown } | { readonly error: RpcErrorObject };
 
-/** The answer's text. Version 1 has both members, one of them null. */
+/** Serializes a response. Version 1 has both `result` and `error`, one of them null. */
 function textOf(version: Version, id: RequestId, outcome: Outcome): string {
   if (version === "2") return JSON.stringify({ jsonrpc: "2.0", id, ...outcome });
   return JSON.stringify({ result: null, error: null, ...outcome, id });
@@ -83,11 +83,11 @@ function failureOf(cause: unknown, method: string, log: Log): Outcome {
   return refusal("RPC_INTERNAL", `${method} failed; the node's log has the cause`);
 }
 
-/** The text of a result, counted; or the error that stands in its place. */
+/** The serialized response, charged to the buffer, or an error if it is too large. */
 function bounded(request: Request, outcome: Outcome, { answers }: RequestContext): string {
   const text = textOf(request.version, request.id, outcome);
   if (answers.add(text.length) || "error" in outcome) return text;
-  const reason = `the answer to ${request.method} is larger than one answer may be`;
+  const reason = `the response to ${request.method} exceeds the size limit`;
   return textOf(request.version, request.id, refusal("RPC_ANSWER_TOO_LARGE", reason));
 }
 
@@ -104,14 +104,14 @@ async function outcomeOf(
   }
 }
 
-/** Why a call is not worth running now that it has its turn. */
+/** Why a scheduled call should no longer run, if there is a reason. */
 function obstacleTo({ signal, answers }: RequestContext): Outcome | undefined {
-  if (signal.aborted) return refusal("RPC_BUSY", "the client went before its turn came");
+  if (signal.aborted) return refusal("RPC_BUSY", "the client disconnected before the call ran");
   if (answers.hasRoom()) return undefined;
-  return refusal("RPC_BUSY", "too many bytes of answers wait to be read by their clients");
+  return refusal("RPC_BUSY", "too many response bytes are waiting to be read by clients");
 }
 
-/** Runs a call in its turn, with all that its answer costs. */
+/** Schedules a call, including the cost of serializing its response. */
 async function run(
   method: RpcMethod,
   request: Request,
@@ -153,7 +153,7 @@ async function answer(
   return request.isNotification ? undefined : text;
 }
 
-/** One after the other; what is left when the client goes is not run. */
+/** Runs the requests in order, and skips the rest if the client disconnects. */
 async function batch(
   values: readonly unknown[],
   context: RequestContext,
@@ -176,7 +176,7 @@ function batchRefusal(size: number, maxBatch: number): Outcome | undefined {
   return refusal("RPC_BATCH_TOO_LARGE", `${size} requests in a batch, at most ${maxBatch} allowed`);
 }
 
-/** The answer's text to a request body, or undefined where it holds only notifications. */
+/** The response to a request body, or undefined if it holds only notifications. */
 export async function dispatch(
   body: string,
   context: RequestContext,

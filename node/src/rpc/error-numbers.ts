@@ -1,6 +1,6 @@
-// The numbers of JSON-RPC errors: those of the specification, and the application's, which the
-// original node and Bitcoin's wallets know (-5 not found, -8 invalid, -11 timeout, -26 rejected).
-// The stable code of the catalogue travels in `data`. Pure.
+// JSON-RPC error numbers: the specification's, and the application numbers known from the original
+// node and Bitcoin wallets (-5 not found, -8 invalid, -11 timeout, -26 rejected). The catalogue's
+// stable code is sent in `data`.
 
 import { CodedError, ERRORS, type ErrorCode } from "../types/errors.ts";
 
@@ -43,7 +43,7 @@ export interface RpcErrorObject {
   readonly data: { readonly code: ErrorCode; readonly action: string };
 }
 
-/** The number of a code; every refusal of a transaction is -26. */
+/** The number of a code; every rejected transaction is -26. */
 const numberOf = (code: ErrorCode): number =>
   NUMBERS[code] ?? (/^(TX|MEMPOOL)_/.test(code) ? REJECTED : -32603);
 

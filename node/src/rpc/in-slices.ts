@@ -1,7 +1,7 @@
-// Long lists, made into answers a few items at a time: between two slices everything else of the node has
-// its turn. Used by methods whose answers can have thousands of parts.
+// Maps a long list in slices and yields to the event loop between them, for responses that can have
+// thousands of items.
 
-/** A few milliseconds of the dearest items, which are whole transactions. */
+/** A few milliseconds' worth of the most expensive items, which are whole transactions. */
 const SLICE = 16;
 
 export async function mapInSlices<T, R>(

@@ -1,4 +1,4 @@
-// Every RPC method, in the order of the reference. A new method is one more in the list of its file. Pure.
+// Every RPC method, in the order of the reference page.
 
 import type { RpcMethod } from "./method.ts";
 import { CHAIN_METHODS } from "./methods/chain-methods.ts";

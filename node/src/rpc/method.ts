@@ -1,6 +1,6 @@
-// One RPC method: name, parameters, result and handler, all typed by their zod schemas. Parameters
-// come by name or by position, in the order of the schema's keys; unknown and surplus ones are
-// refused. The reference page is generated from the same rows. Pure but for what handlers ask.
+// An RPC method: name, parameters, result and handler, typed by zod schemas. Parameters are passed
+// by name, or by position in the order of the schema's keys; unknown and extra ones are rejected.
+// The reference page is generated from these definitions.
 
 import * as z from "zod";
 import { CodedError, faultsOf } from "../types/errors.ts";
@@ -9,9 +9,11 @@ import type { NodeFacts } from "./node-facts.ts";
 
 /** What belongs to one call rather than to the node. */
 export interface CallContext {
-  /** Aborted when the client is gone. */
+  /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
-  /** Takes one of the places for waiting calls; returns the release, or undefined where all are taken. */
+  /**
+   * Takes a slot for a waiting call. Returns its release function, or undefined if none is free.
+   */
   takeWaitingPlace(): (() => void) | undefined;
 }
 
@@ -20,7 +22,7 @@ export interface RpcMethod {
   readonly summary: string;
   readonly params: z.ZodObject;
   readonly result: z.ZodType;
-  /** True where the call mostly waits: others have their turn meanwhile. */
+  /** True if the call mostly waits, so that other calls may run meanwhile. */
   readonly waits: boolean;
   /** @throws CodedError with any code that error-numbers.ts maps. */
   call(facts: NodeFacts, params: unknown, context: CallContext): Promise<unknown>;
@@ -49,7 +51,7 @@ function namedParams(schema: z.ZodObject, params: unknown): unknown {
       `takes at most ${names.length} parameters (${names.join(", ")}), got ${params.length}`,
     );
   }
-  return Object.fromEntries(params.map((value: unknown, place) => [names[place], value]));
+  return Object.fromEntries(params.map((value: unknown, index) => [names[index], value]));
 }
 
 /** A row of the method table. */
@@ -80,7 +82,7 @@ export const hash = (what: string) =>
     .regex(/^[0-9a-f]{64}$/, { error: "expected 64 lowercase hex digits", abort: true })
     .describe(what);
 
-/** A hash as people paste it: also in upper case, with 0x, or with space around it. */
+/** A hash as people paste it: upper case, 0x and surrounding whitespace are accepted. */
 export const hashParam = (what: string) =>
   z
     .string()
@@ -92,7 +94,7 @@ export const addressParam = z.string().trim().max(64);
 
 export const height = (what: string) => z.int().min(0).describe(what);
 
-/** An amount twice: for people, and for programs that must not round. */
+/** An amount in two units: TIME for people, satoshi for programs that must not round. */
 export const amountFields = {
   amount: z.string().describe("TIME, decimal"),
   satoshi: z.string().describe("The same in satoshi (1 TIME = 100000000)"),

@@ -1,6 +1,5 @@
-// What the RPC needs to know of the node, and the one thing it may ask of it: to take a transaction. The
-// daemon hands in its own store, mempool and driver; tests hand in arrays. The store shows committed
-// state only, the mempool what waits for a block.
+// What the RPC reads from the node, and its one write: submitting a transaction. The store holds
+// only committed state, and the mempool holds pending transactions.
 
 import type { Genesis } from "../genesis.ts";
 import type { Peer, Store } from "../ports.ts";
@@ -18,7 +17,7 @@ import type { ChainHead } from "../types/ledger.ts";
 import type { Tier } from "../types/tiers.ts";
 import type { Ejected } from "../types/validator-state.ts";
 
-/** Transactions that wait for a block: the mempool, as far as the RPC reads it. */
+/** The read-only part of the mempool. */
 interface PendingTransactions {
   readonly size: number;
   readonly sizeBytes: number;
@@ -37,18 +36,18 @@ export interface ConsensusFacts {
   /** Indices of the validators that may lead this height, in order. */
   readonly leaderOrder: readonly number[];
   readonly ejected: readonly Ejected[];
-  /** Least power that decides. */
+  /** Minimum power to decide. */
   readonly quorum: number;
   /** Index of the leader of this round. */
   readonly leader: number;
-  /** Own index, or undefined for a node without a vote. */
+  /** This node's index, or undefined if it does not vote. */
   readonly self: number | undefined;
 }
 
 /** The validator key that the node holds, whether or not it has a vote. */
 export interface SignerFacts {
   readonly publicKey: Uint8Array;
-  /** What it has signed is not known. */
+  /** Its past signatures are unknown. */
   readonly isLost: boolean;
   /** The first height that it may sign. */
   readonly signsFrom: Height;
@@ -56,12 +55,12 @@ export interface SignerFacts {
 
 interface PeerFacts {
   readonly peer: Peer;
-  /** What the peer last said of itself; 0 before it did. */
+  /** The height that the peer last reported; 0 before its first report. */
   readonly height: Height;
   readonly rttMs: number | undefined;
 }
 
-/** What the node is to ask the chain for, for its own validator. request-methods.ts describes the fields. */
+/** A membership request for the node's own validator. request-methods.ts describes the fields. */
 export type WalletRequest = { readonly maxFee?: string | undefined } & (
   | { readonly kind: "ready" }
   | { readonly kind: "exit"; readonly force: boolean }
@@ -81,21 +80,20 @@ export interface WalletAnswer {
 
 export interface NodeWallet {
   /** @throws CodedError WALLET_UNUSABLE, NODE_BEHIND, VALIDATOR_*, FUNDS_*, FEE_TOO_HIGH, TX_*. */
-  request(wish: WalletRequest): Promise<WalletAnswer>;
+  request(request: WalletRequest): Promise<WalletAnswer>;
 }
 
 export interface NodeFacts {
-  /** Only for calls that have shown the admin token. */
+  /** Set only for calls authenticated with the admin token. */
   readonly wallet?: NodeWallet;
   readonly genesis: Genesis;
   readonly genesisHash: Uint8Array;
   readonly version: string;
   readonly nodeId: string;
-  /** The next validator key, where the node holds one. */
+  /** The next validator key, if the node has one. */
   readonly nextKey?: Uint8Array | undefined;
-  /** How long the node runs. */
   uptimeMs(): number;
-  /** Aborted once the node stops: what waits ends then. */
+  /** Aborted when the node stops, which ends waiting calls. */
   readonly stopping: AbortSignal;
   readonly store: Pick<
     Store,
@@ -104,7 +102,7 @@ export interface NodeFacts {
   readonly mempool: PendingTransactions;
   head(): ChainHead;
   isCaughtUp(): boolean;
-  /** Checks and admits a transaction and passes it on; the value is its txid. */
+  /** Validates, admits and gossips a transaction; the value is its txid. */
   submit(transaction: Transaction): Result<Uint8Array>;
   peers(): readonly PeerFacts[];
   bans(): readonly Ban[];

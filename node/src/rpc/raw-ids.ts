@@ -1,8 +1,9 @@
-// The JSON of a request body, within a bound, and with the ids of requests digit by digit as they were sent: a
-// client may count with whole numbers above 2^53, which a JavaScript number would round, and would not find its
-// answer. The text is looked through once before the engine reads it. What the engine does with it is not
-// bounded by its size: a megabyte of `0,0,0` took 50 ms, and seconds where a function was called for each value,
-// in which the node heard no vote. Used by request.ts; JSON.stringify writes such an id as it came.
+// Parses a request body with a bound on its complexity, and preserves numeric request ids digit for
+// digit: JavaScript would round an id above 2^53, and the client could not match the response.
+//
+// The text is scanned once before JSON.parse, whose time the size limit alone does not bound well
+// enough: a megabyte of `0,0,0` takes 50 ms (seconds with a reviver), and the node handles no vote
+// meanwhile.
 
 declare global {
   interface JSON {
@@ -18,15 +19,17 @@ export interface RawNumber {
 
 type Fields = Record<string, unknown>;
 
-/** Values of a body, those inside of others counted, too. The largest batch that may be configured needs less. */
+/**
+ * Maximum JSON values in a body, nested ones included. The largest configurable batch needs fewer.
+ */
 export const MAX_BODY_VALUES = 20_000;
 
 export const isFields = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 /**
- * One request or a batch of them; undefined where the text holds more than MAX_BODY_VALUES.
- * @throws SyntaxError where the text is not JSON.
+ * One request or a batch; undefined if the text holds more than MAX_BODY_VALUES.
+ * @throws SyntaxError if the text is not JSON.
  */
 export function parseKeepingIds(text: string): { readonly value: unknown } | undefined {
   const ids = numberIds(text);
@@ -43,9 +46,9 @@ export function parseKeepingIds(text: string): { readonly value: unknown } | und
 const NUMBER_AFTER = /\s*:\s*(-?\d[\d.eE+-]*)/y;
 
 /**
- * The number behind `"id":` of each request, by the request's place; undefined where there are too many values.
- * Only strings, brackets and commas are told apart, which is enough in a text that is valid JSON. In any other the
- * result means nothing, and is not used.
+ * Each request's numeric id, by the request's index; undefined if there are too many values. It
+ * recognizes only strings, brackets and commas, which is enough for valid JSON. For invalid JSON
+ * the result is meaningless and unused.
  */
 function numberIds(text: string): ReadonlyMap<number, string> | undefined {
   const ids = new Map<number, string>();
@@ -85,7 +88,7 @@ function numberIds(text: string): ReadonlyMap<number, string> | undefined {
   return ids;
 }
 
-/** Where the string that begins at `start` has its closing quote; the end of the text where it has none. */
+/** The index of the closing quote of the string at `start`, or the end of the text. */
 function endOfString(text: string, start: number): number {
   let at = start + 1;
   while (at < text.length && text[at] !== '"') at += text[at] === "\\" ? 2 : 1;

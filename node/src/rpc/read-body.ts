@@ -1,19 +1,18 @@
-// Reads the bodies of RPC requests: plain UTF-8 up to a limit. A body that says that it is too large is
-// refused before a byte of it is read. All bodies on their way together are bounded too; where they
-// would hold more, the one that has been on its way longest is cut, as a client that means it needs no
-// more than a moment. Made by rpc-app.ts.
+// Reads RPC request bodies: plain UTF-8, up to a limit. A body whose Content-Length is too large is
+// rejected unread. The total size of bodies in flight is bounded too. Above that bound the oldest
+// one is aborted, because a legitimate client needs only a moment.
 
 import { isUtf8 } from "node:buffer";
 import type { IncomingMessage } from "node:http";
 
-/** What was read, or why nothing was. "gone": the client went away, or was cut. */
+/** The body, or why it was not read. "gone": the client disconnected or was aborted. */
 export type BodyOutcome =
   | { readonly text: string }
   | { readonly refused: "tooLarge" | "notPlainText" | "gone" };
 
 export interface BodyLimits {
   readonly maxBodyBytes: number;
-  /** Of all bodies that are being read. */
+  /** Total for all bodies being read. */
   readonly maxReadingBytes: number;
 }
 
@@ -32,7 +31,7 @@ function isPlainText({ headers }: IncomingMessage): boolean {
 
 export class BodyReader {
   readonly #limits: BodyLimits;
-  /** In the order of their beginning. */
+  /** Oldest first. */
   readonly #readings = new Set<Reading>();
   #readingBytes = 0;
 
@@ -49,7 +48,7 @@ export class BodyReader {
     this.#readings.add(reading);
     const chunks: Buffer[] = [];
     try {
-      // Not destroyed where it is too large: the refusal goes out over the same socket.
+      // Keep the socket open if the body is too large: the error response needs it.
       const body: AsyncIterable<Buffer> = request.iterator({ destroyOnReturn: false });
       for await (const chunk of body) {
         if (reading.sizeBytes + chunk.length > maxBodyBytes) return { refused: "tooLarge" };

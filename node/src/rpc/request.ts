@@ -1,11 +1,14 @@
-// What is a request: JSON-RPC 2.0, or the 1.x that Bitcoin's older wallets speak. A body is one request or a
-// batch of them; ids go back as they came. Called by dispatch.ts.
+// Parses JSON-RPC 2.0 requests, and the 1.x requests of older Bitcoin wallets. A body is one
+// request or a batch. Ids are echoed unchanged.
 
 import { isFields, parseKeepingIds, type RawNumber } from "./raw-ids.ts";
 
 export type RequestId = string | number | RawNumber | null;
 
-/** "1" for a request without `jsonrpc`, or with 1.0 or 1.1: its answer always has result and error. */
+/**
+ * "1" for a request without `jsonrpc`, or with 1.0 or 1.1: its response always has result and
+ * error.
+ */
 export type Version = "1" | "2";
 
 export interface Request {
@@ -16,13 +19,15 @@ export interface Request {
   readonly params: unknown;
 }
 
-/** Why a value is no request, for its error answer. */
+/** Why a value is not a valid request. */
 export interface NoRequest {
   readonly id: RequestId;
   readonly reason: string;
 }
 
-/** A number is one whose digits could not be kept, as its key was written with escapes. */
+/**
+ * A plain number occurs if the "id" key was written with escapes, so its digits were not preserved.
+ */
 const isId = (id: unknown): id is RequestId =>
   id === null || typeof id === "string" || typeof id === "number" || JSON.isRawJSON(id);
 
@@ -31,7 +36,7 @@ function versionOf(jsonrpc: unknown): Version | undefined {
   return jsonrpc === undefined || jsonrpc === "1.0" || jsonrpc === "1.1" ? "1" : undefined;
 }
 
-/** The body's JSON, or why it is not taken. */
+/** The body's JSON, or why it is rejected. */
 export function readBody(
   text: string,
 ): { readonly value: unknown } | { readonly refused: "notJson" | "tooManyValues" } {
@@ -53,7 +58,7 @@ export function readRequest(value: unknown): Request | NoRequest {
     return refused("params must be an array or an object");
   }
   if (id !== undefined && !isId(id)) return refused("id must be a string, a number or null");
-  // A notification of 1.x has the id null; of 2.0, none.
+  // A 1.x notification has a null id; a 2.0 notification has no id.
   const isNotification = version === "2" ? id === undefined : id === undefined || id === null;
   return { version, id: id ?? null, isNotification, method, params };
 }

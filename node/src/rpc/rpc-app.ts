@@ -1,7 +1,8 @@
-// JSON-RPC over HTTP POST at /, and a health route. It has no authentication of its own, so it listens on
-// loopback unless told otherwise, takes any content type, and sends no CORS header: a web page may not
-// read its answers. Bodies, batches, answers and waiting calls are bounded; calls take turns with the rest
-// of the node. The daemon mounts it on the RPC port, and with a wallet behind the admin token.
+// JSON-RPC over HTTP POST at /, and a health route. It has no authentication, so it listens on
+// loopback by default. It accepts any content type but sends no CORS header, so a web page cannot
+// read its responses. Bodies, batches, responses and waiting calls are bounded, and calls yield to
+// the rest of the node. The daemon serves it on the RPC port, and with a wallet behind the admin
+// token.
 
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { type ErrorCode, InvariantError } from "../types/errors.ts";
@@ -13,20 +14,20 @@ import { Turns } from "./turns.ts";
 
 export interface RpcAppOptions extends Omit<DispatchOptions, "turns"> {
   readonly maxBodyBytes: number;
-  /** Whether a load balancer should send calls here. It must be cheap: anybody may ask. */
+  /** Whether a load balancer should route calls here. Must be cheap: it is unauthenticated. */
   readonly isReady: () => boolean;
-  /** Of all bodies on their way together; by default 64 MiB. */
+  /** Total for all bodies being read; 64 MiB by default. */
   readonly maxReadingBytes?: number;
   /** CPU time of this thread so far. */
   readonly cpuMs: () => number;
-  /** Most calls that wait for a transaction at once; 256 by default. */
+  /** Maximum concurrent calls waiting for a transaction; 256 by default. */
   readonly maxWaiting?: number;
   readonly answerLimits?: AnswerLimits;
-  /** Ends the process; called with a broken invariant. */
+  /** Exits the process on a broken invariant. */
   readonly crash: (error: InvariantError) => void;
 }
 
-/** Exactly this: some wallets take no other spelling. */
+/** Some wallets accept only this exact spelling. */
 const JSON_TYPE = "application/json";
 const MAX_READING_BYTES = 64 * 1024 * 1024;
 const MAX_WAITING = 256;
@@ -34,7 +35,9 @@ const MAX_WAITING = 256;
 const HEALTH_PATHS = new Set(["/", "/health"]);
 /** The User-Agent of python-bitcoinrpc. */
 const AUTH_SERVICE_PROXY = "AuthServiceProxy/";
-/** How long the rest of a refused body may go on arriving, so that its sender reads why. */
+/**
+ * How long the rest of a rejected body may keep arriving, so that its sender can read the error.
+ */
 const DISCARD_MS = 1_000;
 
 function send(response: ServerResponse, status: number, text: string): void {
@@ -48,7 +51,7 @@ function refuse(response: ServerResponse, status: number, code: ErrorCode, reaso
   send(response, status, JSON.stringify(body));
 }
 
-/** Lets a body go by that nobody wants, for a moment. */
+/** Drains an unwanted body for a short time. */
 function discard(request: IncomingMessage): void {
   request.resume();
   setTimeout(() => {
@@ -56,8 +59,11 @@ function discard(request: IncomingMessage): void {
   }, DISCARD_MS).unref();
 }
 
-/** A counter of places: take() gives the release, or undefined where none is free. */
-function places(count: number): () => (() => void) | undefined {
+/**
+ * A semaphore. The returned function takes a slot and returns its release, or undefined if none is
+ * free.
+ */
+function slots(count: number): () => (() => void) | undefined {
   let free = count;
   return () => {
     if (free === 0) return undefined;
@@ -75,15 +81,16 @@ export function createRpcApp(options: RpcAppOptions): RequestListener {
   const { maxBodyBytes, log } = options;
   const maxReadingBytes = options.maxReadingBytes ?? MAX_READING_BYTES;
   const bodies = new BodyReader({ maxBodyBytes, maxReadingBytes });
-  const room = new AnswerRoom(options.answerLimits ?? ANSWER_LIMITS);
-  const takeWaitingPlace = places(options.maxWaiting ?? MAX_WAITING);
+  const buffer = new AnswerRoom(options.answerLimits ?? ANSWER_LIMITS);
+  const takeWaitingPlace = slots(options.maxWaiting ?? MAX_WAITING);
   const dispatchOptions = { ...options, turns: new Turns(options.cpuMs) };
 
   const post = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const gone = new AbortController();
-    const answers = room.open();
+    const answers = buffer.open();
     response.once("close", () => {
-      // Nothing waits once the answer is sent. To abort makes an error object: 0.4 % of a busy daemon's CPU time.
+      // Nothing waits once the response is sent, and abort() allocates an Error: 0.4 % of a busy
+      // daemon's CPU time.
       if (!response.writableEnded) gone.abort();
       answers.end();
     });

@@ -1,11 +1,11 @@
-// A block of the chain for whoever asks by RPC. A block that this node does not keep is not "unknown", and one that the
-// disk has lost is not either: it says so. Peers give a lost one back (docs/adr/0020).
+// Reads a block for an RPC call. A pruned or lost block is reported as such, not as "unknown". Lost
+// blocks are restored from peers (docs/adr/0020).
 
 import type { CertifiedBlock, Height } from "../types/chain.ts";
 import { notFound } from "./error-numbers.ts";
 import type { NodeFacts } from "./node-facts.ts";
 
-/** Undefined above the head. @throws CodedError RPC_NOT_FOUND where the block is lost, or not kept. */
+/** Undefined above the head. @throws CodedError RPC_NOT_FOUND if the block is lost or pruned. */
 export function storedBlock(facts: NodeFacts, height: Height): CertifiedBlock | undefined {
   const base = facts.store.base();
   if (height >= 1 && height < base) {
@@ -16,13 +16,13 @@ export function storedBlock(facts: NodeFacts, height: Height): CertifiedBlock | 
   const certified = facts.store.block(height);
   if (certified === undefined && height >= 1 && height <= facts.head().height) {
     throw notFound(
-      `this node's disk has lost block ${height}, and it asks its peers for it; ask again later, or ask another node`,
+      `this node's disk has lost block ${height}, which it is requesting from its peers; retry later, or use another node`,
     );
   }
   return certified;
 }
 
-/** What must be added to "not found" where not all blocks are kept. */
+/** The suffix for a "not found" message on a node that does not keep all blocks. */
 export function keptFrom({ store }: Pick<NodeFacts, "store">): string {
   const base = store.base();
   return base > 1 ? `; this node keeps blocks from height ${base} on` : "";

@@ -1,21 +1,24 @@
-// RPC calls in slices. Calls run one after the other for SLICE_MS, then everything else has its turn: votes, blocks,
-// probes. After a long call there is a pause as long as the call, so that long calls take no more than half of the
-// processor, however many clients ask. Client addresses are served in rotation, each one's calls in the order of
-// asking, so a client that asks for much delays itself first. All of it is CPU time of this thread: while other
-// programs have the processor, no call is to blame. Made by rpc-app.ts (docs/adr/0036).
+// Schedules RPC calls in time slices (docs/adr/0036). Calls run one at a time for SLICE_MS, then
+// yield to votes, blocks and probes. A long call is followed by an equally long pause, so long
+// calls use at most half of the CPU however many clients there are. Client addresses are served
+// round-robin, and each client's calls in order, so a busy client delays itself first.
+//
+// Times are this thread's CPU time, so a call is not charged while other processes have the CPU.
 
 const LONG_MS = 5;
-/** As much as other work that may wait has between two turns of the links (driver/intake/work-lane.ts). */
+/** Equal to the slice that the driver gives its own deferrable work. */
 const SLICE_MS = 5;
 
 type Start = () => void;
 
 export class Turns {
   readonly #cpuMs: () => number;
-  /** Calls that wait for their turn, by client; the client whose turn is next comes first. */
+  /** Queued calls by client; the next client to be served comes first. */
   readonly #waiting = new Map<string, Start[]>();
   #isBusy = false;
-  /** Until when calls may begin in this turn of the event loop; undefined where none has begun in it. */
+  /**
+   * The deadline for starting calls in this event loop iteration; undefined if none has started.
+   */
   #sliceEndMs: number | undefined;
 
   constructor(cpuMs: () => number) {
@@ -23,8 +26,8 @@ export class Turns {
   }
 
   /**
-   * Runs `work` in its turn. The next one begins when this one has ended, or at once where it `isWaiting`.
-   * @param client whom it is for, e.g. the address.
+   * Runs `work` in its turn. The next call starts when this one ends, or at once if `isWaiting`.
+   * @param client identifies the caller, e.g. by address.
    */
   async run<T>(client: string, work: () => T | Promise<T>, isWaiting: boolean): Promise<T> {
     await this.#turnOf(client);
@@ -52,7 +55,7 @@ export class Turns {
     });
   }
 
-  /** Gives the next client its turn, and puts it last. */
+  /** Starts the next client's call, and moves that client to the back. */
   #begin(): void {
     const [next] = this.#waiting;
     this.#isBusy = next !== undefined;
@@ -65,7 +68,7 @@ export class Turns {
     else setImmediate(() => start?.());
   }
 
-  /** Whether another call may begin in this turn of the event loop. */
+  /** Whether another call may start in this event loop iteration. */
   #hasTime(): boolean {
     const nowMs = this.#cpuMs();
     if (this.#sliceEndMs === undefined) {

@@ -1,6 +1,6 @@
-// Blocks, transactions and outputs as the JSON of RPC answers, with the zod schemas of those answers.
-// Names that Bitcoin's RPC has are kept (txid, vout, confirmations); hashes are lowercase hex, amounts
-// decimal TIME and satoshi text, never floating point. Pure.
+// The JSON views of blocks, transactions and outputs, with their zod schemas. Field names follow
+// Bitcoin's RPC (txid, vout, confirmations). Hashes are lowercase hex. Amounts are strings, in
+// decimal TIME and in satoshi, never floating point.
 
 import * as z from "zod";
 import { formatTime } from "../codec/amount.ts";
@@ -26,7 +26,7 @@ export const amounts = (satoshi: Satoshi): { amount: string; satoshi: string } =
 export const addressText = (facts: NodeFacts, keyHash: Uint8Array): string =>
   encodeAddress(keyHash, addressNetworkOf(facts.genesis.profile));
 
-/** A validator that is ejected, and from which height on it votes no more. */
+/** An ejected validator, and the height from which it no longer votes. */
 export const ejectedView = ({ validator, height }: Ejected) => ({
   publicKey: toHex(validator.publicKey),
   nodeId: nodeIdOf(validator.nodeKey),

@@ -1,7 +1,8 @@
-// The node's one error catalogue: every code a person or program can meet, what it means and what to
-// do next. Its rows stand by area in errors/; docs/reference/errors.md is generated from it. Operating
-// errors are values or CodedErrors with one of these codes; a broken invariant throws InvariantError,
-// is never caught, and ends the process (the log makes that safe).
+// The node's error catalogue: every code, its meaning and the next step. The entries are grouped by
+// area, and docs/reference/errors.md is generated from them.
+//
+// An operating error is a Result or a CodedError with one of these codes. A broken invariant throws
+// InvariantError, which is never caught and ends the process; the write-ahead log makes that safe.
 
 import { CHAIN_ERRORS } from "./errors/chain-errors.ts";
 import { CHAOS_ERRORS } from "./errors/chaos-errors.ts";
@@ -19,7 +20,7 @@ export const ERRORS = {
 
 export type ErrorCode = keyof typeof ERRORS;
 
-/** An operating error: a code of the catalogue, a message that names thing, place and reason. */
+/** An operating error: a catalogue code, and a message that says what failed, where and why. */
 export class CodedError extends Error {
   readonly code: ErrorCode;
   readonly details: Readonly<Record<string, string | number | boolean>>;
@@ -41,7 +42,7 @@ export class CodedError extends Error {
   }
 }
 
-/** A rule of the program itself is broken: the process must end. */
+/** A bug in the program itself: the process must exit. */
 export class InvariantError extends Error {
   constructor(message: string) {
     super(`invariant broken: ${message}`);
@@ -54,21 +55,21 @@ export function invariant(condition: unknown, message: string): asserts conditio
   if (!condition) throw new InvariantError(message);
 }
 
-/** Why something was thrown that need not be an error of ours. */
+/** The message of a thrown value, which need not be an Error. */
 export const reasonOf = (cause: unknown): string =>
   cause instanceof Error ? cause.message : String(cause);
 
 const MAX_FAULTS_SHOWN = 10;
 const MAX_FAULT_LENGTH = 400;
 
-/** The first faults of a list that may be huge, and how many more there are. */
+/** The first entries of a possibly huge list of problems, followed by a count of the rest. */
 export function firstFaults(faults: readonly string[]): readonly string[] {
   const first = faults.slice(0, MAX_FAULTS_SHOWN).map((one) => shortened(one, MAX_FAULT_LENGTH));
   const more = faults.length - first.length;
   return more === 0 ? first : [...first, `and ${more} more`];
 }
 
-/** What a schema found wrong with a value, each with its place. */
+/** The issues of a failed schema validation, each with its path. */
 export const faultsOf = (error: {
   readonly issues: readonly { readonly path: readonly PropertyKey[]; readonly message: string }[];
 }): string =>
@@ -95,8 +96,8 @@ export const fail = <C extends string>(
 });
 
 /**
- * The value of an outcome, for a caller who handles no failure.
- * @throws CodedError of the failure, with `before` in front of its reason.
+ * Unwraps a Result.
+ * @throws CodedError with the failure's code, and its reason prefixed by `before`.
  */
 export function orThrow<T>(result: Result<T>, before = ""): T {
   if (result.ok) return result.value;

@@ -1,11 +1,10 @@
-// Every metric of the node: one row each. A new metric is one line here. The registry
-// (adapters/metrics.ts) and docs/reference/metrics.md follow, and the Metrics port takes no other name.
-// Names are given without the prefix. Peer ids never become labels: 50 nodes would make 2,500 series of
-// each metric. Pure data.
+// The node's metrics, one row each, named without the prefix. The Prometheus registry and
+// docs/reference/metrics.md are derived from this table, and the Metrics port accepts no other
+// name. Peer ids never become labels: 50 nodes would create 2,500 series per metric.
 
 export const METRIC_PREFIX = "timecoin_";
 
-/** Most combinations of label values of one metric; further ones are counted under "other". */
+/** Maximum label combinations per metric; further ones are counted under "other". */
 export const MAX_SERIES = 128;
 
 const counter = <L extends readonly string[]>(help: string, ...labels: L) => ({
@@ -35,33 +34,39 @@ const BYTES = [256, 1024, 4096, 16_384, 65_536, 262_144, 1_048_576];
 const COUNTS = [0, 1, 5, 10, 50, 100, 500, 1000, 2500, 5000];
 
 export const METRICS = {
-  build_info: gauge("Always 1; the labels say what runs.", "version", "chain_id"),
+  build_info: gauge(
+    "Always 1; the labels identify the version and the chain.",
+    "version",
+    "chain_id",
+  ),
   // consensus
-  consensus_height: gauge("Height that consensus works on."),
-  consensus_round: gauge("Round within that height."),
+  consensus_height: gauge("Current consensus height."),
+  consensus_round: gauge("Current consensus round."),
   consensus_rounds_total: counter("Rounds above 0 that were entered, by reason.", "reason"),
-  consensus_delay_seconds: gauge("Measured one-way delay to a quorum; 0 if not known."),
+  consensus_delay_seconds: gauge("Measured one-way delay to a quorum; 0 if unknown."),
   consensus_proposal_seconds: gauge(
-    "Time that proposals of a quorum of leaders take to come, at their slowest of late.",
+    "Slowest recent time for proposals to arrive, over a quorum of leaders.",
   ),
   consensus_timeout_seconds: gauge("Timeouts of round 0 of this height, by step.", "step"),
-  consensus_vote_relay: gauge("1 where votes go through the leader, 0 where they go to all."),
+  consensus_vote_relay: gauge(
+    "1 if votes are relayed through the leader, 0 if they are broadcast.",
+  ),
   consensus_votes_total: counter(
-    "Votes from peers: taken, known already or refused.",
+    "Votes received from peers: accepted, already known or rejected.",
     "type",
     "result",
   ),
-  consensus_rebroadcasts_total: counter("Times that own last messages were sent again."),
+  consensus_rebroadcasts_total: counter("Rebroadcasts of this node's latest consensus messages."),
   consensus_forwarded_total: counter(
-    "Messages of other validators passed on to peers that do not hear them.",
+    "Messages of other validators forwarded to peers that have no link to them.",
   ),
   consensus_compact_proposals_total: counter(
-    "Compact proposals received, by where their transactions came from.",
+    "Compact proposals received, by the source of their transactions.",
     "result",
   ),
   evidence_total: counter("Conflicting signatures seen, by kind.", "type"),
   fork_claims_total: counter(
-    "Claims of another block at a decided height, by what came of them: asked, unproved, unanswered, certified (the node halts), departed (certified, but by at most f of the present set: the node goes on).",
+    "Claims of a different block at a decided height, by result: asked, unproved, unanswered, certified (the node halts), departed (certified, but by at most f of the current set; the node continues).",
     "result",
   ),
   double_sign_refused_total: counter("Signatures that the double-sign guard refused.", "code"),
@@ -69,21 +74,24 @@ export const METRICS = {
   block_height: gauge("Height of the last committed block."),
   block_timestamp_seconds: gauge("Time of the last committed block."),
   block_interval_seconds: histogram("Time between commits.", ROUND_TRIP),
-  block_txs: histogram("Transactions of a block.", COUNTS),
-  block_bytes: histogram("Size of a block, encoded.", BYTES),
+  block_txs: histogram("Transactions per block.", COUNTS),
+  block_bytes: histogram("Encoded block size.", BYTES),
   block_apply_seconds: histogram("Time to check and apply a block.", WORK),
-  verify_threads: gauge("Threads that verify signatures beside the main thread."),
-  verified_ahead_total: counter("Signatures that were verified already when they were needed."),
+  verify_threads: gauge("Worker threads that verify signatures."),
+  verified_ahead_total: counter("Signatures that were already verified when they were needed."),
   txs_total: counter("Transactions committed."),
-  finality_seconds: histogram("From a transaction's arrival here to its commit.", ROUND_TRIP),
+  finality_seconds: histogram(
+    "Time from a transaction's arrival at this node to its commit.",
+    ROUND_TRIP,
+  ),
   // validators
   validators: gauge("Validators of the current height."),
-  validators_power: gauge("Their voting power."),
+  validators_power: gauge("Total voting power of the current validators."),
   jailed_validators: gauge("Validators ejected by evidence whose bond is still held."),
   missing_validators: gauge("Validators absent from the certificate in the last block."),
-  validator_missed_blocks_total: counter("Certificates in blocks, without this node's signature."),
+  validator_missed_blocks_total: counter("Certificates in blocks that lack this node's signature."),
   validator_last_signed_height: gauge(
-    "Last height whose certificate in the next block this node signed.",
+    "Last height whose certificate, in the next block, has this node's signature.",
   ),
   // peers
   p2p_peers: gauge("Open links, by direction and role.", "direction", "role"),
@@ -91,47 +99,47 @@ export const METRICS = {
   p2p_messages_total: counter("Messages on peer links.", "direction", "type"),
   p2p_queue_bytes: gauge("Bytes waiting to be sent to peers."),
   p2p_rtt_seconds: histogram("Round-trip time of pings.", ROUND_TRIP),
-  p2p_bans: gauge("Bans that hold now, by node id and by range of addresses."),
+  p2p_bans: gauge("Active bans of node ids and address ranges."),
   p2p_penalties_total: counter(
-    "Points charged to peers for load and bad manners, by reason.",
+    "Penalty points given to peers for load and misbehaviour, by reason.",
     "reason",
   ),
   p2p_bans_total: counter(
-    "Bans by the node itself: protocol (a proven fault), score (of a node id), range (of addresses).",
+    "Automatic bans: protocol (a proven violation), score (of a node id), range (of addresses).",
     "reason",
   ),
   p2p_dropped_total: counter("Messages or links dropped, by reason.", "reason"),
   p2p_work_seconds_total: counter(
-    "Time spent on what peers asked for, by whether validators or strangers did.",
+    "Time spent on peers' messages, by lane: validators or untrusted peers.",
     "lane",
   ),
   p2p_dials_total: counter("Dials, by result.", "result"),
   // mempool
   mempool_txs: gauge("Pending transactions."),
   mempool_bytes: gauge("Bytes of pending transactions."),
-  mempool_admitted_total: counter("Transactions admitted, from rpc or a peer.", "source"),
-  mempool_rejected_total: counter("Transactions refused, by error code.", "reason"),
+  mempool_admitted_total: counter("Transactions admitted, by source: RPC or a peer.", "source"),
+  mempool_rejected_total: counter("Transactions rejected, by error code.", "reason"),
   mempool_duplicate_total: counter("Transactions that were already known."),
   mempool_evicted_total: counter("Transactions dropped before their commit.", "reason"),
   // sync
   clock_offset_seconds: gauge(
-    "Median of the other validators' clocks less the own one, as far as no delay of the links explains it.",
+    "Median offset of the other validators' clocks from this node's, beyond what link delay explains.",
   ),
   sync_state: gauge("0 starting, 1 catching up, 2 caught up."),
-  sync_target_height: gauge("Height that sync works towards."),
+  sync_target_height: gauge("Target height of block sync."),
   sync_blocks_total: counter("Blocks applied from sync."),
   state_sync_progress_ratio: gauge(
-    "Part of the snapshot's chunks that have come, while joining by one.",
+    "Fraction of snapshot chunks received while joining by snapshot.",
   ),
-  snapshot_height: gauge("Height of the newest snapshot that joining nodes are offered; 0: none."),
+  snapshot_height: gauge("Height of the latest snapshot offered to joining nodes; 0 if none."),
   // experiments
-  faults: gauge("Faults that this node has been given and that hold now, by kind.", "kind"),
+  faults: gauge("Active injected faults, by kind.", "kind"),
   // store and log
   db_seconds: histogram("Time of a store operation.", WORK, "op"),
-  store_lost_blocks: gauge("Blocks that the disk has lost and that peers are asked for."),
+  store_lost_blocks: gauge("Blocks lost from disk and being requested from peers."),
   store_base_height: gauge("Lowest height whose block is kept."),
-  store_restored_blocks_total: counter("Blocks written again, with what leads to them."),
-  wal_fsync_seconds: histogram("Time to make the log durable.", WORK),
+  store_restored_blocks_total: counter("Lost blocks that were restored, with their indexes."),
+  wal_fsync_seconds: histogram("Time to fsync the write-ahead log.", WORK),
   // RPC
   rpc_requests_total: counter("JSON-RPC calls, by method and result.", "method", "result"),
   rpc_seconds: histogram("Time of a JSON-RPC call.", WORK, "method"),

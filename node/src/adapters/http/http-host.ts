@@ -1,6 +1,6 @@
-// Which Host header a request may carry. A web page can give its own name the address of this machine and
-// then ask a listener that only local programs should reach; the name in the Host header gives it away.
-// Addresses and localhost are always right. Used by http-server.ts.
+// Validates the Host header against DNS rebinding: a web page can point its own name at this
+// machine and reach a local-only listener, but that name then appears in the header. IP addresses
+// and localhost are always allowed.
 
 import { isIP } from "node:net";
 
@@ -14,8 +14,8 @@ function nameIn(header: string): string {
 }
 
 /**
- * Judges Host headers for a listener on `listenHost`. Without `names`, one on a loopback address takes no
- * name, and every other one takes any: it is there for others, by names that it cannot know.
+ * The Host header check for a listener on `listenHost`. Without `names`, a loopback listener allows
+ * no name, and any other allows all, since it cannot know the names that its clients use.
  */
 export function hostRule(
   listenHost: string,

@@ -1,7 +1,7 @@
-// Who may hold a connection to an HTTP listener when the limit is reached. A new connection replaces the one that
-// has been idle longest: of its own address if that is at its limit, else of the address with the most connections
-// that has an idle one. A connection is busy only from the arrival of a whole request to the response. So a client
-// that opens sockets and sends nothing, sends bodies byte by byte, or reads no response, keeps nobody out.
+// The connection slots of an HTTP listener. At the limit, a new connection replaces the longest
+// idle one: from its own address if that is at its limit, otherwise from the address with the most
+// connections. A connection is busy only between a complete request and its response. So a client
+// that sends nothing, trickles a body or never reads cannot keep others out.
 
 import type { Socket } from "node:net";
 import { SIDECAR_ADDRESSES } from "../../types/ip-range.ts";
@@ -20,7 +20,7 @@ interface Place {
 
 const nameOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
 
-/** All clients come from there, so only the limit of the whole listener applies. */
+/** Behind a sidecar all clients share one address, so only the listener's total limit applies. */
 const isSidecar = (address: string): boolean =>
   SIDECAR_ADDRESSES.includes(address.replace(/^::ffff:/, ""));
 
@@ -34,7 +34,7 @@ export class HttpPlaces {
     this.#limits = limits;
   }
 
-  /** Gives the socket a place, or closes it. */
+  /** Gives the socket a slot, or closes it. */
   admit(socket: Socket): void {
     const address = socket.remoteAddress ?? "";
     const count = this.#countByAddress.get(address) ?? 0;
@@ -51,13 +51,13 @@ export class HttpPlaces {
     this.#add({ name: nameOf(socket), socket, address, isWaiting: false });
   }
 
-  /** A whole request has come over the socket. */
+  /** A complete request has arrived on the socket. */
   requestRead(socket: Socket): void {
     const place = this.#places.get(nameOf(socket));
     if (place !== undefined) place.isWaiting = true;
   }
 
-  /** Its answer is on its way; from now on the client keeps the place by reading. */
+  /** The response is being sent, so the connection counts as idle again. */
   answered(socket: Socket): void {
     const place = this.#places.get(nameOf(socket));
     if (place === undefined) return;

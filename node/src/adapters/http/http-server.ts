@@ -1,6 +1,6 @@
-// Opens an HTTP server with bounds on connections, headers and time, and closes it gracefully: no new
-// request, those in progress may finish until a deadline, then their sockets are cut. Serves the RPC,
-// operations and admin listeners.
+// An HTTP server with limits on connections, headers and time, for the RPC, operations and admin
+// listeners. On close it accepts no new request, lets running ones finish until a deadline, and
+// then destroys their sockets.
 
 import type { RequestListener, Server, ServerOptions } from "node:http";
 import { createServer as createTlsServer } from "node:https";
@@ -14,12 +14,12 @@ import { createServer } from "./node-http.ts";
 import { OneRequestATurn } from "./one-request-a-turn.ts";
 
 export interface HttpOptions {
-  /** What it is for, in messages: "RPC". */
+  /** The listener's name in messages, e.g. "RPC". */
   readonly what: string;
   readonly host: string;
   /** 0 takes any free port. */
   readonly port: number;
-  /** Names that requests may use besides addresses and localhost: http-host.ts. */
+  /** Host names allowed besides IP addresses and localhost. */
   readonly hostNames?: readonly string[];
   /** Serve https, with TLS 1.3 only. */
   readonly tls?: SecureContextOptions;
@@ -31,9 +31,9 @@ export interface HttpOptions {
 
 export interface HttpListener {
   readonly host: string;
-  /** The real port, also where 0 was asked for. */
+  /** The bound port, which differs if 0 was requested. */
   readonly port: number;
-  /** `http://host:port`, usable on this machine also where the host is a wildcard. */
+  /** `http://host:port`, usable locally even if the host is a wildcard. */
   readonly url: string;
   /** Resolves when every socket is closed, at the latest shortly after `deadlineMs`. */
   close(deadlineMs: number): Promise<void>;
@@ -50,11 +50,11 @@ export const HTTP_LIMITS = {
   /** To the end of its body. */
   requestTimeoutMs: 30_000,
   idleTimeoutMs: 5_000,
-  /** Without a byte read by the client while an answer is sent. */
+  /** How long a client may stall while reading a response. */
   answerTimeoutMs: 30_000,
 } as const;
 
-/** How often connections that are too slow are looked for. */
+/** How often slow connections are checked for. */
 const CHECK_INTERVAL_MS = 1_000;
 
 function urlOf({ tls }: HttpOptions, host: string, port: number): string {
@@ -66,7 +66,7 @@ function urlOf({ tls }: HttpOptions, host: string, port: number): string {
 function closeServer(server: Server, deadlineMs: number): Promise<void> {
   return new Promise((resolve) => {
     const cut = setTimeout(() => server.closeAllConnections(), deadlineMs);
-    // close() reports an error only where the server was closed before: then there is nothing to do.
+    // close() fails only if the server is already closed, which needs no handling.
     server.close(() => {
       clearTimeout(cut);
       resolve();
@@ -75,12 +75,12 @@ function closeServer(server: Server, deadlineMs: number): Promise<void> {
   });
 }
 
-/** Refuses requests by a wrong name before `handler` sees them. */
+/** Rejects requests with a disallowed Host header before `handler` sees them. */
 function guarded(handler: RequestListener, options: HttpOptions): RequestListener {
   const isRight = hostRule(options.host, options.hostNames ?? []);
   return (request, response) => {
     if (isRight(request.headers.host)) return handler(request, response);
-    const reason = `${options.what} does not answer under the name in the Host header`;
+    const reason = `${options.what} does not accept the name in the Host header`;
     response.writeHead(403, { "content-type": "application/json", connection: "close" });
     response.end(JSON.stringify({ ok: false, reason }));
     return undefined;
@@ -100,7 +100,9 @@ function makeServer(handler: RequestListener, { tls, idleTimeoutMs }: HttpOption
   return createTlsServer({ ...limits, ...tls, minVersion: "TLSv1.3", handshakeTimeout }, handler);
 }
 
-/** The server itself is what listens to its new connections; it takes any stream for one. */
+/**
+ * Wraps each connection before the server's own listeners get it; they accept any duplex stream.
+ */
 function oneRequestATurn(server: Server, event: "connection" | "secureConnection"): void {
   const serve = server.listeners(event) as ((connection: Duplex) => void)[];
   server.removeAllListeners(event);
@@ -123,7 +125,7 @@ function bound(server: Server, options: HttpOptions): void {
       places.answered(socket);
       response.setTimeout(answerTimeoutMs);
     });
-    // After close() a kept-alive socket is closed once its answer is out, not after its timeout.
+    // After close(), a keep-alive socket is closed as soon as its response is sent.
     response.once("close", () => {
       places.answered(socket);
       if (!server.listening) setImmediate(() => server.closeIdleConnections());

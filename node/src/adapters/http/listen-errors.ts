@@ -1,6 +1,5 @@
-// What went wrong when a socket could not be opened, as an error of the catalogue: the host, the
-// port, what for, and on Linux which process holds it. Used by the HTTP servers and the devnet's
-// check of its ports.
+// Turns a failed listen() into a catalogue error that names the host, port and purpose and, on
+// Linux, the process that holds the port.
 
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { basename } from "node:path";
@@ -24,7 +23,7 @@ function listeningInodes(port: number): ReadonlySet<string> {
   return inodes;
 }
 
-/** "pid 12 (node)" of the process that listens on the TCP port, or undefined where it is not seen. */
+/** "pid 12 (node)" for the process listening on the TCP port, or undefined if it is not visible. */
 export function holderOf(port: number): string | undefined {
   const inodes = listeningInodes(port);
   if (inodes.size === 0) return undefined;
@@ -46,27 +45,27 @@ export function listenError(
   host: string,
   port: number,
 ): CodedError {
-  const place = `${what} cannot listen on ${host}:${port}`;
+  const prefix = `${what} cannot listen on ${host}:${port}`;
   const options = { cause, details: { host, port } };
   switch (cause.code) {
     case "EADDRINUSE": {
       const holder = holderOf(port);
       const who = holder === undefined ? "another process" : holder;
-      return new CodedError("PORT_IN_USE", `${place}: ${who} listens there`, options);
+      return new CodedError("PORT_IN_USE", `${prefix}: ${who} listens there`, options);
     }
     case "EACCES":
-      return new CodedError("PORT_DENIED", `${place}: the system does not allow it`, options);
+      return new CodedError("PORT_DENIED", `${prefix}: the system does not allow it`, options);
     case "EADDRNOTAVAIL":
     case "ENOTFOUND":
-      return new CodedError("HOST_UNAVAILABLE", `${place}: no such address here`, options);
+      return new CodedError("HOST_UNAVAILABLE", `${prefix}: no such address here`, options);
     case undefined:
     default:
-      return new CodedError("HOST_UNAVAILABLE", `${place}: ${cause.message}`, options);
+      return new CodedError("HOST_UNAVAILABLE", `${prefix}: ${cause.message}`, options);
   }
 }
 
-// Processes come and go while /proc is read, and others' descriptors are not ours to see: what
-// cannot be read is taken as absent, as it only makes the message shorter.
+// Processes come and go while /proc is read, and other users' descriptors are hidden. Whatever is
+// unreadable counts as absent, which only shortens the message.
 function attempt<T>(read: () => T, absent: T): T {
   try {
     return read();

@@ -1,4 +1,4 @@
-// What the node uses of node:http. An import statement would make all that the module exports, also a WebSocket client
-// that nobody here uses: 10 MiB, and 50 ms of CPU at each start.
+// The parts of node:http that the node uses. An import statement would evaluate all of its exports,
+// including an unused WebSocket client: 10 MiB, and 50 ms of CPU at each start.
 
 export const { createServer, request } = process.getBuiltinModule("node:http");

@@ -1,7 +1,7 @@
-// A connection as an HTTP server sees it, with one request in each turn of the event loop. Node reads 64 KiB at once
-// and handles all the requests in it before anything else: 2,000 of them, as a client need not wait for an answer.
-// 32 connections that did so stopped a chain for as long as they went on. What comes is cut where a head ends, so a
-// body stays whole, and everything else of the node has its turn between two requests. Used by http-server.ts.
+// Wraps a connection so that the HTTP server handles one request per event loop iteration. Node
+// reads 64 KiB at once and handles every pipelined request in it, up to 2,000, before anything
+// else; 32 such connections could halt a chain. The input is split at the end of each header block,
+// so bodies stay whole and the rest of the node runs between requests.
 
 import type { Socket } from "node:net";
 import { SocketFront } from "./socket-front.ts";
@@ -11,7 +11,7 @@ const HEAD_END = Buffer.from("\r\n\r\n");
 export class OneRequestATurn extends SocketFront {
   readonly remoteAddress: string | undefined;
   readonly remotePort: number | undefined;
-  /** There is more than the request that has just been handed on. */
+  /** More data follows the request that was just passed on. */
   #hasMore = false;
 
   constructor(socket: Socket) {
@@ -21,14 +21,14 @@ export class OneRequestATurn extends SocketFront {
     socket.on("timeout", () => this.emit("timeout"));
   }
 
-  /** As of a socket: the server bounds idle connections and slow readers with it. */
+  /** Like a socket's: the server uses it to bound idle connections and slow readers. */
   setTimeout(timeoutMs: number, then?: () => void): this {
     this.socket.setTimeout(timeoutMs);
     if (then !== undefined) this.once("timeout", then);
     return this;
   }
 
-  /** As of a socket: the server ends a connection with it after the last answer. */
+  /** Like a socket's: the server uses it to close a connection after the last response. */
   destroySoon(): void {
     this.end(() => this.destroy());
   }

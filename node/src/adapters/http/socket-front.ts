@@ -1,6 +1,6 @@
-// A stream in front of a socket, for what must be looked at before TLS or HTTP sees it: those read from a socket
-// themselves, past all JavaScript. Whoever extends it decides in came() what is handed on. It costs about 20 µs for
-// each piece that is read or written. Extended by one-request-a-turn.ts and ws-transport/handshake/first-flight.ts.
+// A stream in front of a socket, for inspecting input before TLS or HTTP sees it (both otherwise
+// read the socket natively). A subclass decides in came() what is passed on. It costs about 20 µs
+// per chunk read or written.
 
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
@@ -9,7 +9,7 @@ type Done = (error?: Error | null) => void;
 
 export abstract class SocketFront extends Duplex {
   protected readonly socket: Socket;
-  /** Whoever reads from this stream has room for more. */
+  /** Whether the reader of this stream wants more. */
   #isWanted = false;
 
   constructor(socket: Socket) {
@@ -25,10 +25,10 @@ export abstract class SocketFront extends Duplex {
     socket.on("close", () => this.destroy());
   }
 
-  /** Bytes have come. No more come before it has returned. */
+  /** Handles a received chunk. No other arrives before it returns. */
   protected abstract came(chunk: Buffer): void;
 
-  /** Whether more may be read now. */
+  /** Whether reading must stay paused. */
   protected isHeld(): boolean {
     return false;
   }
@@ -48,7 +48,7 @@ export abstract class SocketFront extends Duplex {
   }
 
   override _write(chunk: Uint8Array | string, encoding: BufferEncoding, done: Done): void {
-    // Once the other side has ended, a socket that is not half open takes nothing, and says so with an error.
+    // Once the other side has ended, writing to a socket that is not half-open is an error.
     if (this.socket.readableEnded && !this.socket.allowHalfOpen) done();
     else this.socket.write(chunk, encoding, done);
   }

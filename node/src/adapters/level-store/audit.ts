@@ -1,7 +1,7 @@
-// What is looked at before anybody reads a value. LevelDB can lose a damaged piece of a table without a word,
-// so what must be there is counted. Of the state (head, the head's block, outputs) nothing can be guessed:
-// damage throws STORE_CORRUPT. Older blocks and the indices can be had again: what is lost is returned.
-// Called by open.ts.
+// Checks the database before it is used. LevelDB can silently lose a damaged part of a table, so
+// the records that must exist are counted. The state (head, head block, outputs) cannot be
+// recovered, and damage to it throws STORE_CORRUPT. Older blocks and indexes can be, so their loss
+// is only reported.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import { decodeCertifiedBlock } from "../../codec/chain.ts";
@@ -26,8 +26,8 @@ import {
 } from "./records.ts";
 
 /**
- * "quick" reads all outputs and the newest blocks; "full" reads all blocks, and hashes every output. A large state
- * is read beside the work by the quick one (state-audit.ts).
+ * "quick" reads all outputs and the newest blocks, and checks a large state in the background
+ * (state-audit.ts). "full" reads all blocks and hashes every output.
  */
 export type Audit = "quick" | "full";
 
@@ -45,10 +45,10 @@ interface Range {
 type Record = readonly [key: Uint8Array, value: Uint8Array];
 type Take = (records: readonly Record[]) => Promise<void> | void;
 
-/** Hands out the records of a range, some at a time. */
+/** Passes the records of a range to `take`, in batches. */
 export type ReadRange = (range: Range, take: Take) => Promise<void>;
 
-/** All at once. @throws CodedError where LevelDB cannot read on. */
+/** Reads without pauses. @throws CodedError if LevelDB fails to read. */
 export async function eachBatch(db: LevelDatabase, range: Range, take: Take): Promise<void> {
   const iterator = db.iterator({ ...range, fillCache: false });
   try {
@@ -63,7 +63,7 @@ export async function eachBatch(db: LevelDatabase, range: Range, take: Take): Pr
   }
 }
 
-/** The head's block is there and is the one that the head names. */
+/** Checks that the head's block exists and matches the head. */
 export function checkTip(db: LevelDatabase, { head }: StoredHead): void {
   if (head.height === 0) return;
   const key = KEYS.block(head.height);
@@ -77,7 +77,7 @@ export function checkTip(db: LevelDatabase, { head }: StoredHead): void {
   if (!agrees) throw corrupt(`head and block disagree at height ${head.height}`);
 }
 
-/** The unspent outputs are those of the head: their number and sum, and in the full audit each of them. */
+/** Checks the unspent outputs against the head: count and sum, and in a full audit their hash. */
 export async function checkUtxos(
   read: ReadRange,
   { head, utxoCount }: StoredHead,
@@ -97,7 +97,7 @@ export async function checkUtxos(
   if (count !== utxoCount) throw corrupt(`${count} unspent outputs, the head counts ${utxoCount}`);
   if (supply !== head.supply) throw corrupt("the outputs' sum is not the head's supply");
   if (accumulator !== undefined && !equalBytes(accumulator.toBytes(), head.utxoAccumulator)) {
-    throw corrupt("the outputs are not those of the head's accumulator");
+    throw corrupt("the outputs do not match the head's accumulator");
   }
 }
 
@@ -119,7 +119,7 @@ export function lostBlocks(
   return lost;
 }
 
-/** Size of the block of `height`; undefined where it cannot be read. */
+/** The size of the block at `height`; undefined if it is unreadable. */
 function readableBytes(db: LevelDatabase, height: Height): number | undefined {
   const key = KEYS.block(height);
   try {
@@ -131,7 +131,7 @@ function readableBytes(db: LevelDatabase, height: Height): number | undefined {
   }
 }
 
-/** Whether balances and lists by address are those of the outputs, by number and sum. */
+/** Whether the balances and the address index match the outputs, by count and sum. */
 export async function areListsWhole(read: ReadRange, state: StoredHead): Promise<boolean> {
   let listed = 0;
   let counted = 0;

@@ -4,8 +4,8 @@ import type { LevelDatabase } from "./reads.ts";
 import type { Write } from "./writes.ts";
 
 /**
- * Writes all of it or nothing. Record by record, as an array of them costs the library a copy and a check of each: 3.9
- * µs of the event loop for a record instead of 1.6.
+ * Writes all records atomically. A chained batch costs 1.6 µs of event loop time per record; an
+ * array costs 3.9 µs, because the library copies and checks each one.
  */
 export async function writeBatch(
   db: LevelDatabase,

@@ -1,5 +1,5 @@
-// What can go wrong with the chain database, in the node's own codes: the library and LevelDB tell a
-// full disk, a lock and damage apart only by their codes and texts, nested as causes.
+// Maps database failures to the node's error codes. LevelDB distinguishes a full disk, a lock and
+// corruption only by the codes and texts of nested causes.
 
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ interface LevelError {
   readonly cause?: unknown;
 }
 
-/** The innermost error with a code of LevelDB's or of the system's. */
+/** The innermost cause, which has LevelDB's or the system's code. */
 function rootOf(error: unknown): LevelError {
   let current = error as LevelError;
   for (let depth = 0; depth < 4 && current.cause instanceof Error; depth++) {
@@ -33,14 +33,17 @@ export function storeError(error: unknown, directory: string): CodedError {
   if (code === "ENOSPC" || /no space left|disk quota exceeded/i.test(message)) {
     return new CodedError("STORE_DISK_FULL", `${at}: ${message}`, { cause: error });
   }
-  // A file that the database names and that is not there: its directory was made or found just before.
+  // "No such file" means that a database file is missing: the directory itself was just found or
+  // created.
   if (code === "LEVEL_CORRUPTION" || /corrupt|no such file/i.test(message)) {
     return new CodedError("STORE_CORRUPT", `${at}: ${message}`, { cause: error });
   }
   return new CodedError("STORE_IO", `${at}: ${message}`, { cause: error });
 }
 
-/** "process 42 (node)" where the system tells who holds the lock file, else "another process". */
+/**
+ * "process 42 (node)" if the system reveals who holds the lock file, otherwise "another process".
+ */
 export function lockHolder(directory: string): string {
   try {
     const { ino } = statSync(join(directory, "LOCK"), { bigint: true });
@@ -52,7 +55,7 @@ export function lockHolder(directory: string): string {
     const name = readFileSync(`/proc/${pid}/comm`, "utf8").trim();
     return `process ${pid} (${name})`;
   } catch {
-    // Not Linux, or a process of another container: the message does without the name.
+    // Not Linux, or the holder is in another container.
     return "another process";
   }
 }

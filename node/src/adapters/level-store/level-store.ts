@@ -1,9 +1,11 @@
-// The chain on disk: classic-level (LevelDB), with one atomic, synced batch for each commit. After a crash the
-// store is at a whole block: head, block, indices and unspent outputs agree. Reads are synchronous; those that
-// consensus needs (head, utxo) cost one lookup, and where their record is damaged, or missing where it must
-// be, they throw STORE_CORRUPT and never say "not found". A block that cannot be read is a hole: nobody but
-// peers and RPC asks for it, and it can be had from peers again (docs/adr/0020). Keys and values: records.ts.
-// From the start of a commit to its `done` every read shows the state before it; from `done` on, the one after it.
+// The chain on disk, in LevelDB, with one atomic, synced batch per commit. records.ts has the
+// format.
+// - After a crash, head, block, indexes and unspent outputs agree.
+// - Reads are synchronous. Those that consensus needs (head, utxo) cost one lookup, and throw
+//   STORE_CORRUPT for a damaged record instead of returning "not found".
+// - An unreadable block is a hole. Only peers and RPC read old blocks, and a hole can be refetched
+//   from peers (docs/adr/0020).
+// - Reads see the state before a commit until its `done` is called, and the new state from then on.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import { storedBlockOf } from "../../crypto/ids.ts";
@@ -35,7 +37,7 @@ import { checkSuccession } from "./succession.ts";
 import { StoreView } from "./view.ts";
 import { blockWrites, netChange, put, putHead, utxoWrites, type Write } from "./writes.ts";
 
-/** More holes than these are not counted: what is beyond them is found when these are mended. */
+/** Further holes are not tracked; they are found once these are repaired. */
 const MAX_HOLES = 10_000;
 
 /** What a store knows at start; open.ts reads and checks it. */
@@ -43,19 +45,19 @@ export interface StoredState extends StoredHead {
   readonly genesisHash: Uint8Array;
 }
 
-/** What opening the store found, and who wants to hear of what goes wrong later. */
+/** What opening the store found, and callbacks for later events. */
 export interface LevelStoreOptions {
   readonly db: LevelDatabase;
   readonly state: StoredState | undefined;
   /** The lowest height whose block is kept. */
   readonly base: Height;
   readonly holes: readonly Height[];
-  /** What was damaged and what became of it; undefined: nothing was. */
+  /** The damage found at opening and what was done about it; undefined if there was none. */
   readonly damage: string | undefined;
-  /** Where the state is still being read. */
+  /** Set if the state is being checked in the background. */
   readonly stateAudit: StateAudit | undefined;
   readonly onClosed: () => void;
-  /** The database refused a write because it is damaged: the next start must write it anew. */
+  /** A write failed because of corruption: the next start must rebuild the database. */
   readonly onCorrupt: () => void;
 }
 
@@ -68,13 +70,13 @@ export class LevelStore implements Store {
   readonly #holes: Set<Height>;
   #state: StoredState | undefined;
   #writing: Promise<void> | undefined;
-  /** What reads see while a write is under way: the state before it, whole. */
+  /** The state that reads see while a write is in progress. */
   #before: StoreView | undefined;
-  /** The last of the writes beside commits: blocks that are written again, and blocks that are dropped. */
+  /** The tail of the queue of background writes: restored and pruned blocks. */
   #background: Promise<void> = Promise.resolve();
   #failed = false;
   #pruning = false;
-  /** Not a part of the state: it also moves while a block is being written. */
+  /** Separate from the state, because it can advance during a commit. */
   #base: Height;
   readonly #snapshots: SnapshotShelf;
 
@@ -100,8 +102,8 @@ export class LevelStore implements Store {
   }
 
   /**
-   * Makes a snapshot of the state as it is now, in the background. `done` with its manifest, or with undefined
-   * where another is being made or the store was closed meanwhile.
+   * Snapshots the current state in the background. `done` gets the manifest, or undefined if
+   * another snapshot is in progress or the store was closed.
    */
   makeSnapshot(
     sums: SnapshotSums,
@@ -114,7 +116,10 @@ export class LevelStore implements Store {
     );
   }
 
-  /** Drops blocks below `height`, some at each call. `done` with an error only where the disk failed. */
+  /**
+   * Prunes some of the blocks below `height` per call. `done` gets an error only if the disk
+   * failed.
+   */
   prune(height: Height, done: (error?: Error) => void): void {
     const below = Math.min(height, this.#state?.head.height ?? 0);
     if (this.#pruning || below <= this.#base) return done();
@@ -123,9 +128,9 @@ export class LevelStore implements Store {
       () => {
         const { base, writes } = dropLowest(this.#db, this.#base, below);
         for (let height = this.#base; height < base; height++) this.#holes.delete(height);
-        // Reads know it at once.
+        // Reads see the new base at once.
         this.#base = base;
-        // Not synced: a crash may bring the blocks back, with the base as it was.
+        // Not synced: a crash may bring back the blocks, together with the old base.
         return this.#db.batch(writes);
       },
       (error) => {
@@ -236,7 +241,7 @@ export class LevelStore implements Store {
       "the head's block is restored as it was",
     );
     this.#inBackground(
-      // What is queued before it may drop this very block.
+      // A prune queued earlier may have dropped this block.
       async () => {
         if (height >= this.#base) await this.#db.batch(blockWrites(block), { sync: true });
       },
@@ -278,7 +283,7 @@ export class LevelStore implements Store {
     return utxos;
   }
 
-  /** Writes beside commits: one after the other. */
+  /** Queues a write that is not part of a commit. */
   #inBackground(write: () => Promise<void>, done: (error?: Error) => void): void {
     this.#background = this.#background.then(write).then(
       () => done(),
@@ -286,16 +291,19 @@ export class LevelStore implements Store {
     );
   }
 
-  /** What leads to a block that was dropped leads nowhere. */
+  /** Ignores index entries that point to pruned blocks. */
   #kept<T extends { readonly height: Height }>(found: T | undefined): T | undefined {
     return found !== undefined && found.height < this.#base ? undefined : found;
   }
 
-  /** One atomic, synced batch; `done` comes later in any case. After a failure nothing is written. */
+  /**
+   * One atomic, synced batch. `done` is always asynchronous. After a failure nothing more is
+   * written.
+   */
   #write(writes: () => Write[], state: StoredState, done: (error?: Error) => void): void {
     invariant(this.#writing === undefined, "one write at a time");
     invariant(!this.#failed, "nothing is written after a failed write: the node must stop");
-    // The database shows a batch before this process hears that it is written.
+    // The database exposes a batch before this process learns that it is written.
     const before = new StoreView(this.#db.snapshot());
     this.#before = before;
     this.#writing = Promise.resolve()
@@ -337,7 +345,7 @@ export class LevelStore implements Store {
     }
   }
 
-  /** A record that can be made again from its block: a damaged one counts as missing. */
+  /** Reads a record that can be rebuilt from its block, so a damaged one counts as missing. */
   #indexed<T>(key: Uint8Array, schema: Schema<T>): T | undefined {
     try {
       return this.#read(key, schema);

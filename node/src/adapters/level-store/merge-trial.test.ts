@@ -61,7 +61,7 @@ describe("a database whose merge ends the process", () => {
     expect(endedWithinMerge(directory)).toBe(true);
     const store = await openLevelStore({ directory });
     expect(store.damage).toContain("it could not be written to because of damage");
-    expect(store.damage).toContain("written anew");
+    expect(store.damage).toContain("rebuilt");
     expect(store.head()?.height).toBe(LIVES * BLOCKS_OF_A_LIFE);
     // Older tables have the blocks, too.
     expect(store.holes().size).toBe(0);

@@ -1,42 +1,45 @@
-// LevelDB merges its tables while a database is open. Where the keys of a damaged table are out of order, it ends the
-// whole process then, with an assertion and without an error. Its diary, the file LOG, ends within that merge, as it
-// also may when the power fails. So the merge is tried again in a process of its own, which may die. Where it dies,
-// the database is written anew like any other damaged one, and no table is merged until that is done. Called by
-// open.ts.
+// Detects a database whose compaction crashes the process. If a damaged table has keys out of
+// order, LevelDB aborts on an assertion instead of returning an error. Its LOG file then ends
+// inside a compaction, as it also may after a power failure. So the compaction is retried in a
+// child process. If that aborts, the database is rebuilt like any damaged one, with compactions
+// disabled meanwhile.
 
 import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { extname, join } from "node:path";
 
-/** A merge takes seconds at most. Whoever takes longer is ended, and counts as sound. */
+/**
+ * A compaction takes seconds at most. A slower child is killed, and the database counts as sound.
+ */
 const TRIAL_MS = 60_000;
-/** More than the files that a process makes before its first merge has failed. */
+/** More than the number of files that a process creates before its first compaction fails. */
 const NAMES_TAKEN = 100;
-/** Beside this file, in the sources as in the build. */
+/** Next to this file, in both the sources and the build. */
 const PROGRAM = join(import.meta.dirname, `merge-process${extname(import.meta.filename)}`);
 
-/** Whether the last process that had the database open ended while tables were merged. */
+/** Whether the last process to open the database exited during a compaction. */
 export function endedWithinMerge(directory: string): boolean {
-  const diary = join(directory, "LOG");
-  if (!existsSync(diary)) return false;
-  const text = readFileSync(diary, "latin1");
+  const log = join(directory, "LOG");
+  if (!existsSync(log)) return false;
+  const text = readFileSync(log, "latin1");
   return text.lastIndexOf(" Compacting ") > text.lastIndexOf(" compacted to: ");
 }
 
-/** Whether the merge that is due ends the process that does it. The database is closed. */
+/** Whether the pending compaction aborts the process that runs it. The database must be closed. */
 export function mergeEndsProcess(directory: string): Promise<boolean> {
   return new Promise((resolve) => {
     const options = { timeout: TRIAL_MS, killSignal: "SIGKILL" } as const;
     execFile(process.execPath, [PROGRAM, directory], options, (error) =>
-      // Any other error comes again when this process opens the database, and is reported then.
+      // Any other error recurs, and is reported, when this process opens the database.
       resolve(error?.signal === "SIGABRT"),
     );
   });
 }
 
 /**
- * From now on merges fail with an error, and reading goes on. LevelDB has no setting for it, but the name of each new
- * table is the next free number: directories take these names. The database is closed, and will be replaced.
+ * Makes compactions fail with an error while reads continue. LevelDB has no setting for this, but
+ * it names each new table with the next free number, so directories take those names. The database
+ * must be closed, and about to be replaced.
  */
 export function preventMerges(directory: string): void {
   const files = readdirSync(directory, { withFileTypes: true }).filter((entry) => entry.isFile());

@@ -1,6 +1,6 @@
-// Opening the chain database: lock, format version, genesis, and an audit of what it holds, before
-// anyone reads a value. Each refusal has its own code. What can be had again (older blocks, lists, indices)
-// refuses nothing: the database is written anew without what is lost (docs/adr/0020).
+// Opens the chain database, and checks its lock, format version, genesis and contents before it is
+// used. Recoverable damage (older blocks, indexes) does not prevent opening: the database is
+// rebuilt without the lost parts (docs/adr/0020).
 
 import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { equalBytes } from "../../codec/bytes.ts";
@@ -42,38 +42,41 @@ import {
 import { removeUnfinished } from "./restored-database.ts";
 import { StateAudit } from "./state-audit.ts";
 
-/** The quick audit reads so many unspent outputs before the store opens, in half a second; more beside the work. */
+/**
+ * The quick audit reads up to this many outputs before opening (half a second); more, in the
+ * background.
+ */
 const MAX_READ_FIRST = 50_000;
 
 export interface OpenStoreOptions {
-  /** Made where it is missing; must hold nothing else. */
+  /** Created if missing; must hold nothing else. */
   readonly directory: string;
-  /** Where given, a store of another genesis is refused. */
+  /** If given, a store of another genesis is refused. */
   readonly genesisHash?: Uint8Array;
   /** "quick" by default. */
   readonly audit?: Audit;
-  /** Damage that could be mended throws STORE_CORRUPT, and nothing is written anew. */
+  /** Throw STORE_CORRUPT on repairable damage instead of rebuilding. */
   readonly refusesDamage?: boolean;
-  /** For tests: another bound than MAX_READ_FIRST. */
+  /** Overrides MAX_READ_FIRST, for tests. */
   readonly maxReadFirst?: number;
 }
 
 /** The state, and the lowest height whose block is kept. */
 type ChainFound = StoredState & { readonly base: Height };
 
-/** What is wrong with a database that can be mended. */
+/** Repairable damage. */
 interface Damage {
   /** Heights whose blocks are lost, the highest first. */
   readonly holes: readonly Height[];
-  /** In words; undefined: nothing is wrong. */
+  /** A description; undefined if nothing is wrong. */
   readonly summary: string | undefined;
-  /** The unspent outputs and their lists are still to be read. */
+  /** The unspent outputs and their indexes have not been checked yet. */
   readonly isStateUnread: boolean;
 }
 
 /**
- * LevelDB's own lock does not survive a second attempt to open within one process (it closes the
- * file, which drops POSIX locks), so such an attempt is refused before it reaches LevelDB.
+ * A second open within one process would release LevelDB's lock (closing the file drops POSIX
+ * locks), so it is refused before it reaches LevelDB.
  */
 const openHere = new Set<string>();
 
@@ -95,7 +98,10 @@ export async function openLevelStore(options: OpenStoreOptions): Promise<LevelSt
     throw storeError(error, directory);
   }
   if (openHere.has(place)) {
-    throw new CodedError("STORE_LOCKED", `chain database ${directory}: open in this very process`);
+    throw new CodedError(
+      "STORE_LOCKED",
+      `chain database ${directory}: already open in this process`,
+    );
   }
   openHere.add(place);
   try {
@@ -106,11 +112,11 @@ export async function openLevelStore(options: OpenStoreOptions): Promise<LevelSt
   }
 }
 
-/** Opens the database that this process has marked as its own. */
+/** Opens a database that is already registered in `openHere`. */
 async function openHeld(place: string, options: OpenStoreOptions): Promise<LevelStore> {
   if (endedWithinMerge(place) && (await mergeEndsProcess(place))) markForRebuild(place);
   if (existsSync(markName(place))) {
-    // What stands in LevelDB's log becomes a table first, while names of tables are free.
+    // First let LevelDB turn its log into a table, while table names are still available.
     await mergeEndsProcess(place);
     preventMerges(place);
   }
@@ -130,7 +136,7 @@ async function openHeld(place: string, options: OpenStoreOptions): Promise<Level
       state,
       base,
       holes,
-      damage: summary && `${summary}; written anew, the old one is ${damagedName(place)}`,
+      damage: summary && `${summary}; rebuilt, the old one is ${damagedName(place)}`,
       stateAudit: state && isStateUnread ? new StateAudit(db, state) : undefined,
       onClosed: () => openHere.delete(place),
       onCorrupt: () => markForRebuild(place),
@@ -141,7 +147,7 @@ async function openHeld(place: string, options: OpenStoreOptions): Promise<Level
   }
 }
 
-/** @throws CodedError STORE_CORRUPT where unspent outputs are lost or damaged. */
+/** @throws CodedError STORE_CORRUPT if unspent outputs are lost or damaged. */
 async function findDamage(
   db: LevelDatabase,
   state: ChainFound | undefined,
@@ -149,7 +155,7 @@ async function findDamage(
 ): Promise<Damage> {
   if (state === undefined) return { holes: [], summary: undefined, isStateUnread: false };
   const isMarked = existsSync(markName(db.location));
-  // Before it is written anew, all of it is read.
+  // A rebuild needs a full read first.
   const holes = lostBlocks(db, state, isMarked ? "full" : audit);
   const found: string[] = [];
   if (isMarked) found.push("it could not be written to because of damage");
@@ -174,8 +180,8 @@ async function writeAnew(db: LevelDatabase, state: ChainFound): Promise<void> {
 }
 
 /**
- * Writes a new database in `to` from the head, the blocks and the outputs of the closed one in `from`. No other record
- * is taken over: indices, lists and balances are made again.
+ * Writes a new database in `to` from the head, blocks and outputs of the closed one in `from`.
+ * Indexes and balances are rebuilt, not copied.
  * @throws CodedError STORE_*.
  */
 export async function copyWithNewIndices(from: string, to: string): Promise<void> {
@@ -208,11 +214,11 @@ function markForRebuild(place: string): void {
   try {
     writeFileSync(markName(place), "");
   } catch {
-    // The failed write is what the caller reports. Without the mark the next start fails like this one.
+    // The caller reports the failed write. Without the marker, the next start fails the same way.
   }
 }
 
-/** Without its CURRENT file LevelDB would begin an empty database over the old one. */
+/** Without its CURRENT file, LevelDB would create an empty database over the old one. */
 function checkFiles(directory: string): void {
   const files = readdirSync(directory);
   const hasData = files.some((file) => file.startsWith("MANIFEST-") || file.endsWith(".ldb"));

@@ -1,4 +1,4 @@
-// Drops the oldest blocks, with what leads to them, some at a time. Called by level-store.ts.
+// Prunes the oldest blocks and their index entries, in small batches.
 
 import { storedBlockOf } from "../../crypto/ids.ts";
 import type { Height } from "../../types/chain.ts";
@@ -6,11 +6,11 @@ import { type LevelDatabase, readBlock } from "./reads.ts";
 import { KEYS } from "./records.ts";
 import { blockDeletes, putBase, type Write } from "./writes.ts";
 
-/** Of one batch: it must not hold up the next commit. */
+/** Per batch, so that pruning does not delay the next commit. */
 const MAX_BLOCKS = 32;
 const MAX_TXS = 500;
 
-/** What drops blocks from `base` on, all of them below `height`, and the base after it: one batch. */
+/** One batch that prunes blocks from `base` up to below `height`, and the new base. */
 export function dropLowest(
   db: LevelDatabase,
   base: Height,
@@ -22,7 +22,7 @@ export function dropLowest(
   while (next < height && next - base < MAX_BLOCKS && txs < MAX_TXS) {
     const certified = readBlock(db, next);
     if (certified === undefined) {
-      // A hole: what led to it stays, and leads below the base.
+      // A hole: its index entries stay, and point below the base.
       writes.push({ type: "del", key: KEYS.block(next) });
     } else {
       writes.push(...blockDeletes(storedBlockOf(certified)));

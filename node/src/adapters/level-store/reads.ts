@@ -1,4 +1,5 @@
-// Opening the chain database, and reading one record of it. A damaged record is an error; a block that cannot be read is none.
+// Opens the chain database and reads single records. A damaged record is an error; an unreadable
+// block is not.
 
 import { ClassicLevel } from "classic-level";
 import { decodeCertifiedBlock } from "../../codec/chain.ts";
@@ -10,10 +11,10 @@ import type { StoreView } from "./view.ts";
 
 export type LevelDatabase = ClassicLevel<Uint8Array, Uint8Array>;
 
-/** Blocks of records kept in memory, for the outputs that transactions look up. */
+/** LevelDB's block cache, for the outputs that transactions look up. */
 const CACHE_BYTES = 32 * 1024 * 1024;
 
-/** The database in a directory, made where there is none. */
+/** Opens the database in a directory, creating it if necessary. */
 export async function openDatabase(place: string): Promise<LevelDatabase> {
   const db: LevelDatabase = new ClassicLevel(place, {
     keyEncoding: "view",
@@ -24,7 +25,7 @@ export async function openDatabase(place: string): Promise<LevelDatabase> {
   return db;
 }
 
-/** The record under `key`, or undefined. @throws CodedError STORE_CORRUPT where it is damaged. */
+/** The record under `key`, or undefined. @throws CodedError STORE_CORRUPT if it is damaged. */
 export function readRecord<T>(
   db: LevelDatabase,
   key: Uint8Array,
@@ -35,7 +36,7 @@ export function readRecord<T>(
   return value === undefined ? undefined : schema.deserialize(unseal(key, value));
 }
 
-/** The block of `height`, or undefined where it is missing or cannot be read. */
+/** The block at `height`, or undefined if it is missing or unreadable. */
 export function readBlock(db: LevelDatabase, height: Height): CertifiedBlock | undefined {
   const key = KEYS.block(height);
   try {
@@ -47,6 +48,6 @@ export function readBlock(db: LevelDatabase, height: Height): CertifiedBlock | u
   }
 }
 
-/** Bytes that the disk does not give back, or gives back as others. */
+/** Whether the disk failed to return the data, or returned it corrupted. */
 export const isDamage = ({ code }: CodedError): boolean =>
   code === "STORE_CORRUPT" || code === "STORE_IO";

@@ -1,8 +1,7 @@
-// Writes a damaged database anew, from all that can be read of it, into a second directory beside it. That one
-// then takes the place of the first, which stays beside it as "….damaged". Outputs must all be there, and are
-// checked before (audit.ts); balances, lists and the index of blocks are made again from outputs and blocks.
-// Blocks that cannot be read are left out. A crash at any moment leaves the old directory or the new one,
-// whole, and finishRebuild() puts the new one in its place. Called by open.ts.
+// Rebuilds a damaged database from its readable records into a second directory, which then
+// replaces it. The old one is kept as "….damaged". All outputs must be intact (audit.ts checks that
+// first); balances and indexes are recomputed, and unreadable blocks are left out. A crash at any
+// point leaves a complete old or new directory, and finishRebuild() completes the swap.
 
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
@@ -28,12 +27,12 @@ import {
 } from "./records.ts";
 import { blockWrites, outputWrites, put, putBase, putHead, type Write } from "./writes.ts";
 
-/** A batch is handed over when it has so many bytes. */
+/** A batch is written once it reaches this size. */
 const BATCH_BYTES = 1024 * 1024;
 
 export const rebuildingName = (directory: string): string => `${directory}.rebuilding`;
 export const damagedName = (directory: string): string => `${directory}.damaged`;
-/** Stands beside a database that must be written anew at the next start. */
+/** The marker file that makes the next start rebuild the database. */
 export const markName = (directory: string): string => `${directory}.rebuild`;
 
 /** Copies what can be read of `from` into `to`, which is empty. */
@@ -57,12 +56,12 @@ export async function copyReadable(
   }
   await writer.flush();
   await writeBalances(to, writer);
-  // Last: without it the copy is no database.
+  // Written last: without a head, the copy is not a valid database.
   await writer.add([putHead(state)]);
   await writer.flush();
 }
 
-/** From the lists by address, which hold an address's outputs one after the other. */
+/** Computes the balances from the address index, in which an address's outputs are adjacent. */
 export async function writeBalances(db: LevelDatabase, writer: BatchWriter): Promise<void> {
   let current: { readonly key: Uint8Array; balance: Satoshi; count: number } | undefined;
   const end = async (): Promise<void> => {
@@ -105,14 +104,14 @@ export class BatchWriter {
   }
 }
 
-/** The copy takes the place of `directory`. Both databases are closed. */
+/** Replaces `directory` with its rebuilt copy. Both databases must be closed. */
 export function takePlace(directory: string): void {
   rmSync(damagedName(directory), { recursive: true, force: true });
   renameSync(directory, damagedName(directory));
   finishRebuild(directory);
 }
 
-/** Where the first of the two renames was the last thing that happened, the second follows. */
+/** Completes a swap that was interrupted between its two renames. */
 export function finishRebuild(directory: string): void {
   const copy = rebuildingName(directory);
   const isBetween = !existsSync(directory) && existsSync(damagedName(directory));

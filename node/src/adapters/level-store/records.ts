@@ -1,6 +1,6 @@
-// The keys and values of the chain database. LevelDB itself does not verify what it reads, and may
-// answer "not found" for a damaged block, so every value carries a CRC-32 over key and payload:
-// what is changed, or has moved to another key, is an error and never an answer.
+// The keys and values of the chain database. LevelDB does not verify what it reads, and may return
+// "not found" for a damaged block. So every value carries a CRC-32 over key and payload, and a
+// changed or misplaced value is an error, never a result.
 //
 // | key                          | payload (SSZ, after 4 bytes of CRC-32, little-endian)  |
 // |------------------------------|--------------------------------------------------------|
@@ -14,8 +14,8 @@
 // | "t" txid                     | height, index in the block                             |
 // | "u" txid index               | unspent output: value, address, height                 |
 // | "a" address ~value txid      | the same output again, for lists by address: the       |
-// |     index                    | largest comes first, as its value's bits are turned    |
-// | "s" address                  | balance, number of outputs; absent where there is none |
+// |     index                    | largest comes first, as its value's bits are inverted  |
+// | "s" address                  | balance, number of outputs; absent if there is none    |
 //
 // Heights (8 bytes) and indices (4) are big-endian, so that key order is their order.
 
@@ -110,7 +110,7 @@ export const KEYS = {
 
 /** First and last possible key of all unspent outputs. */
 export const UTXO_RANGE = { gte: UTXO, lt: table("v") } as const;
-/** The same of the lists by address, and of the balances. */
+/** The same for the address index, and for the balances. */
 export const ADDRESS_RANGE = { gte: ADDRESS, lt: BLOCK } as const;
 export const BALANCE_RANGE = { gte: BALANCE, lt: TX } as const;
 
@@ -120,7 +120,7 @@ export function addressRange(address: Uint8Array): { gte: Uint8Array; lte: Uint8
   return { gte: prefix, lte: concatBytes(prefix, new Uint8Array(44).fill(0xff)) };
 }
 
-/** The address of a key of the lists by address: 20 bytes. */
+/** The 20-byte address in a key of the address index. */
 export const addressOfKey = (key: Uint8Array): Uint8Array => Uint8Array.from(key.subarray(1, 21));
 
 /** The outpoint in the last 36 bytes of a key. */
@@ -142,11 +142,11 @@ export function seal(key: Uint8Array, payload: Uint8Array): Uint8Array {
 }
 
 /**
- * The payload that seal() stored under `key`: a view of `value`.
- * @throws CodedError STORE_CORRUPT where the checksum does not fit.
+ * The payload that seal() stored under `key`, as a view of `value`.
+ * @throws CodedError STORE_CORRUPT if the checksum does not match.
  */
 export function unseal(key: Uint8Array, value: Uint8Array): Uint8Array {
-  // Not a Buffer: what is decoded from one would be Buffers, too.
+  // Not a Buffer, or the decoded fields would be Buffers too.
   const { buffer, byteOffset, length } = value;
   const payload = new Uint8Array(buffer, byteOffset, length).subarray(CRC_BYTES);
   const sound =

@@ -1,7 +1,6 @@
-// A chain database that is written from a snapshot, beside the one that it will replace: into a directory of its
-// own, which takes its place only when it is whole. The head is written last; without it a directory is no
-// database. A crash before the end leaves a directory that the next attempt removes (docs/adr/0025). What is
-// written here was checked by the caller (driver/state-sync).
+// A chain database written from a snapshot (docs/adr/0025). It is built in a separate directory,
+// and replaces the old database only when complete. The head is written last, so a crash leaves an
+// invalid directory, which the next attempt removes. The caller has already verified the contents.
 
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import type { Height } from "../../types/chain.ts";
@@ -14,8 +13,8 @@ import { FORMAT_VERSION, GenesisRecord, KEYS, VersionRecord } from "./records.ts
 import { blockWrites, outputWrites, put, putBase, putHead } from "./writes.ts";
 
 /**
- * Removes what an attempt has left that did not come to its end, and what a finished one has replaced.
- * `directory`: as it really lies, not by a link.
+ * Removes the leftovers of an unfinished attempt, and the database that a finished one replaced.
+ * `directory` is the real path, not a symlink.
  */
 export function removeUnfinished(directory: string): void {
   for (const name of [restoringName(directory), emptyName(directory)])
@@ -23,7 +22,7 @@ export function removeUnfinished(directory: string): void {
 }
 
 export const restoringName = (directory: string): string => `${directory}.restoring`;
-/** The database without a block that was here before. */
+/** Where the replaced database is moved before it is deleted. */
 const emptyName = (directory: string): string => `${directory}.replaced`;
 
 export class RestoredDatabase {
@@ -41,8 +40,8 @@ export class RestoredDatabase {
   }
 
   /**
-   * Begins the database that shall replace the one in `directory`. What an earlier attempt left is removed.
-   * @throws CodedError STORE_*, as the others here.
+   * Starts the database that will replace the one in `directory`, removing any earlier attempt.
+   * @throws CodedError STORE_*, like the other methods.
    */
   static async begin(directory: string, genesisHash: Uint8Array): Promise<RestoredDatabase> {
     const place = restoringName(directory);
@@ -75,10 +74,10 @@ export class RestoredDatabase {
     this.#blockCount++;
   }
 
-  /** Completes and closes it. It takes its place with takeRestoredPlace(). */
+  /** Completes and closes it. takeRestoredPlace() then swaps it in. */
   async finish(head: ChainHead): Promise<void> {
     const base = this.#base;
-    // Where one is missing, no later start could open the database.
+    // With a block missing, no later start could open the database.
     const isWhole = base !== undefined && base + this.#blockCount === head.height + 1;
     invariant(isWhole, "the blocks up to the head's come with the snapshot, without a gap");
     await this.#do(async () => {
@@ -108,8 +107,8 @@ export class RestoredDatabase {
 }
 
 /**
- * The finished database takes the place of the one in `directory`, which is given up. Each step is one rename; a
- * crash in between leaves no database there, and what is left beside it is removed at the next start.
+ * Replaces the database in `directory` with the finished one. Each step is one rename. A crash in
+ * between leaves no database there, and the next start removes the leftovers.
  * @throws CodedError STORE_*.
  */
 export function takeRestoredPlace(directory: string): void {

@@ -7,11 +7,11 @@ import type { ReadRange } from "./audit.ts";
 import type { LevelDatabase } from "./reads.ts";
 import type { StoreView } from "./view.ts";
 
-/** Records that are worked on at once, about 2 ms, and the pause after it, in times of what they took. */
+/** Records per slice (about 2 ms), and the pause after each as a multiple of its duration. */
 const SLICE_RECORDS = 200;
 const PAUSE_FACTOR = 9;
 
-/** Stops early where `isOver` says so. */
+/** Reads a past state in the background, in slices with pauses. Stops early once `isOver`. */
 export const inSlices =
   (db: LevelDatabase, { options }: StoreView, isOver: () => boolean): ReadRange =>
   async (range, take) => {

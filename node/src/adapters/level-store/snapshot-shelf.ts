@@ -1,8 +1,8 @@
-// The snapshots that a store offers to nodes that join (docs/adr/0025): LevelDB's own views of a past state, which
-// stay readable while blocks go on, and the manifest of each. They are not on disk and end with the process. To
-// make one, all unspent outputs are read and hashed once, in slices, with pauses between them.
+// The snapshots that a store offers to joining nodes (docs/adr/0025). Each is a LevelDB view of a
+// past state, with a manifest. They are not written to disk, and end with the process. Creating one
+// reads and hashes all unspent outputs once, in slices with pauses.
 //
-// Bounds: KEPT snapshots, one in the making, MAX_READS chunks read at once.
+// Bounds: KEPT snapshots, one in progress, and MAX_READS concurrent chunk reads.
 
 import type { SnapshotSums, Snapshots } from "../../ports.ts";
 import type { Height, OutPoint } from "../../types/chain.ts";
@@ -14,7 +14,7 @@ import { KEYS, outPointOfKey, UTXO_RANGE, UtxoRecord, unseal } from "./records.t
 import { inSlices } from "./slices.ts";
 import { StoreView } from "./view.ts";
 
-/** The older one, so that a peer that has begun with it can finish. */
+/** The previous snapshot is kept so that a peer that started with it can finish. */
 const KEPT = 2;
 const MAX_READS = 8;
 /** Records of a chunk that are copied at once. */
@@ -57,7 +57,8 @@ export class SnapshotShelf implements Snapshots {
         done(this.#closed ? undefined : records);
       },
       () => {
-        // A record that cannot be read: peers have the chunk, and the store's own audit says what is damaged.
+        // An unreadable record: other peers have the chunk, and the store's audit reports the
+        // damage.
         this.#reads.delete(read);
         done(undefined);
       },
@@ -66,9 +67,8 @@ export class SnapshotShelf implements Snapshots {
   }
 
   /**
-   * Makes a snapshot of the state as it is now. Undefined where another is in the making, or where the shelf was
-   * closed before its end.
-   * @throws CodedError with the fault that `sums` found, or STORE_*.
+   * Snapshots the current state. Undefined if another snapshot is in progress, or on close.
+   * @throws CodedError with the problem that `sums` found, or STORE_*.
    */
   async make(sums: SnapshotSums): Promise<SnapshotManifest | undefined> {
     if (this.#making !== undefined || this.#closed) return undefined;
@@ -80,7 +80,7 @@ export class SnapshotShelf implements Snapshots {
     }
   }
 
-  /** Resolves when nothing is read any more. */
+  /** Resolves once all reads have finished. */
   async close(): Promise<void> {
     this.#closed = true;
     await Promise.allSettled([this.#making, ...this.#reads]);

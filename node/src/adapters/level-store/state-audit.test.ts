@@ -65,7 +65,7 @@ it("with a lost balance ends in a failed write, and is whole after the next star
   expect(await firstFailure(store)).toMatchObject({ code: "STORE_CORRUPT" });
   await close(store);
   const again = await reopen();
-  expect(again.damage).toContain("written anew");
+  expect(again.damage).toContain("rebuilt");
   expect(again.balanceOf(address)).toBe(balance);
   await close(again);
 });

@@ -1,7 +1,7 @@
-// Reads a large state beside the work of the node that has just opened it: the unspent outputs as they were then, and
-// their lists. Where something is lost or damaged, the store's next write fails with it, and the next start reads all
-// before it opens. Meanwhile a node can be wrong about a transaction; then it disagrees with the quorum and
-// stops (docs/adr/0024). Made by open.ts.
+// Checks a large state (the unspent outputs and their indexes, as of opening) in the background. If
+// it finds damage, the store's next write fails, and the next start checks everything before it
+// opens. Until then the node may misjudge a transaction, in which case it disagrees with the quorum
+// and halts (docs/adr/0024).
 
 import type { CodedError } from "../../types/errors.ts";
 import { areListsWhole, checkUtxos } from "./audit.ts";
@@ -26,7 +26,7 @@ export class StateAudit {
     };
     this.#ended = audit()
       .catch((error: unknown) => {
-        // What was read in part only says nothing.
+        // An interrupted audit proves nothing.
         if (!this.#isClosed) this.#damage = storeError(error, db.location);
       })
       .then(() => view.release());

@@ -1,5 +1,5 @@
-// What every store demands of a commit before it writes: its blocks follow the head and each other, and the
-// parts of each speak of one and the same block. A broken demand is a fault of the program.
+// The precondition of every store's commit: its blocks follow the head and each other, and the
+// parts of each describe the same block. A violation is a bug.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import { invariant } from "../../types/errors.ts";

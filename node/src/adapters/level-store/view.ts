@@ -7,11 +7,11 @@ import type { ClassicLevel } from "classic-level";
 type Snapshot = ReturnType<ClassicLevel<Uint8Array, Uint8Array>["snapshot"]>;
 
 export class StoreView {
-  /** For every read of this state. */
+  /** The options for every read of this state. */
   readonly options: { readonly snapshot: Snapshot };
   #holders = 1;
 
-  /** The maker is the first holder. */
+  /** The creator is the first holder. */
   constructor(snapshot: Snapshot) {
     this.options = { snapshot };
   }

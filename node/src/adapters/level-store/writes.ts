@@ -1,6 +1,5 @@
-// The records that commits change, as one batch for LevelDB. Blocks of one batch follow each other: an output
-// that one of them makes and a later one spends is never written. What must be there and is not throws
-// STORE_CORRUPT. Called by level-store.ts and rebuild.ts.
+// Computes the records that a commit changes, as one LevelDB batch. An output that is created and
+// spent within the batch is never written. A missing required record throws STORE_CORRUPT.
 
 import { encodeCertifiedBlock } from "../../codec/chain.ts";
 import { toHex } from "../../codec/hex.ts";
@@ -26,7 +25,7 @@ export type Write =
   | { readonly type: "put"; readonly key: Uint8Array; readonly value: Uint8Array }
   | { readonly type: "del"; readonly key: Uint8Array };
 
-/** Reads a record of the database as it is now. @throws CodedError STORE_CORRUPT where it is damaged. */
+/** Reads a current record. @throws CodedError STORE_CORRUPT if it is damaged. */
 export type ReadRecord = <T>(key: Uint8Array, schema: Schema<T>) => T | undefined;
 
 export function put<T>(key: Uint8Array, schema: Schema<T>, value: T): Write {
@@ -40,7 +39,7 @@ export const putHead = ({ head, utxoCount }: StoredHead): Write => {
 
 export const putBase = (height: Height): Write => put(KEYS.base, HeightRecord, { height });
 
-/** The block and the records that lead to it. */
+/** The block and its index entries. */
 export function blockWrites({ certified, blockHash, txids }: StoredBlock): Write[] {
   const { height } = certified.block.header;
   const key = KEYS.block(height);
@@ -59,7 +58,7 @@ export const blockDeletes = ({ certified, blockHash, txids }: StoredBlock): Writ
     ...txids.map((txid) => KEYS.tx(txid)),
   ].map((key) => ({ type: "del", key }));
 
-/** An output and its place in the list of its address. */
+/** An output and its entry in the address index. */
 export function outputWrites(utxo: Utxo): Write[] {
   const payload = pooledEncoding(UtxoRecord, utxo);
   return [KEYS.utxo(utxo.outPoint), KEYS.ofAddress(utxo)].map((key) => ({
@@ -122,7 +121,7 @@ export class Balances {
     this.#changes.set(name, sum);
   }
 
-  /** The records as they are after the changes, on top of what `read` finds. */
+  /** The balance records after applying the changes to what `read` returns. */
   writes(read: ReadRecord): Write[] {
     return [...this.#changes.values()].map(({ address, balance, count }): Write => {
       const key = KEYS.balance(address);

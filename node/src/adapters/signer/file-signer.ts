@@ -1,13 +1,13 @@
-// The Signer on a key file and a last-sign state beside it. A signature leaves only after the state that
-// remembers it is durable (sign-state-file.ts). So whatever moment the process or the machine dies at, the
-// file holds the last signature that anyone can have seen, or one that nobody has seen yet. After a disk
-// error nothing is signed until a restart.
+// The Signer on a key file and its sign state. A signature is released only once the state that
+// records it is durable. So whenever the process or machine dies, the file holds the last signature
+// that anyone can have seen, or a later one. After a disk error nothing is signed until a restart.
 //
-// A state is made together with the key (init-sign-state.ts). Where there is none, it was lost, and a state
-// begins here that knows nothing of the past: SignHold says when it may sign. A key that meets no state of
-// its own, or an older one, beside chain data that shows its signatures signs only above a floor that its
-// operator gives (minHeight): something here was lost, or the key is in use elsewhere. Where the directory
-// has the state of another key that never signed, nothing here was lost: the key begins as a lost one.
+// A sign state is created together with the key (init-sign-state.ts). At startup:
+// - A missing state counts as lost, and SignHold decides when the key may sign.
+// - If the chain data shows signatures that the state lacks, the state was lost or the key is in
+//   use elsewhere. The key then signs only above a floor that its operator sets (minHeight).
+// - If the directory holds the state of another key that never signed, nothing here was lost, and
+//   the key starts with a lost state without needing a floor.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import { openSigningKey, type SigningKey } from "../../crypto/keys.ts";
@@ -32,11 +32,11 @@ export interface SignStateOptions {
   readonly statePath: string;
   /** 32 bytes. */
   readonly genesisHash: Uint8Array;
-  /** The highest height at which the chain data beside the state shows a signature of the key; 0 for none. */
+  /** The highest height at which the local chain data has a signature of the key; 0 if none. */
   readonly seenHeight: (publicKey: Uint8Array) => Height;
-  /** The key that the chain has replaced by this one; undefined where it knows of none. */
+  /** The key that this one replaced on chain; undefined if there is none. */
   readonly formerKey?: (publicKey: Uint8Array) => Uint8Array | undefined;
-  /** Signs only above this height. Kept: a later start cannot lower it. */
+  /** Sign only above this height. Persisted, so a later start cannot lower it. */
   readonly minHeight?: number | undefined;
   readonly disk?: Disk;
 }
@@ -51,10 +51,10 @@ export interface FileSigner extends LastingSigner {
 }
 
 /**
- * Opens the key and its state; begins one that knows nothing, durably, where there is none.
- * A state of another genesis proves nothing here: it is kept under another name and a new one begun.
- * @throws CodedError KEY_FILE_DAMAGED, SIGN_STATE_DAMAGED, SIGN_STATE_MISSING (no state of this key
- * where there must be one), SIGN_STATE_OLD, both unless minHeight is given; SIGN_DISK.
+ * Opens the key and its sign state, durably creating a lost state if there is none. A state of
+ * another genesis proves nothing here, and is set aside.
+ * @throws CodedError KEY_FILE_DAMAGED, SIGN_STATE_DAMAGED, SIGN_DISK; SIGN_STATE_MISSING and
+ * SIGN_STATE_OLD unless minHeight is given.
  */
 export function openFileSigner(options: FileSignerOptions): FileSigner {
   const { seed } = readSeedFile(options.keyPath, options.disk);
@@ -67,7 +67,7 @@ export function openFileSigner(options: FileSignerOptions): FileSigner {
   }
 }
 
-/** The signer of a key that is open already; the rest as in openFileSigner. */
+/** Like openFileSigner, for a key that is already open. */
 export function guardKey(key: SigningKey, options: SignStateOptions): FileSigner {
   const disk = options.disk ?? systemDisk;
   const state = openState(options, key.publicKey, disk);
@@ -128,7 +128,7 @@ class StateGuardedSigner implements FileSigner {
     this.#key.destroy();
   }
 
-  /** Durable when it returns; after a failure nothing is signed any more. */
+  /** Persists the state. After a failure nothing more is signed. */
   #keep(next: SignState): void {
     try {
       this.#persist(next);
@@ -153,19 +153,21 @@ function openState(options: SignStateOptions, publicKey: Uint8Array, disk: Disk)
     refuseOlder(statePath, stored, { seenHeight, minHeight });
     return begin({ ...stored, minHeight: Math.max(minHeight, stored.minHeight) });
   }
-  // The key may come back to a chain that it signed for before.
+  // The key may be returning to a chain that it signed for before.
   const earlier = readSignState(asidePath(statePath, own), disk);
   const isBack = earlier !== undefined && sameOwner(earlier, own);
   if (isBack) refuseOlder(statePath, earlier, { seenHeight, minHeight });
-  // A state of another genesis is no trace: signed bytes bind the genesis. Nor is that of the key before this one.
+  // These states are no sign of a loss: one of another genesis (signed bytes bind the genesis), the
+  // former key's,
   const formerKey = options.formerKey?.(publicKey);
   const isFormer = (one: SignState): boolean =>
     formerKey !== undefined && equalBytes(one.publicKey, formerKey);
   const isOfChain = stored !== undefined && equalBytes(stored.genesisHash, genesisHash);
-  // Nor is that of a key which has never signed here.
+  // and that of a key that never signed here.
   const hasPast = (one: SignState): boolean => placeOf(one) !== undefined || one.minHeight > 0;
   const ofOtherKey = isOfChain && !isFormer(stored) && hasPast(stored);
-  // A node with such a key has only followed the chain. The signatures in its blocks were made elsewhere.
+  // A node with such a key has only followed the chain, so the signatures in its blocks were made
+  // elsewhere.
   const hasOnlyFollowed = isOfChain && !hasPast(stored);
   if (!isBack && !hasOnlyFollowed && (ofOtherKey || seenHeight > 0)) {
     if (minHeight === 0 || minHeight < seenHeight) {
@@ -173,10 +175,11 @@ function openState(options: SignStateOptions, publicKey: Uint8Array, disk: Disk)
     }
   }
   if (stored !== undefined) keepAside(statePath, stored, disk);
-  // The whole state of the key before it is still here. So the new key has not signed in this directory.
+  // The former key's state is intact, so the new key has not signed in this directory.
   const isNext = isOfChain && isFormer(stored) && stored.last !== "unknown";
   if (isBack) {
-    // A next key is new in every copy from before its first vote. Only the state of the key before it can vouch for it.
+    // Any copy from before a next key's first vote shows it as new, so only the former key's state
+    // can vouch for that.
     const isInDoubt = earlier.last === "none" && !isNext && (isOfChain || stored === undefined);
     const last = isInDoubt ? "unknown" : earlier.last;
     return begin({ ...own, minHeight: Math.max(minHeight, earlier.minHeight), last });
@@ -184,20 +187,22 @@ function openState(options: SignStateOptions, publicKey: Uint8Array, disk: Disk)
   if (isNext && seenHeight === 0) return begin({ ...own, minHeight, last: "none" });
   return begin({ ...own, minHeight: Math.max(minHeight, seenHeight), last: "unknown" });
 
-  /** Each start writes the file anew: from there on both copies in it are whole. */
+  /** Every start rewrites the file, so that both copies in it are intact. */
   function begin(state: SignState): SignState {
     writeSignState(statePath, state, disk);
     return state;
   }
 }
 
-/** A state that the chain data has overtaken is an older copy, or another process signs with the key. */
+/**
+ * A state that is behind the chain data is an old copy, or another process is signing with the key.
+ */
 function refuseOlder(
   path: string,
   { last, minHeight: floor }: SignState,
   { seenHeight, minHeight }: { seenHeight: Height; minHeight: Height },
 ): void {
-  // A state that began after a loss remembers nothing: SignHold holds it.
+  // A lost state has no last signature to compare; SignHold keeps it from signing.
   if (last === "unknown") return;
   const lastHeight = last === "none" ? 0 : last.height;
   if (seenHeight <= Math.max(lastHeight, floor, minHeight)) return;

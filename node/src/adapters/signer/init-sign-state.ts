@@ -1,7 +1,6 @@
-// Begins the last-sign state of a key that has signed nothing: once, when the key and its data directory
-// are made (docs/adr/0015). Whoever calls this vouches for it, and for nothing else: a state that is there
-// is never replaced, and chain data that shows a signature of the key is never passed over. Called by
-// `timed init`, by `timed run --init`, and by the devnet.
+// Creates the sign state of a key that has signed nothing, once, when the key and its data
+// directory are set up (docs/adr/0015). The caller vouches only for that: an existing state is
+// never replaced, and a signature of the key in the chain data is never ignored.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import type { Height } from "../../types/chain.ts";
@@ -18,14 +17,17 @@ import {
 
 export interface InitOptions extends Owner {
   readonly statePath: string;
-  /** The highest height at which the chain data beside the state shows a signature of the key; 0 for none. */
+  /** The highest height at which the local chain data has a signature of the key; 0 if none. */
   readonly seenHeight: Height;
-  /** The caller's word that the key signed nothing above this height; absent: that it signed nothing. */
+  /** The caller asserts that the key signed nothing above this height; if absent, nothing ever. */
   readonly signedUpTo?: Height | undefined;
   readonly disk?: Disk;
 }
 
-/** begun: a new state, or the one that was asked for. kept: there was another. lost: there was one that knows nothing, and it stays so. */
+/**
+ * begun: the requested state now exists. kept: another one exists. lost: a lost one exists, and
+ * stays.
+ */
 export type InitOutcome = "begun" | "kept" | "lost";
 
 /** @throws CodedError SIGN_STATE_MISSING, SIGN_STATE_DAMAGED, SIGN_DISK. */
@@ -34,7 +36,7 @@ export function initSignState(options: InitOptions): InitOutcome {
   const own = { genesisHash, publicKey };
   const stored = readSignState(statePath, disk);
   const isOwn = stored !== undefined && sameOwner(stored, own);
-  // An earlier call may have ended before it could say that it was done. This one writes the same state again.
+  // An earlier call may have died before reporting success, so the same state is written again.
   const isRepeat =
     isOwn &&
     stored.last === "none" &&
@@ -43,13 +45,14 @@ export function initSignState(options: InitOptions): InitOutcome {
     seenHeight <= signedUpTo;
   if (isOwn && stored.last !== "unknown" && !isRepeat) return "kept";
   if (isOwn && signedUpTo === undefined) return "lost";
-  // The key comes back to a chain that it signed for before, or was a next key. Its start takes that state up.
+  // The key signed for this chain before, or was a next key. Startup adopts that state.
   const earlier = readSignState(asidePath(statePath, own), disk);
   const aside = !isOwn && earlier !== undefined && sameOwner(earlier, own) ? earlier : undefined;
   if (aside !== undefined && aside.last !== "none" && aside.last !== "unknown") return "kept";
   if (aside !== undefined && signedUpTo === undefined)
     return aside.last === "none" ? "kept" : "lost";
-  // The word goes into the file itself: a start may doubt a new state that lies aside (file-signer.ts).
+  // Write the assertion into the main file, because startup may distrust a new state that was set
+  // aside.
   const ofOtherKey = !isOwn && stored !== undefined && equalBytes(stored.genesisHash, genesisHash);
   const floor = signedUpTo ?? 0;
   if (seenHeight > floor || (ofOtherKey && signedUpTo === undefined)) {

@@ -1,5 +1,5 @@
-// The sign state of a validator's next key (docs/adr/0061). It lies where the state of any other key waits. So when the
-// next key becomes the only one, its start takes that state up (file-signer.ts). Called by open-signer.ts.
+// The sign state of a validator's next key (docs/adr/0061). It is stored at the key's set-aside
+// path, so startup adopts it once the next key becomes the only one.
 
 import type { SigningKey } from "../../crypto/keys.ts";
 import type { LastingSigner } from "../../ports.ts";
@@ -8,9 +8,10 @@ import { type FileSigner, guardKey, type SignStateOptions } from "./file-signer.
 import { asidePath, readSignState, writeSignState } from "./sign-state-file.ts";
 
 /**
- * The signer of the next key. `first` is the signer that was opened with the same `options`.
- * A missing state begins as lost where that of the first key is lost, and else as new.
- * @throws CodedError as guardKey: also where the state is missing and the chain data shows a signature of the key.
+ * The signer of the next key. `first` is the signer opened with the same `options`. A missing state
+ * is created as lost if the first key's is lost, and otherwise as new.
+ * @throws CodedError as guardKey, also if the state is missing and the chain data has a signature
+ * of the key.
  */
 export function guardNextKey(
   key: SigningKey,

@@ -1,5 +1,4 @@
-// Reads a key file of the node (crypto/key-file.ts has its form) for those who sign with it: the signer
-// and the node's identity. No error repeats what the file holds.
+// Reads a validator or node key file. No error message includes the file's contents.
 
 import { loadSeed } from "../../crypto/key-file.ts";
 import { publicKeyOfNative } from "../../crypto/keys.ts";
@@ -10,7 +9,7 @@ import { type Disk, errorCodeOf, systemDisk } from "../disk.ts";
 
 /**
  * The key pair in the file.
- * @throws CodedError KEY_FILE_UNREADABLE, or KEY_FILE_DAMAGED where it can be read and is no key file.
+ * @throws CodedError KEY_FILE_UNREADABLE, or KEY_FILE_DAMAGED if it is not a key file.
  */
 export function readSeedFile(path: string, disk: Disk = systemDisk): KeyPair {
   const bytes = readBytes(path, disk);
@@ -20,7 +19,7 @@ export function readSeedFile(path: string, disk: Disk = systemDisk): KeyPair {
   return loaded.value;
 }
 
-/** The public key of the pair in the file; the seed is gone. */
+/** The public key in the file. The seed is wiped. */
 export function readPublicKey(path: string): Uint8Array {
   const { publicKey, seed } = readSeedFile(path);
   seed.fill(0);

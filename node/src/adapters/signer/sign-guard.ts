@@ -1,23 +1,20 @@
-// The double-sign guard's rule, pure: what may be signed after what was signed last. The file signer and
-// its twin in memory both ask it, so the simulator proves the rule that the daemon runs.
+// The double-sign guard's rule: what may be signed after the last signature. The file signer and
+// its in-memory twin share it, so the simulator tests the rule that the daemon runs.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import type { SignRequest, SignResult } from "../../ports.ts";
 
-/** The last signature that this key gave, or may have given. */
+/** The last signature that this key released, or may have released. */
 export interface SignedPlace extends SignRequest {
   readonly signature: Uint8Array;
 }
 
-/** sign: nothing stands against it; otherwise the whole answer, a stored signature or a refusal. */
+/** Either permission to sign, or the complete result: the stored signature or a refusal. */
 export type GuardVerdict =
   | { readonly sign: true }
   | { readonly sign: false; readonly result: SignResult };
 
-/**
- * Judges a request.
- * @param minHeight nothing is signed at or below this height, whatever was signed before.
- */
+/** @param minHeight nothing is signed at or below this height, whatever was signed before. */
 export function guardSigning(
   last: SignedPlace | undefined,
   minHeight: number,

@@ -1,8 +1,7 @@
-// Reads and writes the file of a last-sign state. The file has the state twice, each copy in a block of the disk of
-// its own. A signature writes the first copy, syncs, writes the second, syncs. So whenever the power fails, one copy
-// is whole, and the first one, where it is whole, is never older than the second. A file that begins or changes hands
-// is written anew: synced, renamed over the old one, directory synced. Used by the file signer and by
-// init-sign-state.ts.
+// Reads and writes the sign state file. It holds the state twice, in separate disk blocks. Each
+// signature writes and syncs the first copy, then the second. So after a power failure one copy is
+// intact, and an intact first copy is never older than the second. A new file, or one that changes
+// owner, is written in full: synced, renamed over the old one, and its directory synced.
 
 import { join } from "node:path";
 import { concatBytes, equalBytes } from "../../codec/bytes.ts";
@@ -19,13 +18,13 @@ export type Owner = Pick<SignState, "genesisHash" | "publicKey">;
 export const sameOwner = (a: Owner, b: Owner): boolean =>
   equalBytes(a.genesisHash, b.genesisHash) && equalBytes(a.publicKey, b.publicKey);
 
-/** The state of the node whose data directory this is. */
+/** The path of the sign state in a data directory. */
 export const signStatePath = (dataDir: string): string => join(dataDir, "sign-state");
 
 /** A whole block of the disk, so that no write touches both copies. */
 const COPY_BYTES = MAX_STATE_BYTES;
 
-/** A line that a person can read, and spaces up to the end of the block. */
+/** A human-readable line, padded with spaces to the end of the block. */
 function copyOf(state: SignState): Uint8Array {
   const copy = new Uint8Array(COPY_BYTES).fill(" ".charCodeAt(0));
   copy.set(encodeSignState(state));
@@ -34,8 +33,8 @@ function copyOf(state: SignState): Uint8Array {
 }
 
 /**
- * Undefined where there is no file. Version 0.1 wrote one copy, as long as its text.
- * @throws CodedError SIGN_STATE_DAMAGED where neither copy is whole, FORMAT_VERSION, SIGN_DISK.
+ * Undefined if there is no file. Version 0.1 wrote a single unpadded copy.
+ * @throws CodedError SIGN_STATE_DAMAGED if neither copy is intact, FORMAT_VERSION, SIGN_DISK.
  */
 export function readSignState(path: string, disk: Disk): SignState | undefined {
   const bytes = onDisk(path, "read", () => disk.read(path));
@@ -57,8 +56,8 @@ export function writeSignState(path: string, state: SignState, disk: Disk): void
 }
 
 /**
- * The same for the file of writeSignState, in place: a new file for each signature takes many times as long
- * (docs/adr/0031). @throws CodedError SIGN_DISK.
+ * Updates the file in place, because a new file per signature is many times slower (docs/adr/0031).
+ * @throws CodedError SIGN_DISK.
  */
 export function updateSignState(path: string, state: SignState, disk: Disk): void {
   const copy = copyOf(state);
@@ -75,23 +74,26 @@ export function updateSignState(path: string, state: SignState, disk: Disk): voi
   });
 }
 
-/** Where a state waits while the file is of another genesis or key. */
+/** Where a state is set aside while the main file belongs to another genesis or key. */
 export function asidePath(path: string, { genesisHash, publicKey }: Owner): string {
   return `${path}.${toHex(genesisHash.subarray(0, 4))}-${toHex(publicKey.subarray(0, 4))}`;
 }
 
-/** A copy, so that at every moment a state stands under the file's own name. */
+/** Copies rather than renames, so that the main file always exists. */
 export function keepAside(path: string, state: SignState, disk: Disk): void {
   writeSignState(asidePath(path, state), state, disk);
 }
 
-/** No state of this key where one must be: the chain data shows its signature, or another key's state is here. */
+/**
+ * The error for a key that must have a state: the chain data has its signature, or another key's
+ * state is here.
+ */
 export function signStateMissing(
   path: string,
   ofOtherKey: boolean,
   seenHeight: Height,
 ): CodedError {
-  const what = ofOtherKey ? "the last-sign state is of another key" : "there is no last-sign state";
+  const what = ofOtherKey ? "the sign state belongs to another key" : "there is no sign state";
   const trace =
     seenHeight === 0
       ? ""

@@ -1,6 +1,5 @@
-// The last-sign state as a file: one JSON object that a person can read in an emergency, and a CRC-32 of
-// everything else in it. Pure. A file that does not read back exactly is damaged, never "empty".
-// Written and read by sign-state-file.ts.
+// The sign state's encoding: one JSON object that a person can read in an emergency, with a CRC-32
+// of its other fields. A file that does not decode exactly is damaged, never "empty".
 
 import { crc32 } from "node:zlib";
 import * as z from "zod";
@@ -11,8 +10,8 @@ import { STORED_FORMATS } from "../../types/stored-formats.ts";
 import type { SignedPlace } from "./sign-guard.ts";
 
 /**
- * What the key signed last. "none": it has signed nothing under this genesis. "unknown": the state began
- * where an earlier one may have been lost (docs/adr/0015).
+ * What the key signed last. "none": nothing under this genesis. "unknown": an earlier state may
+ * have been lost (docs/adr/0015).
  */
 export type LastSigned = SignedPlace | "none" | "unknown";
 
@@ -20,13 +19,13 @@ export interface SignState {
   /** 32 bytes each: what the signatures are for, and whose they are. */
   readonly genesisHash: Uint8Array;
   readonly publicKey: Uint8Array;
-  /** The floor, kept so that a start without the option cannot lower it. */
+  /** The signing floor, persisted so that a start without the option cannot lower it. */
   readonly minHeight: number;
   readonly last: LastSigned;
 }
 
 const STATE_TYPE = STORED_FORMATS.signState;
-/** Sign bytes are about 100 bytes, and a state about 700: a longer one is something else. */
+/** Sign bytes are about 100 bytes and a state about 700, so anything longer is not a state. */
 export const MAX_STATE_BYTES = 4096;
 
 const integer = z.int().min(0);
@@ -38,7 +37,7 @@ const PlaceSchema = z.strictObject({
   signBytes: z.string().regex(/^(?:[0-9a-f]{2})+$/),
   signature: hex(64),
 });
-/** null is "unknown": so version 0.1 wrote a state that knew nothing. */
+/** null means "unknown", as version 0.1 wrote it. */
 const LastSchema = z.union([PlaceSchema, z.literal("none"), z.null()]);
 const StateSchema = z.strictObject({
   type: z.literal(STATE_TYPE),
@@ -76,7 +75,7 @@ export function decodeSignState(bytes: Uint8Array): Result<SignState, "SIGN_STAT
   const text = new TextDecoder().decode(bytes);
   if (text.length > MAX_STATE_BYTES) return damaged("it is too long");
   const parsed = StateSchema.safeParse(parseJson(text));
-  if (!parsed.success) return damaged("it does not have the form of a last-sign state");
+  if (!parsed.success) return damaged("it is not a valid sign state");
   const { crc32: stored, ...body } = parsed.data;
   if (checksum(JSON.stringify(body)) !== stored) return damaged("its checksum does not match");
   const last = lastFrom(body.last);
@@ -97,7 +96,7 @@ function lastFrom(last: z.output<typeof LastSchema>): LastSigned {
   };
 }
 
-/** The value, or undefined, which no schema accepts, where the text is not JSON. */
+/** The parsed value, or undefined (which no schema accepts) if the text is not JSON. */
 function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);

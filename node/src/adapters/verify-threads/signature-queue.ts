@@ -1,9 +1,9 @@
-// A ring of signatures in memory that threads share. The main thread adds to it, and any thread verifies from it.
-// What always holds:
-// - A slot says "valid" only after verifySignature said so of exactly the bytes that are in it.
-// - The thread that has taken a slot owns it until it has written its verdict. Nobody writes to it meanwhile.
-// - The main thread never waits. A thread that stops for ever keeps one slot, and nothing else.
-// Used by verify-threads.ts and verify-thread.ts.
+// A ring of signatures in shared memory. The main thread adds to it, and any thread verifies from
+// it. Invariants:
+// - A slot is "valid" only after verifySignature accepted exactly the bytes in it.
+// - The thread that takes a slot owns it until it writes its result. Nobody else writes to it
+//   meanwhile.
+// - The main thread never waits. A hung thread blocks one slot and nothing else.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from "../../crypto/verify/ed25519-encoding.ts";
@@ -18,13 +18,16 @@ const LENGTH_AT = KEY_AT + PUBLIC_KEY_BYTES;
 const MESSAGE_AT = LENGTH_AT + 1;
 const SLOT_BYTES = 192;
 
-/** The states of a slot. UNKNOWN: it is empty, or its signature is false. */
+/** The states of a slot. UNKNOWN: empty, or its signature is invalid. */
 const [UNKNOWN, WAITING, TAKEN, VALID] = [0, 1, 2, 3];
-/** Behind the states of all slots stands the number of the slot that is filled next. */
+/** The index of the next slot to fill is stored after the slots' states. */
 const END = SLOTS;
 const STATES_BYTES = (SLOTS + 1) * Int32Array.BYTES_PER_ELEMENT;
 
-/** Where another thread is busy with a signature, the main thread looks at so many slots for other work. */
+/**
+ * If a worker is busy with a needed signature, the main thread scans this many slots for other
+ * work.
+ */
 const LOOK_AHEAD = 16;
 
 export interface Signed {
@@ -33,7 +36,7 @@ export interface Signed {
   readonly publicKey: Uint8Array;
 }
 
-/** 30 bits of a signature. Two signatures with the same tag cost time, and never change a verdict. */
+/** 30 bits of a signature. A collision costs time, but never changes a result. */
 const tagOf = (bytes: Uint8Array): number =>
   ((bytes[0] ?? 0) << 22) ^ ((bytes[1] ?? 0) << 16) ^ ((bytes[2] ?? 0) << 8) ^ (bytes[3] ?? 0);
 
@@ -69,8 +72,8 @@ export class SignatureQueue {
   }
 
   /**
-   * Main thread: true where exactly this signature was verified and is valid. False says nothing: the caller must
-   * verify it. A signature that nobody has begun with is left to the caller.
+   * Main thread: true if exactly this signature has been verified as valid. On false, the caller
+   * must verify it. A signature that no worker has started is withdrawn from the queue.
    */
   isProved({ signature, message, publicKey }: Signed): boolean {
     const slot = this.#slotOfTag.get(tagOf(signature));
@@ -79,21 +82,24 @@ export class SignatureQueue {
     if (!equalBytes(held.signature, signature) || !equalBytes(held.publicKey, publicKey))
       return false;
     if (!equalBytes(held.message, message)) return false;
-    // To wait would make the node depend on that thread. One other signature takes as long, and is not lost work.
+    // Waiting would make the node depend on that worker. Verifying another signature takes as long,
+    // and is useful.
     if (Atomics.compareExchange(this.#states, slot, WAITING, UNKNOWN) === TAKEN) {
       for (let step = 1; step <= LOOK_AHEAD; step++) if (this.#work((slot + step) % SLOTS)) break;
     }
     return Atomics.load(this.#states, slot) === VALID;
   }
 
-  /** Other threads: verifies what waits from `slot` on. Gives the slot to go on from. */
+  /**
+   * Workers: verifies the queued signatures from `slot` on, and returns the slot to continue from.
+   */
   workFrom(slot: number): number {
     let at = slot;
     for (; at !== Atomics.load(this.#states, END); at = (at + 1) % SLOTS) this.#work(at);
     return at;
   }
 
-  /** Other threads: sleeps until `slot` is filled. */
+  /** Workers: sleeps until `slot` is filled. */
   waitFor(slot: number): void {
     Atomics.wait(this.#states, END, slot);
   }
@@ -115,7 +121,7 @@ export class SignatureQueue {
     this.#slotOfTag.set(tagOf(signature), slot);
   }
 
-  /** Verifies the signature of a slot. False where none waits there. */
+  /** Verifies a slot's signature. False if none is queued there. */
   #work(slot: number): boolean {
     if (Atomics.compareExchange(this.#states, slot, WAITING, TAKEN) !== WAITING) return false;
     // A copy: libsodium does not read shared memory.

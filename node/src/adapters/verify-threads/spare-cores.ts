@@ -1,18 +1,20 @@
-// How many threads may verify signatures where the configuration does not say it. Called by the daemon, each time
-// that threads would be of use.
+// The default number of verification threads, recomputed whenever threads are about to start.
 
 import { readFileSync } from "node:fs";
 import { availableParallelism, cpus, loadavg } from "node:os";
 
-/** The main thread needs longer for the rest of a payment than a thread for its signatures, so more would idle. */
+/**
+ * The main thread spends longer on the rest of a transaction than a worker on its signatures, so
+ * more would idle.
+ */
 const MOST_THREADS = 2;
 
 export interface Cores {
-  /** That this process may use: its affinity and the CPU limit of its container count. */
+  /** Cores that this process may use, given its affinity and its container's CPU limit. */
   readonly allowed: number;
-  /** Of the whole machine. */
+  /** Cores of the whole machine. */
   readonly all: number;
-  /** Threads of the whole machine that ran or wanted to, as the mean of the last minute. */
+  /** The machine's one-minute load average. */
   readonly load: number;
 }
 
@@ -27,7 +29,10 @@ function textOf(name: string): string {
   }
 }
 
-/** Whole cores of the text "quota period". Without a limit the quota is "max" or -1, or there is no text. */
+/**
+ * Whole cores from the text "quota period". Without a limit, the quota is "max" or -1, or the text
+ * is empty.
+ */
 export function limitIn(text: string): number {
   const [quota = 0, period = 0] = text.trim().split(/\s+/).map(Number);
   return quota > 0 && period > 0 ? Math.floor(quota / period) : Infinity;
@@ -40,6 +45,6 @@ export const coresNow = (): Cores => ({
   load: loadavg()[0] ?? 0,
 });
 
-/** One core is the main thread's. A machine that is full has none to spare. */
+/** One core is the main thread's, and a fully loaded machine has none to spare. */
 export const spareCores = ({ allowed, all, load }: Cores): number =>
   Math.max(0, Math.min(MOST_THREADS, allowed - 1, Math.ceil(all - load)));

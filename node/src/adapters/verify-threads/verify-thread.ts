@@ -1,5 +1,5 @@
-// The program of a thread that verifies signatures. It proves the verify rule as the daemon does at its start, and
-// then works until verify-threads.ts ends it. Its data is the memory of the queue.
+// A verification worker thread. It checks the verification rule, as the daemon does at startup, and
+// then works until it is terminated. Its workerData is the queue's memory.
 
 import { workerData } from "node:worker_threads";
 import { verifySignature } from "../../crypto/verify/verify.ts";

@@ -1,8 +1,7 @@
-// The Verifier port on worker threads (docs/adr/0063). The threads verify the signatures of payments that the node
-// will check soon. The main thread takes only a "valid" from them, and verifies everything else itself. So a thread
-// that is slow, hangs or dies changes no verdict and delays nothing.
-//
-// The threads start when many signatures come, and end when few do. Made by the daemon.
+// The Verifier port on worker threads (docs/adr/0063). The workers verify transaction signatures
+// that the node will need soon. The main thread trusts only a "valid" result and verifies
+// everything else itself, so a slow, hung or dead worker changes no result and delays nothing.
+// Workers start under load, and stop when idle.
 
 import { extname, join } from "node:path";
 import { Worker } from "node:worker_threads";
@@ -12,12 +11,12 @@ import type { Clock, Log, Metrics, Timer, Verifier } from "../../ports.ts";
 import { reasonOf } from "../../types/errors.ts";
 import { SignatureQueue } from "./signature-queue.ts";
 
-/** So many signatures take a tenth of a second. Threads start when they come within START_MS. */
+/** This many signatures take a tenth of a second. Workers start if they arrive within START_MS. */
 export const MANY_SIGNATURES = 2_000;
 export const START_MS = 1_000;
-/** Threads end when fewer come within this time. After a failure none starts for as long. */
+/** Workers stop if fewer arrive within this time. After a failure, none starts for this long. */
 export const IDLE_MS = 30_000;
-/** Beside this file, in the sources as in the build. */
+/** Next to this file, in both the sources and the build. */
 const PROGRAM = join(import.meta.dirname, `verify-thread${extname(import.meta.filename)}`);
 
 export interface VerifyThreadsOptions {
@@ -95,7 +94,7 @@ export class VerifyThreads implements Verifier {
     };
     try {
       while (this.#workers.length < threads) {
-        // With streams of its own a thread leaves those of the process alone.
+        // With its own streams, a worker leaves the process's streams alone.
         const worker = new Worker(program, {
           workerData: queue.memory,
           stdout: true,

@@ -1,6 +1,5 @@
-// Why a link ended, as both sides know it: the reasons of the error catalogue that travel as WebSocket
-// close codes. No free text of a peer is ever read, so its log line cannot be forged. The numbers are
-// part of the protocol: append only.
+// Why a link ended: the catalogue codes that are sent as WebSocket close codes. A peer's free text
+// is never read, so it cannot forge log lines. The numbers are part of the protocol: append only.
 
 import type { ErrorCode } from "../../types/errors.ts";
 
@@ -38,12 +37,12 @@ const BY_NUMBER: ReadonlyMap<number, CloseReason> = new Map(
 
 export const wireCode = (reason: CloseReason): number => WIRE_CODES[reason];
 
-/** The reason behind a close code of the peer; PEER_CLOSED where it is none of ours. */
+/** The reason for a peer's close code; PEER_CLOSED if the code is unknown. */
 export function reasonOf(wire: number): CloseReason | "PEER_CLOSED" {
   return BY_NUMBER.get(wire) ?? "PEER_CLOSED";
 }
 
-/** What a failure of ws says about the link. */
+/** The reason that corresponds to a ws error. */
 export function reasonOfError(error: Error): CloseReason | "PEER_CLOSED" {
   const code = "code" in error ? String(error.code) : "";
   if (code === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH") return "PEER_FRAME_TOO_LARGE";

@@ -1,5 +1,5 @@
-// Who may have a link: bans, protection and the score of each peer in one place, so that the transport asks
-// one question. Charges each fault to the party that caused it, and says what is to become of the link.
+// Decides who may have a link, combining bans, protection and scores. It charges each offence to
+// the party that caused it, and returns what should happen to the link.
 
 import { join } from "node:path";
 import type { Bans } from "../../types/bans.ts";
@@ -13,14 +13,14 @@ import type { PeerReports } from "./peer-reports.ts";
 import type { WsTransportOptions } from "./transport-options.ts";
 
 const BANS_FILE = "bans.json";
-/** Of a connection that came to nothing through a fault of the other side. */
+/** For an inbound connection that failed through the other side's fault. */
 const FAILED_HANDSHAKE_POINTS = 1;
 const FAULTS: ReadonlySet<LinkEnd> = new Set([
   "PEER_HANDSHAKE_TIMEOUT",
   "PEER_HANDSHAKE_FAILED",
   "PEER_IDENTITY",
   "PEER_MALFORMED",
-  // A silent connection that another one needed the place of.
+  // A silent connection that was evicted.
   "PEER_TOO_MANY",
 ]);
 
@@ -32,7 +32,7 @@ export class Gate {
   readonly #isolation: Isolation;
   readonly #reports: PeerReports;
 
-  /** @param bannedByOperator links that a new ban covers are to be closed. */
+  /** `bannedByOperator` must close the links that a new ban covers. */
   constructor(
     options: WsTransportOptions,
     own: {
@@ -73,7 +73,7 @@ export class Gate {
     return this.protectedPeers.isExpected(ip);
   }
 
-  /** Charges a linked peer; how its link ends, if it does. */
+  /** Penalizes a linked peer. Returns the close reason if its link must end. */
   penalise(
     peer: PeerAt,
     points: number,
@@ -87,7 +87,7 @@ export class Gate {
     return sentence === "ban" ? "PEER_BANNED" : "PEER_DISCONNECTED";
   }
 
-  /** The same for what no honest peer keeps doing. */
+  /** Like penalise, for behaviour that no honest peer repeats. */
   accuse(peer: PeerAt, points: number, reason: string): "PEER_BANNED" | undefined {
     const suspect = this.#suspect(peer);
     if (suspect.isProtected) return undefined;
@@ -95,12 +95,12 @@ export class Gate {
     return this.#isolation.accuse(suspect, points, reason) === "ban" ? "PEER_BANNED" : undefined;
   }
 
-  /** A proven fault, and how long it keeps the peer away. */
+  /** Bans the peer for a proven violation. */
   ban(peer: PeerAt, banMs: number, reason: string): void {
     this.#isolation.ban(this.#suspect(peer), banMs, reason);
   }
 
-  /** An inbound connection came to nothing. */
+  /** An inbound connection failed. */
   refused(refusal: InboundRefusal): void {
     this.#reports.refused(refusal);
     const { pending, reason } = refusal;
@@ -118,9 +118,9 @@ export class Gate {
   }
 
   /**
-   * The time for a handshake with a validator, a configured peer or an address of this node's cluster: 5 s for each 8
-   * validators, 30 s at most. When a large set starts on one machine, handshakes wait for the processor, and one
-   * that is given up must be paid for again (docs/adr/0045).
+   * The handshake timeout for protected peers and cluster addresses: 5 s per 8 validators, at most
+   * 30 s. When a large set starts on one machine, handshakes queue for the CPU, and one that times
+   * out must be paid for again (docs/adr/0045).
    */
   knownHandshakeMs({ handshakeTimeoutMs }: { readonly handshakeTimeoutMs: number }): number {
     const eights = Math.ceil(this.protectedPeers.validatorCount / 8);

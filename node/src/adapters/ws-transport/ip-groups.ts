@@ -1,17 +1,17 @@
-// What counts as one address, one network and one group of networks for limits and buckets. Inside the
-// configured cluster ranges each address stands for itself: many nodes of one operator share a network
-// there, and a limit by network would cut off its own members. Used by admission, isolation, addresses.
+// Defines address, network and group for limits and buckets. Inside the configured cluster ranges,
+// each address is its own network and group: one operator's nodes share a network there, and a
+// per-network limit would cut off its own members.
 
 import { type IpRange, isInRange, parseIp, parseIpRange, rangeOf } from "../../types/ip-range.ts";
 
-/** Widths of IPv4 and of IPv6: a single host usually has a whole /64 to choose from. */
+/** Prefix lengths for IPv4 and IPv6. A single host usually controls a whole /64. */
 const ADDRESS_BITS = [32, 64] as const;
 const NETWORK_BITS = [24, 48] as const;
 const GROUP_BITS = [16, 32] as const;
 
-/** An address of a peer with the ranges that it counts for. */
+/** A peer's address, with the ranges that it counts towards. */
 export interface IpGroups {
-  /** Empty where the text is no address (the socket is gone). */
+  /** Empty if there is no valid address, as for a closed socket. */
   readonly bytes: readonly number[];
   readonly address: string;
   /** /24, or /48 of IPv6. */
@@ -24,7 +24,7 @@ export interface IpGroups {
 
 export type IpGrouping = (address: string | undefined) => IpGroups;
 
-/** @param clusterRanges texts that parseIpRange takes; others are left out. */
+/** @param clusterRanges ranges that parseIpRange accepts; others are ignored. */
 export function ipGrouping(clusterRanges: readonly string[] = []): IpGrouping {
   const ranges = clusterRanges.map(parseIpRange).filter((range) => range !== undefined);
   return (address) => groupsOf(parseIp(address ?? "") ?? [], ranges);

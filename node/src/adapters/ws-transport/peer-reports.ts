@@ -1,5 +1,5 @@
-// What the operator is told of links: a log line and a metric for every link that begins or ends and
-// for every attempt that fails, with the catalogue's code. Lines that strangers can cause are bounded.
+// Logs and counts every link that opens or closes and every failed attempt, with the catalogue's
+// code. Lines that untrusted peers can cause are throttled.
 
 import type { Clock, Log, Metrics, Peer } from "../../ports.ts";
 import type { Ban } from "../../types/bans.ts";
@@ -11,7 +11,7 @@ import type { BanCause } from "./isolation/isolation.ts";
 import type { Channel } from "./links/link.ts";
 import { RefusalLog } from "./refusal-log.ts";
 
-/** Ends that belong to normal life. */
+/** Reasons that occur in normal operation. */
 const QUIET: ReadonlySet<LinkEnd> = new Set(["PEER_CLOSED", "PEER_STOPPING", "PEER_DUPLICATE"]);
 
 export class PeerReports {
@@ -37,9 +37,9 @@ export class PeerReports {
     this.#log.debug({ peer: peerId, points, reason }, "points charged to a peer");
   }
 
-  /** A node id or a range of addresses, by the node's own judgement. */
+  /** An automatic ban of a node id or address range. */
   banned({ target, sinceMs, untilMs, reason }: Ban, cause: BanCause): void {
-    // The driver counts what it has proved itself.
+    // The driver counts proven violations itself.
     if (cause !== "protocol") this.#metrics.count("p2p_bans_total", { reason: cause });
     const lastsMs = untilMs - sinceMs;
     const fields = { [cause === "range" ? "range" : "peer"]: target, lastsMs, reason };
@@ -52,8 +52,8 @@ export class PeerReports {
   }
 
   /**
-   * The same reason again is no news: an address that stays down is logged once. Addresses that others told are
-   * logged at debug: strangers could fill the log with them.
+   * A configured peer that stays down is logged once per reason. Learned addresses are logged only
+   * at debug level, because untrusted peers could flood the log with them.
    */
   dialFailed(
     address: PeerAddress,
@@ -62,10 +62,10 @@ export class PeerReports {
   ): void {
     const { code, reason: detail } = failure;
     this.#metrics.count("p2p_dials_total", { result: code });
-    const isNews = entry?.isConfigured === true && entry.lastReason !== code && !QUIET.has(code);
-    if (isNews) entry.lastReason = code;
+    const isNew = entry?.isConfigured === true && entry.lastReason !== code && !QUIET.has(code);
+    if (isNew) entry.lastReason = code;
     const fields = { code, peer: address.text, detail };
-    if (isNews) this.#log.warn(fields, "no link to the peer; trying again");
+    if (isNew) this.#log.warn(fields, "no link to the peer; trying again");
     else this.#log.debug(fields, "no link to the peer; trying again");
   }
 

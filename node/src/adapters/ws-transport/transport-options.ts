@@ -1,4 +1,4 @@
-// What a transport is opened with, and what of it can be refused before a port opens.
+// The transport's options, and their validation before a port opens.
 
 import type { LookupFunction } from "node:net";
 import type { Clock, Log, Metrics, PeerRole, Random } from "../../ports.ts";
@@ -16,21 +16,21 @@ export interface WsTransportOptions {
   readonly host: string;
   /** 0: any free port, see WsTransport.port. */
   readonly port: number;
-  /** "host:port" under which others reach this node; absent: it is not told to anyone. */
+  /** The "host:port" that others can dial; if absent, no address is advertised. */
   readonly advertise?: string | undefined;
   /** "nodeId@host:port" each: always kept connected. */
   readonly peers: readonly string[];
-  /** Node ids that are never linked with. */
+  /** Node ids that are always refused. */
   readonly refuse?: readonly string[];
-  /** Ranges of addresses of this node's own cluster: no limits and no bans by address inside. */
+  /** The cluster's own address ranges, exempt from per-address limits and bans. */
   readonly clusterRanges?: readonly string[];
-  /** Finds the addresses of names; absent: the system does. */
+  /** The name resolver; the system's by default. */
   readonly lookup?: LookupFunction | undefined;
-  /** Peers with whom no new link can be made now, because of a fault (node/src/faults); absent: none. */
+  /** Whether an injected partition prevents new links to the peer. */
   readonly isCutOff?: ((peerId: string) => boolean) | undefined;
-  /** Where bans and addresses outlive the process; absent: nowhere. */
+  /** Where bans and addresses are persisted; if absent, they are not. */
   readonly dataDir?: string;
-  /** The newest and the oldest version of the peer protocol that it speaks; by default the program's. */
+  /** The newest and oldest peer protocol version to use; the program's by default. */
   readonly protocolVersion?: number;
   readonly oldestProtocolVersion?: number;
   readonly limits?: Partial<PeerLimits>;
@@ -41,8 +41,8 @@ export interface WsTransportOptions {
 }
 
 /**
- * The configured peers, taken apart, without this node itself: all nodes of a network may be given one list.
- * @throws CodedError PEER_ADDRESS_INVALID; PEER_SELF where p2p.refuse names this node.
+ * The parsed configured peers, without this node itself, so that all nodes can share one list.
+ * @throws CodedError PEER_ADDRESS_INVALID; PEER_SELF if p2p.refuse names this node.
  */
 export function configuredPeers(options: WsTransportOptions): readonly PeerAddress[] {
   const { advertise, peers, refuse = [], identity } = options;

@@ -277,7 +277,7 @@ describe("ws transport against what the network brings", () => {
       socket.write("GET / HTTP/1.1\r\nhost: x\r\n\r\n");
       socket.resume();
       await once(socket, "close");
-      expect(logged(a, "PEER_HANDSHAKE_FAILED")?.detail).toContain("no WebSocket upgrade");
+      expect(logged(a, "PEER_HANDSHAKE_FAILED")?.detail).toContain("not a WebSocket upgrade");
     });
 
     it.each([

@@ -1,7 +1,7 @@
-// The Transport over WebSocket on mutually authenticated TLS 1.3 (docs/adr/0008): composes the listener,
-// the dialler, the gate (docs/adr/0019) and the link table, and says why each link or attempt ended. Opened
-// by the daemon; the driver sees only the port. Whatever a peer does ends in an event, a log line and a
-// metric, never in an exception; an exception of the driver's own handler is not caught.
+// The Transport over WebSocket on mutually authenticated TLS 1.3 (docs/adr/0008). It composes the
+// listener, the dialler, the gate (docs/adr/0019) and the link table. Whatever a peer does results
+// in an event, a log line and a metric, never in an exception. An exception from the driver's own
+// handler is not caught.
 
 import type { Peer, Timer, Transport, TransportEvents } from "../../ports.ts";
 import type { Bans } from "../../types/bans.ts";
@@ -27,13 +27,13 @@ import { advertisedAddress, type Candidate, LinkTable } from "./links/link-table
 import { PeerReports } from "./peer-reports.ts";
 import { configuredPeers, type WsTransportOptions } from "./transport-options.ts";
 
-/** Of stop(): closing handshakes get this long, then sockets are cut. */
+/** On stop(), closing handshakes get this long before the sockets are destroyed. */
 const STOP_GRACE_MS = 600;
 /** Points for a frame of addresses that comes too soon. */
 const TOO_MANY_ADDRESSES_POINTS = 2;
-/** Stalls are looked for, and byte counts reported, this often within one stall timeout. */
+/** Stall checks and gauge updates per stall timeout. */
 const SWEEPS_PER_STALL = 5;
-/** Nobody tells when a fault ends that cuts a peer off. */
+/** No event signals the end of an injected partition, so the dialler polls. */
 const LOOK_AGAIN_MS = 250;
 
 export class WsTransport implements Transport {
@@ -108,13 +108,13 @@ export class WsTransport implements Transport {
     return this.#gate.bans;
   }
 
-  /** The node keys of the validators of this height and the next ones: they always have a place. */
+  /** Sets the node keys of the current and upcoming validators, which always get a slot. */
   protect(nodeKeys: readonly Uint8Array[]): void {
     this.#gate.protectedPeers.follow(nodeKeys);
   }
 
   /**
-   * Binds the P2P port. Until start() whoever connects is told to come back (PEER_STOPPING).
+   * Binds the P2P port. Until start(), connections are refused with PEER_STOPPING.
    * @throws CodedError P2P_PORT_IN_USE, P2P_LISTEN_FAILED.
    */
   async listen(): Promise<void> {
@@ -165,9 +165,9 @@ export class WsTransport implements Transport {
 
   learn(addresses: readonly string[], fromPeerId: string): void {
     const group = this.#table?.channel(fromPeerId)?.ip.group ?? "";
-    const came = this.#addresses.told(addresses, fromPeerId, group);
-    if (came === "news") this.#dialler.wake();
-    if (came !== "tooFast") return;
+    const outcome = this.#addresses.told(addresses, fromPeerId, group);
+    if (outcome === "changed") this.#dialler.wake();
+    if (outcome !== "tooFast") return;
     this.penalise(fromPeerId, TOO_MANY_ADDRESSES_POINTS, "addresses faster than they are taken");
   }
 
@@ -205,7 +205,7 @@ export class WsTransport implements Transport {
     else table.stop(closed);
   }
 
-  /** Of a listener; a dialler speaks one version at a time. */
+  /** The listener's hello, or a dialler's for the one version that it tries. */
   #hello(dialled?: number): OwnHello {
     const { chainId, genesisHash, role, advertise } = this.#options;
     return {
@@ -247,7 +247,7 @@ export class WsTransport implements Transport {
     return this.#gate.refuses(candidate) ? "PEER_BANNED" : this.#table.refusalOf(candidate);
   }
 
-  /** An operator has banned somebody. */
+  /** Closes the links that a new manual ban covers. */
   #closeRefused(): void {
     for (const channel of this.#table?.channels() ?? []) {
       if (!this.#gate.refuses(channel)) continue;
@@ -285,7 +285,7 @@ export class WsTransport implements Transport {
         this.#table?.add(outcome.value);
         this.#reports.dialled(address.id);
       } else this.#reports.dialFailed(address, entry, outcome);
-      // A peer of an older program refuses the newest version. Only the next dial speaks the one before.
+      // An older peer refuses the newest version, so the next dial (only) tries the previous one.
       const isOlder =
         !outcome.ok && outcome.code === "PEER_PROTOCOL_VERSION" && version > this.#oldest;
       if (entry !== undefined) entry.version = isOlder ? version - 1 : undefined;
@@ -294,7 +294,9 @@ export class WsTransport implements Transport {
     this.#dials.add(dial);
   }
 
-  /** Only when it is reached it is known where a name leads; and it may have been banned meanwhile. */
+  /**
+   * A name's address is known only after connecting, and the peer may have been banned meanwhile.
+   */
   #unlessUnwanted(outcome: DialOutcome): DialOutcome {
     if (!outcome.ok) return outcome;
     const { peerId, ip, ws } = outcome.value;
@@ -305,7 +307,7 @@ export class WsTransport implements Transport {
     const isStranger = !ip.isCluster && !this.#gate.protectedPeers.has(peerId);
     if (isStranger && this.#isGroupFull(ip.group)) {
       ws.close(wireCode("PEER_TOO_MANY"));
-      return fail("PEER_TOO_MANY", `as many links as may be go to ${ip.group}`);
+      return fail("PEER_TOO_MANY", `too many outbound links to ${ip.group}`);
     }
     return outcome;
   }

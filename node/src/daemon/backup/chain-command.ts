@@ -1,5 +1,5 @@
-// `timed chain save|check|restore|drop|allocations`: the blocks and the state of a node that is down. The operator runs
-// the first four for a TimeCoinTask.
+// `timed chain save|check|restore|drop|allocations`, for the chain of a stopped node. The operator
+// runs the first four for a TimeCoinTask.
 
 import { writeFileSync } from "node:fs";
 import { type Command, Option } from "commander";
@@ -17,15 +17,13 @@ import { lastAllocations } from "./last-state.ts";
 export function addChainCommands(program: Command): void {
   const chain = program
     .command("chain")
-    .description(
-      "back up or replace the chain of a node that is down; its sign state stays as it is",
-    );
+    .description("back up or replace the chain of a stopped node; its sign state is not changed");
   const add = (name: string, description: string, act: typeof saveChain) =>
     chain
       .command(name)
       .description(description)
       .requiredOption("-d, --data-dir <directory>", "the node's dataDir")
-      .option("--report-file <file>", "write the result there, too")
+      .option("--report-file <file>", "also write the result to this file")
       .action(async (options: ChainCopyOptions & { readonly reportFile?: string }) => {
         const text = `${await act(options)}\n`;
         process.stdout.write(text);
@@ -33,21 +31,25 @@ export function addChainCommands(program: Command): void {
       });
   const save = add(
     "save",
-    "copy the chain into a backup, and look for damage in the copy",
+    "copy the chain into a backup, and check the copy for damage",
     saveChain,
   );
   const check = add(
     "check",
-    "verify a backup against the genesis, and change nothing",
+    "verify a backup against the genesis without changing anything",
     checkBackup,
   );
-  const restore = add("restore", "replace the chain by a verified copy of a backup", restoreChain);
+  const restore = add(
+    "restore",
+    "replace the chain with a verified copy of a backup",
+    restoreChain,
+  );
   restore.hook("postAction", () => {
     process.stderr.write(signStateWarning(restore.opts<ChainCopyOptions>()));
   });
   const allocations = add(
     "allocations",
-    "print who owns what after the last block, for the genesis of a new chain",
+    "print all balances after the last block, for the genesis of a new chain",
     lastAllocations,
   );
   for (const command of [save, check, restore, allocations])
@@ -58,14 +60,14 @@ export function addChainCommands(program: Command): void {
     command.addOption(
       new Option(
         "--last-hash <hex>",
-        "the hash of the backup's last block, from a source that you trust. Also from TIMED_LAST_HASH",
+        "the hash of the backup's last block, from a source that you trust. Also read from TIMED_LAST_HASH",
       ).env("TIMED_LAST_HASH"),
     );
   restore.option(
     "--public-key <hex>",
-    "the validator's public key. Give it where the dataDir has no sign state. The validator then waits before it signs",
+    "the validator's public key. Pass it if the dataDir has no sign state; the validator then waits before it signs",
   );
-  const drop = add("drop", "delete the chain, so that the node takes it from its peers", dropChain);
+  const drop = add("drop", "delete the chain, so that the node syncs it from its peers", dropChain);
   for (const command of [restore, drop])
     command.option("--keep-old", "set the old chain aside as chain.before-restore-N");
 }

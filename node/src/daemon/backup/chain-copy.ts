@@ -1,8 +1,10 @@
-// Copies of the chain database of a node that is down: into a backup, and back (docs/adr/0051). Only the database is
-// copied. Sign state, log and keys never are, so no restore can bring back an old sign state. A copy takes its
-// place only after all of it was read, by a rename. That finds damage. A check and a restore verify the
-// certificates, too. A save does not, because its member is down meanwhile. No signature covers the indices, so a
-// restore makes them again. Called by chain-command.ts.
+// Backs up and restores the chain database of a stopped node (docs/adr/0051).
+// - Only the database is copied, never the sign state, write-ahead log or keys, so a restore cannot
+//   bring back an old sign state.
+// - A copy is read in full, to detect damage, and only then renamed into position.
+// - A check and a restore also verify the certificates. A save does not, because its member is down
+//   meanwhile.
+// - No signature covers the indexes, so a restore rebuilds them.
 
 import {
   closeSync,
@@ -45,15 +47,15 @@ export interface ChainCopyOptions {
   readonly genesisFile: string;
   /** The directory of the backup. It holds `chain`, `genesis.json`, and `backup.json`, which names its format. */
   readonly backup: string;
-  /** The chain that is replaced is set aside, and not deleted. */
+  /** Set the replaced chain aside instead of deleting it. */
   readonly keepOld?: boolean | undefined;
-  /** Of the node's validator key, as hex. Only a restore uses it. */
+  /** The node's validator key, as hex. Used only by a restore. */
   readonly publicKey?: string | undefined;
   /** The hash that the backup's last block must have, as hex. A check and a restore use it. */
   readonly lastHash?: string | undefined;
 }
 
-/** Looks at a chain without damage, and throws where it must not be used. */
+/** An extra check of an undamaged chain. Throws if the chain must not be used. */
 type Judge = (store: Store, head: ChainHead) => void;
 
 const provenBy =
@@ -65,13 +67,15 @@ const provenBy =
     if (proveChain(store, head, readGenesis(genesisFile)) || lastHash !== undefined) return;
     throw new CodedError(
       "BACKUP_UNPROVEN",
-      `it has no blocks below ${store.base()}, and the others do not lead from the validators of the genesis to its last one; ${found}`,
+      `it has no blocks below ${store.base()}, and the remaining ones do not link the genesis validators to its last block; ${found}`,
     );
   };
 
 /**
- * Makes the backup, and says what it holds. A backup that is there is never replaced. One of the same head counts as made.
- * @throws CodedError BACKUP_REFUSED, DATA_DIR_*, FORMAT_VERSION, NODE_HALTED, GENESIS_INVALID, STORE_*.
+ * Creates the backup and describes it. An existing backup is never replaced; one with the same head
+ * counts as success.
+ * @throws CodedError BACKUP_REFUSED, DATA_DIR_*, FORMAT_VERSION, NODE_HALTED, GENESIS_INVALID,
+ * STORE_*.
  */
 export async function saveChain({
   dataDir,
@@ -97,7 +101,10 @@ export async function saveChain({
   });
 }
 
-/** Puts the backup in the place of the node's chain. The backup is only read. @throws as saveChain, and BACKUP_UNPROVEN. */
+/**
+ * Replaces the node's chain with the backup, which is only read.
+ * @throws as saveChain, and BACKUP_UNPROVEN.
+ */
 export async function restoreChain(options: ChainCopyOptions): Promise<string> {
   const { dataDir, genesisFile, backup, lastHash } = options;
   return await replaceChain(options, async (to) => {
@@ -107,9 +114,10 @@ export async function restoreChain(options: ChainCopyOptions): Promise<string> {
     await copyChecked(from, view, { genesisFile }, linkOrCopy);
     try {
       await copyWithNewIndices(view, to);
-      // The copy is proven, not the backup: that may change while it is read.
+      // Verify the copy, not the backup, which could change while it is read.
       const found = await audited(to, genesisFile, provenBy(options));
-      // The user has named another block to trust. The one before may be lost with all other copies of the chain.
+      // --last-hash supersedes the pending trusted block, which may be lost with every other copy
+      // of the chain.
       if (lastHash !== undefined) forgetTrust(dataDir);
       return `restored ${wordsOf(found)}`;
     } catch (error) {
@@ -122,8 +130,8 @@ export async function restoreChain(options: ChainCopyOptions): Promise<string> {
 }
 
 /**
- * A validator refuses to start with blocks that it has signed and no sign state. So a directory without one gets what a
- * start on an empty disk writes: a lost state. With that the validator waits before it signs.
+ * A validator refuses to start if it has blocks that it signed but no sign state. So write a lost
+ * sign state, as a start on an empty disk does: the validator then waits before it signs.
  */
 function noteLostSignState({ dataDir, genesisFile, publicKey }: ChainCopyOptions): void {
   const path = signStatePath(dataDir);
@@ -133,21 +141,24 @@ function noteLostSignState({ dataDir, genesisFile, publicKey }: ChainCopyOptions
   writeSignState(path, { ...owner, minHeight: 0, last: "unknown" }, systemDisk);
 }
 
-/** What to tell whoever has restored into a directory that has no sign state; "" where it has one. */
+/** The warning for a restore into a directory without a sign state; "" if it has one. */
 export const signStateWarning = ({ dataDir }: Pick<ChainCopyOptions, "dataDir">): string =>
   existsSync(signStatePath(dataDir))
     ? ""
-    : `warning: ${dataDir} has no sign state, and --public-key is missing. A validator will refuse to start there (SIGN_STATE_MISSING). For a validator, run this command again with --public-key. A full node needs nothing.\n`;
+    : `warning: ${dataDir} has no sign state, and --public-key is missing. A validator will refuse to start there (SIGN_STATE_MISSING). For a validator, run this command again with --public-key. A full node can ignore this.\n`;
 
 /** Leaves the node without blocks. @throws CodedError DATA_DIR_*, NODE_HALTED, STORE_*. */
 export async function dropChain(options: ChainCopyOptions): Promise<string> {
   return await replaceChain(options, async (to) => {
     mkdirSync(to);
-    return "dropped the chain: the node takes it from its peers";
+    return "dropped the chain: the node will sync it from its peers";
   });
 }
 
-/** Says what a backup holds, and changes neither it nor the node's chain. @throws as restoreChain. */
+/**
+ * Verifies and describes a backup without changing it or the node's chain.
+ * @throws as restoreChain.
+ */
 export async function checkBackup(options: ChainCopyOptions): Promise<string> {
   const { dataDir, genesisFile, backup } = options;
   return await whileDown(dataDir, async () => {
@@ -170,36 +181,42 @@ function chainOfBackup(backup: string): string {
   throw new CodedError("BACKUP_REFUSED", `${backup} holds no backup: found no ${directory}`);
 }
 
-/** LevelDB writes to a database that it opens, but never to a table. So the tables, which are large, need no copy. */
+/**
+ * LevelDB writes to a database when opening it, but never to a table file, so the large tables can
+ * be linked.
+ */
 function linkOrCopy(from: string, to: string): void {
   if (from.endsWith(".ldb")) symlinkSync(resolve(from), to);
   else copyDurably(from, to);
 }
 
-/** `make` writes the new database into a directory that is not there yet, and says what it holds. */
+/** `make` writes the new database into a new directory, and returns a description of it. */
 async function replaceChain(
   { dataDir, keepOld }: ChainCopyOptions,
   make: (directory: string) => Promise<string>,
 ): Promise<string> {
   return await whileDown(dataDir, async () => {
-    const place = placeOfChain(dataDir);
-    removeUnfinished(place);
-    const made = await make(restoringName(place));
-    const aside = keepOld === true && existsSync(place) ? setAside(place) : undefined;
-    takeRestoredPlace(place);
+    const target = placeOfChain(dataDir);
+    removeUnfinished(target);
+    const made = await make(restoringName(target));
+    const aside = keepOld === true && existsSync(target) ? setAside(target) : undefined;
+    takeRestoredPlace(target);
     return aside === undefined ? made : `${made}; the old chain is in ${aside}`;
   });
 }
 
-/** Never over a chain that was set aside before. Returns where it lies now. */
-function setAside(place: string, number = 1): string {
-  const aside = `${place}.before-restore-${number}`;
-  if (existsSync(aside)) return setAside(place, number + 1);
-  moveTo(place, aside);
+/** Never overwrites a chain that was set aside earlier. Returns the new path. */
+function setAside(directory: string, number = 1): string {
+  const aside = `${directory}.before-restore-${number}`;
+  if (existsSync(aside)) return setAside(directory, number + 1);
+  moveTo(directory, aside);
   return aside;
 }
 
-/** The chain of a halted node may be wrong, and it is evidence. So it is neither copied nor replaced. */
+/**
+ * Runs `work` under the data directory lock. Refuses a halted node, whose chain may be wrong and is
+ * evidence.
+ */
 export async function whileDown(dataDir: string, work: () => Promise<string>): Promise<string> {
   const lock = await lockDataDir(dataDir);
   try {
@@ -211,7 +228,10 @@ export async function whileDown(dataDir: string, work: () => Promise<string>): P
   }
 }
 
-/** The chain may lie on another disk, behind a link: what replaces it must lie beside it there. */
+/**
+ * The chain may be a symlink to another disk, and its replacement must be on that disk for the
+ * rename.
+ */
 function placeOfChain(dataDir: string): string {
   const directory = chainDirectory(dataDir);
   return existsSync(directory) ? realpathSync(directory) : directory;
@@ -221,7 +241,7 @@ function removeCopy(copy: string): void {
   for (const name of [copy, markName(copy)]) rmSync(name, { recursive: true, force: true });
 }
 
-/** Nothing is left of a copy that fails. */
+/** A failed copy is removed. */
 async function copyChecked(
   from: string,
   to: string,
@@ -256,11 +276,14 @@ function copyDurably(from: string, to: string): void {
 
 interface Audited {
   readonly head: ChainHead;
-  /** The lowest height whose block is there. */
+  /** The lowest stored height. */
   readonly base: number;
 }
 
-/** Reads every block and output, and mends nothing. @throws CodedError BACKUP_REFUSED where there is no block, STORE_*. */
+/**
+ * Reads every block and output without repairing anything.
+ * @throws CodedError BACKUP_REFUSED if there is no block, STORE_*.
+ */
 export async function audited(
   directory: string,
   genesisFile: string,

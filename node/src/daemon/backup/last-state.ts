@@ -1,5 +1,5 @@
-// Who owns what after the last certified block of a node that is down, as the allocations of a new genesis
-// (docs/adr/0051). For a chain that can never decide again. Called by chain-command.ts.
+// Exports the balances after a stopped node's last block as the allocations of a new genesis, for a
+// chain that can never decide again (docs/adr/0051).
 
 import { requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { eachBatch } from "../../adapters/level-store/audit.ts";
@@ -12,8 +12,8 @@ import { chainDirectory, readGenesis } from "../open-chain.ts";
 import { audited, type ChainCopyOptions, whileDown, wordsOf } from "./chain-copy.ts";
 
 /**
- * YAML of two lines: a comment that names the block, and the list. A bond goes back to its owner. Fees that were not
- * paid out yet belong to nobody, and are left out.
+ * Two lines of YAML: a comment that names the block, and the list. Bonds return to their owners.
+ * Fees not yet paid out belong to nobody and are left out.
  * @throws CodedError BACKUP_REFUSED, DATA_DIR_*, NODE_HALTED, GENESIS_INVALID, STORE_*.
  */
 export async function lastAllocations({

@@ -79,7 +79,7 @@ describe.each([
 
   it("is refused with another state", () => {
     const richer = { ...head, feePot: head.feePot + 1n };
-    expect(() => proveChain(backupOf(base), richer, network.genesis)).toThrow("the state is not");
+    expect(() => proveChain(backupOf(base), richer, network.genesis)).toThrow("its state root");
   });
 });
 

@@ -1,6 +1,7 @@
-// Proves that a stored chain is the one that its validators certified, from the genesis on (docs/adr/0051). No
-// transaction is executed and no output is held in memory: the last header covers the state. Called by chain-copy.ts,
-// after the store's audit has held the outputs against the head.
+// Verifies, from the genesis on, that a stored chain is the one that its validators certified
+// (docs/adr/0051). It executes no transaction and holds no output in memory, because the last
+// header covers the state. The store's audit must already have checked the outputs against the
+// head.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import { blockHashOf, validatorsHashOf } from "../../crypto/ids.ts";
@@ -29,7 +30,8 @@ const unproven = (height: Height, reason: string): CodedError =>
   new CodedError("BACKUP_UNPROVEN", `block ${height}: ${reason}`);
 
 /**
- * False where nothing is wrong, but old blocks are dropped and the validators have changed too much since the genesis.
+ * False if nothing is wrong but the chain cannot be proven: old blocks are pruned, and the
+ * validator set has changed too much since the genesis.
  * @throws CodedError BACKUP_UNPROVEN.
  */
 export function proveChain(store: Blocks, head: ChainHead, genesis: Genesis): boolean {
@@ -38,7 +40,7 @@ export function proveChain(store: Blocks, head: ChainHead, genesis: Genesis): bo
   const root = stateRootOf(LtHash.fromBytes(head.utxoAccumulator), head, head.validatorState);
   const last = store.block(head.height)?.block.header;
   if (last?.timestampMs !== head.timestampMs || !equalBytes(root, last.stateRoot))
-    throw unproven(head.height, "the state is not the one that it names");
+    throw unproven(head.height, "the state does not match its state root");
   if (store.base() > 1) return isProvenBySkipping(linked(store, head), { first, head }, params);
   let before = first;
   for (const certified of linked(store, head)) {
@@ -50,14 +52,15 @@ export function proveChain(store: Blocks, head: ChainHead, genesis: Genesis): bo
   return true;
 }
 
-/** The blocks in order. Each is whole, and is the parent of the next. */
+/** The blocks in order, each checked against its header and its parent. */
 function* linked(store: Blocks, head: ChainHead): Generator<CertifiedBlock> {
   let parentHash: Uint8Array | undefined;
   for (let height = store.base(); height <= head.height; height++) {
     const certified = store.block(height);
-    if (certified?.block.header.height !== height) throw unproven(height, "it is not there");
+    if (certified?.block.header.height !== height) throw unproven(height, "it is missing");
     const { header } = certified.block;
-    if (!bodyMatchesHeader(certified.block)) throw unproven(height, "its body is not its header's");
+    if (!bodyMatchesHeader(certified.block))
+      throw unproven(height, "its body does not match its header");
     if (parentHash !== undefined && !equalBytes(header.parentHash, parentHash))
       throw unproven(height, "the block before it is not its parent");
     parentHash = blockHashOf(header);
@@ -65,13 +68,14 @@ function* linked(store: Blocks, head: ChainHead): Generator<CertifiedBlock> {
   }
 }
 
-/** The head after a certified block. Of its state only the validators are right. */
+/** The head after a certified block. Only the validator part of its state is accurate. */
 function withValidatorsAfter(head: ChainHead, block: Block, params: LedgerParams): ChainHead {
   const { header, lastCommit } = block;
   const { height, timestampMs } = header;
   const state = head.validatorState;
   const culprits = orThrow(convict(block.evidence, { height, state, rules: { params, verify } }));
-  // Of outputs it asks only whether a key was used before. The validators have judged that.
+  // Outputs are needed only to check whether a key was used before, which the validators already
+  // did.
   const members = new BlockMembers({ head, view: { utxo: () => undefined }, params, culprits });
   for (const { body } of block.transactions)
     if (body.payload.length > 0) orThrow(members.take(orThrow(requestIn(body.payload))));
@@ -83,9 +87,10 @@ function withValidatorsAfter(head: ChainHead, block: Block, params: LedgerParams
 }
 
 /**
- * As a light client goes from the genesis to the head, over the blocks whose validators are known: the trusted ones, or
- * those that the head remembers. A forger chooses which blocks are dropped, and which validators are known. So each
- * jump needs a quorum of the trusted validators, as a chain with all blocks does.
+ * Skips from the genesis to the head like a light client, using the blocks whose validators are
+ * known: the trusted set, or one that the head remembers. A forger controls which blocks are pruned
+ * and which sets are known, so each jump needs a quorum of the trusted validators, as in an
+ * unpruned chain.
  */
 function isProvenBySkipping(
   blocks: Iterable<CertifiedBlock>,

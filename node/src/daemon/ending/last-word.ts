@@ -1,10 +1,10 @@
-// Tells Kubernetes the error code with which `timed run` ends. The kubelet copies the file into the pod's status, and
-// the operator reads it there.
+// Writes the error code with which `timed run` exits as the container's termination message. The
+// kubelet copies it into the pod's status, where the operator reads it.
 
 import { writeFileSync } from "node:fs";
 import type { ErrorCode } from "../../types/errors.ts";
 
-/** Never throws, and makes no file: outside of a pod there is none. */
+/** Never throws, and never creates the file: outside a pod it does not exist. */
 export function leaveLastWord(code: ErrorCode | "NODE_FATAL", file = "/dev/termination-log"): void {
   try {
     writeFileSync(file, code, { flag: "r+" });

@@ -1,4 +1,4 @@
-// The answer of /status, put together from the driver, the chain and the peers.
+// Builds the /status response from the driver, the chain and the peers.
 
 import { toHex } from "../../codec/hex.ts";
 import { quorumPower, totalPowerOf } from "../../crypto/certificate.ts";
@@ -34,7 +34,7 @@ export interface StatusOptions {
   readonly nodeId: string;
   /** The signer of this node's validator key, whether or not it is in the set. */
   readonly signer: Pick<LastingSigner, "publicKey" | "last" | "isLost"> | undefined;
-  /** The next validator key, where the node holds one. */
+  /** The next validator key, if the node has one. */
   readonly nextKey?: Uint8Array | undefined;
   readonly chain: ChainState;
   readonly driver: Driver;
@@ -42,12 +42,12 @@ export interface StatusOptions {
   readonly sync: SyncState;
 }
 
-/** What changes over the life of the process besides the chain. */
+/** Process state that is independent of the chain. */
 export interface ProcessStatus {
   readonly lastCommitAtMs: number | null;
   readonly draining: boolean;
   readonly joining: string | null;
-  /** That it has been given by the admin API. */
+  /** Faults injected through the admin API. */
   readonly faults: NodeStatus["faults"];
 }
 

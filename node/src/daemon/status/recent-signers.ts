@@ -1,16 +1,16 @@
-// Who signed the last certificates: what /status tells the operator, which counts the members that may
-// still be stopped. Filled from the store at start, then block by block. The certificate of the last
-// block is the quorum seen first; the next block brings the one that late signers are in, too.
+// Tracks who signed the last certificates, from which the operator counts the members that it may
+// stop. Filled from the store at startup, then block by block. A block's own certificate is the
+// first quorum seen; the next block's lastCommit also includes late signers.
 
 import { toHex } from "../../codec/hex.ts";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
 import type { Store } from "../../ports.ts";
 import type { Certificate, CertifiedBlock, Height } from "../../types/chain.ts";
 
-/** Heights whose certificates count as recent; two are kept of each at most. */
+/** How many heights count as recent. Each has at most two certificates. */
 const RECENT = 3;
 
-/** The sets by height: a certificate's bits are indices into that of its own. */
+/** The validator sets by height: a certificate's bits index the set of its own height. */
 type Validators = Pick<ChainState, "validators" | "validatorsAt" | "selfIndexAt">;
 
 interface Recent {
@@ -22,7 +22,7 @@ export class RecentSigners {
   readonly #chain: Validators;
   #certificates: Certificate[] = [];
   #lastSignedHeight: Height = 0;
-  /** Until the next block: every probe asks. */
+  /** Cached until the next block, because every probe reads it. */
   #recent: Recent | undefined;
 
   constructor(chain: Validators, store: Pick<Store, "head" | "block">) {
@@ -60,7 +60,7 @@ export class RecentSigners {
     return this.#lastSignedHeight;
   }
 
-  /** Keys and summed power of the present validators that are in any recent certificate. */
+  /** Keys and total power of the current validators that are in any recent certificate. */
   recent(): Recent {
     this.#recent ??= this.#find();
     return this.#recent;

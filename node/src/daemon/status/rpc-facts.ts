@@ -1,4 +1,5 @@
-// What the RPC sees of the node: its store, its mempool, and what the driver says of peers and rounds.
+// Connects the RPC to the node: reads go to the store, mempool and driver, and transactions to the
+// driver.
 
 import { systemClock } from "../../adapters/system-clock.ts";
 import { leaderOf } from "../../consensus/proposer.ts";
@@ -20,7 +21,7 @@ export interface RpcFactsOptions
   readonly commits: CommitListeners;
 }
 
-/** The listeners that want to know of each commit; bounded by the RPC's own limit on waiting calls. */
+/** Commit subscribers; their number is bounded by the RPC's limit on waiting calls. */
 export class CommitListeners {
   readonly #listeners = new Set<(height: Height) => void>();
 

@@ -1,10 +1,10 @@
-// Where catching up stands, for readiness and status. A claim of one peer moves nothing: the target is
-// the height that at least f + 1 validators claim, so one of them is honest. Readiness must not depend
-// on others being there: a node that was caught up and lost its peers stays so.
+// Decides whether the node has caught up, for readiness and status. One peer's claim changes
+// nothing: the target is the height that at least f + 1 validators claim, so that one of them is
+// honest. Readiness must not depend on peers, so a caught-up node that loses them stays caught up.
 //
-// A full node of a large network has fewer links than f + 1. Its head is the target while that block is new: a
-// quorum has signed its time. With an old head it believes most of the validators that it is linked to.
-// A validator with so few links goes by a new head only once it may sign.
+// A full node in a large network has fewer than f + 1 links. Its own head is the target while that
+// block is recent, since a quorum signed its time. With an old head it follows the majority of its
+// linked validators. A validator with that few links relies on a recent head only once it may sign.
 
 import { faultyPower, totalPowerOf } from "../../crypto/certificate.ts";
 import type { PeerState } from "../../driver/peers/peer-book.ts";
@@ -12,9 +12,9 @@ import type { NodeStatus } from "../../ops/status-schema.ts";
 import type { Metrics } from "../../ports.ts";
 import type { Height, ValidatorSet } from "../../types/chain.ts";
 
-/** Blocks behind the target that still count as caught up: one may be on its way. */
+/** How many blocks behind the target still count as caught up: one may be in flight. */
 const SLACK = 1;
-/** The least number of linked validators of whom one liar is no majority. */
+/** The fewest linked validators among which one Byzantine validator is not a majority. */
 const FEW_VALIDATORS = 3;
 
 /** In the order of the metric's values. */
@@ -27,7 +27,7 @@ export class SyncState {
   readonly #trustedHeight: Height;
   #wasCaughtUp = false;
 
-  /** `chain.validators`: the set of the height in progress. */
+  /** `chain.validators`: the set of the current height. */
   constructor(
     chain: { readonly validators: ValidatorSet },
     isHeadNew: () => boolean,
@@ -40,7 +40,7 @@ export class SyncState {
     this.#chain = chain;
   }
 
-  /** Undefined while too few validators have said where they are. */
+  /** Undefined until enough validators have reported their height. */
   targetHeight(
     peers: readonly PeerState[],
     self: number | undefined,
@@ -75,7 +75,10 @@ export class SyncState {
   }
 }
 
-/** Where sync stands, for a scrape: it changes with the peers' claims, not with blocks alone. */
+/**
+ * Updates the sync gauges at scrape time, because they change with peers' claims as well as with
+ * blocks.
+ */
 export function measureSync(
   metrics: Metrics,
   { state, targetHeight }: Pick<NodeStatus["sync"], "state" | "targetHeight">,

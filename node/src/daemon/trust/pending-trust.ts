@@ -1,5 +1,5 @@
-// A node keeps the block that it was told to trust until it has written that block (docs/adr/0062). The blocks below it
-// may be those of a fork. So a start without --trust must not forget it. Called by daemon.ts and chain-copy.ts.
+// Persists the trusted height and hash until that block is written (docs/adr/0062). The blocks
+// below it may belong to a fork, so a restart without --trust must not forget it.
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -22,7 +22,7 @@ const Pending = z.object({
 const pathIn = (dataDir: string): string => join(dataDir, "pending-trust.json");
 
 export interface OpenTrust {
-  /** The settings of this start, with what an earlier one was told to trust. */
+  /** The sync settings, including the trust saved by an earlier start. */
   readonly sync: NodeConfig["sync"];
   readonly trust: TrustedBlock | undefined;
 }
@@ -33,7 +33,7 @@ interface Chain {
 }
 
 /**
- * What this start trusts. A block that is still to come is durable when it returns.
+ * Determines the trusted block for this start, and persists it if it is not yet written.
  * @throws CodedError TRUST_MISMATCH, TRUST_FILE.
  */
 export function openTrust(
@@ -46,7 +46,7 @@ export function openTrust(
   if (sync.trust === undefined) return { sync, trust: undefined };
   const trust = parseTrust(sync.trust);
   if (sync !== given)
-    log.info({ trust: sync.trust }, "the --trust of an earlier start still holds");
+    log.info({ trust: sync.trust }, "the --trust of an earlier start still applies");
   checkTrust(chain.store, trust);
   if (trust.height <= (chain.store.head()?.height ?? 0)) forgetTrust(dataDir);
   else if (sync === given) {
@@ -62,7 +62,7 @@ export function openTrust(
   return { sync, trust };
 }
 
-/** What is kept only judges blocks. It makes no node join by a snapshot. */
+/** Saved trust only checks blocks; it does not make a node join by snapshot. */
 function withKept(sync: NodeConfig["sync"], dataDir: string, genesisHash: string) {
   const kept = atFile(dataDir, (path) => {
     const bytes = systemDisk.read(path);

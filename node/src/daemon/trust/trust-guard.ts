@@ -1,7 +1,7 @@
-// Keeps a new node off a long-range fork (docs/adr/0062). Validators that have left can sign another chain from an old
-// height on, and lose nothing. Their keys are assumed honest or destroyed only for the trust period. That chain need
-// not show that they left. So no block tells a node whether it is exposed. Only the age of what it trusts does: the
-// genesis, or sync.trust.
+// Keeps a new node off a long-range fork (docs/adr/0062). Validators that have left can sign
+// another chain from an old height at no cost, so their keys are assumed honest or destroyed only
+// for the trust period. The fork need not show that they left, so no block reveals the risk. Only
+// the age of the trust anchor does: the genesis, or sync.trust.
 
 import type { NodeConfig } from "../../config.ts";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
@@ -17,30 +17,30 @@ export interface TrustGuardOptions {
   readonly config: Pick<NodeConfig, "sync">;
   readonly chain: Pick<ChainState, "head" | "selfIndex">;
   readonly signer: LastingSigner | undefined;
-  /** The time of the start. A replay that takes long does not make the trusted block old. */
+  /** The time at startup, so that a long replay does not make the trusted block too old. */
   readonly nowMs: UnixMs;
   readonly log: Pick<Log, "warn">;
 }
 
 /**
- * Judges the start, and returns what judges each block before it is written.
- * @throws CodedError TRUST_OLD. What it returns throws TRUST_OLD or TRUST_MISMATCH.
+ * Checks the start, and returns a check to run on each block before it is written.
+ * @throws CodedError TRUST_OLD. The returned function throws TRUST_OLD or TRUST_MISMATCH.
  */
 export function guardTrust(options: TrustGuardOptions): (header: BlockHeader) => void {
   const { genesis, chain, nowMs, log } = options;
   const { sync } = options.config;
   const { head } = chain;
   const trust = sync.trust === undefined ? undefined : parseTrust(sync.trust);
-  // The coins of such a network are worth nothing, and its nodes are wiped unattended.
+  // The coins of such a network are worthless, and its nodes are wiped unattended.
   const isForTests = genesis.profile === "Devnet" || genesis.parameters.faultInjection;
   const judgeAge = (what: string, timeMs: UnixMs, mayGoOn: boolean): void => {
     if (isForTests || nowMs - timeMs <= trustPeriodOf(genesis.parameters).ms) return;
-    const words = `${what} is of ${new Date(timeMs).toISOString()}. That is too old: this node is unprotected against long-range forks`;
-    if (!mayGoOn && sync.oldTrust !== true) throw new CodedError("TRUST_OLD", words);
-    log.warn({ code: "TRUST_OLD" }, `${words}, and goes on`);
+    const reason = `${what} dates from ${new Date(timeMs).toISOString()}. That is too old: this node is unprotected against long-range forks`;
+    if (!mayGoOn && sync.oldTrust !== true) throw new CodedError("TRUST_OLD", reason);
+    log.warn({ code: "TRUST_OLD" }, `${reason}, and continues`);
   };
   if (trust === undefined || trust.height <= head.height) {
-    // A whole network may have stood still for long, and must start again without anybody's word.
+    // A whole network may have been halted for a long time, and must restart without intervention.
     if (head.height > 0) judgeAge(`its last block ${head.height}`, head.timestampMs, true);
     else
       judgeAge("it has no block and no --trust, and the genesis", genesis.timeMs, begins(options));
@@ -52,7 +52,10 @@ export function guardTrust(options: TrustGuardOptions): (header: BlockHeader) =>
   };
 }
 
-/** A validator of the genesis that knows that it has signed nothing above height 1. The chain may be yet to begin. */
+/**
+ * A genesis validator known to have signed nothing above height 1: the chain may not have started
+ * yet.
+ */
 const begins = ({ chain, signer }: TrustGuardOptions): boolean =>
   chain.selfIndex !== undefined &&
   signer?.isLost === false &&

@@ -1,4 +1,4 @@
-// The block that the operator trusts (sync.trust): read from the configuration, and held against the chain.
+// Parses the trusted block (sync.trust), and checks it against the chain.
 
 import { equalBytes } from "../../codec/bytes.ts";
 import { fromHex, toHex } from "../../codec/hex.ts";
@@ -15,8 +15,8 @@ export function parseTrust(text: string): TrustedBlock {
 }
 
 /**
- * Holds what the chain has at the trusted height against it. Nothing is said where the chain does not reach so
- * high, or where the block was dropped.
+ * Checks the stored block at the trusted height. Does nothing if that block is not yet synced or
+ * was pruned.
  * @throws CodedError TRUST_MISMATCH.
  */
 export function checkTrust(store: Pick<Store, "block">, trust: TrustedBlock): void {
@@ -24,7 +24,7 @@ export function checkTrust(store: Pick<Store, "block">, trust: TrustedBlock): vo
   if (found !== undefined) requireTrusted(found.block.header, trust);
 }
 
-/** `header`: of the trusted height. @throws CodedError TRUST_MISMATCH. */
+/** `header` is at the trusted height. @throws CodedError TRUST_MISMATCH. */
 export function requireTrusted(header: BlockHeader, { height, hash }: TrustedBlock): void {
   const ours = blockHashOf(header);
   if (equalBytes(ours, hash)) return;

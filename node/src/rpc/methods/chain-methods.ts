@@ -23,15 +23,15 @@ const getBlockchainInfo = defineMethod({
     profile: Profile,
     genesisHash: hash("Identity of the network"),
     blocks: height("Height of the newest block"),
-    baseHeight: height("Lowest height whose block is kept here; 1 where all are"),
-    bestblockhash: hash("Its hash; the genesis hash at height 0"),
-    stateroot: hash("The state after it"),
-    timeMs: z.int().describe("Its time"),
-    caughtUp: z.boolean().describe("False while older blocks are still fetched"),
+    baseHeight: height("Lowest height whose block this node keeps; 1 if it keeps all"),
+    bestblockhash: hash("Hash of the newest block; the genesis hash at height 0"),
+    stateroot: hash("State root after the newest block"),
+    timeMs: z.int().describe("Time of the newest block"),
+    caughtUp: z.boolean().describe("False while the node is catching up"),
     consensus: z.literal("BFT"),
     instant_finality: z.literal(true),
     supply: z.strictObject(amountFields).describe("Sum of all unspent outputs"),
-    feePot: z.strictObject(amountFields).describe("Fees taken and not yet paid out"),
+    feePot: z.strictObject(amountFields).describe("Fees collected and not yet paid out"),
   }),
   handle(facts) {
     const head = facts.head();
@@ -65,7 +65,7 @@ const getBlockCount = defineMethod({
 
 const getBlockHash = defineMethod({
   name: "getblockhash",
-  summary: "Hash of the block at a height; of height 0 the genesis hash.",
+  summary: "Hash of the block at a height; the genesis hash at height 0.",
   params: z.strictObject({ height: height("Height") }),
   result: hash("Block hash"),
   handle(facts, params) {

@@ -18,7 +18,7 @@ const getRawMempool = defineMethod({
       .max(MAX_TXIDS)
       .default(1000)
       .describe(
-        "Most ids in the answer. A list of this length may be cut; getmempoolinfo has the count",
+        "Maximum ids to return. A list of this length may be truncated; getmempoolinfo has the count",
       ),
   }),
   result: z.array(hash("txid")),
@@ -35,9 +35,9 @@ const getMempoolInfo = defineMethod({
     bytes: z.int(),
     maxTxs: z.int(),
     maxBytes: z.int(),
-    minFeeSatoshi: z.string().describe("Least fee of a transaction"),
-    feePermille: z.int().describe("Least fee in thousandths of its outputs"),
-    dustSatoshi: z.string().describe("Least value of an output"),
+    minFeeSatoshi: z.string().describe("Minimum fee of a transaction"),
+    feePermille: z.int().describe("Minimum fee in thousandths of its outputs"),
+    dustSatoshi: z.string().describe("Minimum value of an output"),
   }),
   handle(facts) {
     const { size, sizeBytes, limits } = facts.mempool;
@@ -61,15 +61,15 @@ const getPeerInfo = defineMethod({
   result: z.array(
     z.strictObject({
       id: z.string().describe("Node id"),
-      addr: z.string().describe("Where it was dialled, or says that it listens"),
+      addr: z.string().describe("The address that was dialled, or that the peer advertises"),
       linkIp: z
         .string()
         .optional()
-        .describe("IP address at the other end of the link: bans of addresses look at this one"),
+        .describe("Remote IP address of the link, which address bans apply to"),
       role: z.enum(["validator", "full"]),
       inbound: z.boolean(),
       conntimeMs: z.int().describe("When the link opened"),
-      height: z.int().optional().describe("What the peer says; not verified"),
+      height: z.int().optional().describe("As reported by the peer; not verified"),
       pingMs: z.number().optional(),
     }),
   ),
@@ -88,11 +88,11 @@ const getPeerInfo = defineMethod({
 
 const listBanned = defineMethod({
   name: "listbanned",
-  summary: "Node ids and addresses that this node refuses. Bans are changed by the admin API only.",
+  summary: "Banned node ids and addresses. Only the admin API can change bans.",
   params: noParams,
   result: z.array(
     z.strictObject({
-      target: z.string().describe("Node id, or a range of addresses"),
+      target: z.string().describe("Node id, or an address range"),
       by: z.enum(["node", "operator"]).describe("Who banned it"),
       sinceMs: z.int(),
       untilMs: z.int(),
@@ -130,7 +130,7 @@ const getNetworkInfo = defineMethod({
 
 const getConsensusInfo = defineMethod({
   name: "getconsensusinfo",
-  summary: "Where consensus stands, and who votes.",
+  summary: "The current consensus height, round and step, and the validators.",
   params: noParams,
   result: z.strictObject({
     type: z.literal("BFT"),
@@ -138,27 +138,29 @@ const getConsensusInfo = defineMethod({
     round: z.int(),
     step: z.string(),
     totalPower: z.int(),
-    quorumPower: z.int().describe("Least power that decides"),
-    toleratedPower: z.int().describe("Power that may fail or lie; 0 below 4 validators"),
+    quorumPower: z.int().describe("Minimum power to decide"),
+    toleratedPower: z
+      .int()
+      .describe("Power that may be faulty or Byzantine; 0 with fewer than 4 validators"),
     leader: hash("Validator key of this round's leader"),
-    self: hash("Own validator key").optional(),
-    nextKey: hash("Own next validator key, where the node holds one").optional(),
+    self: hash("This node's validator key").optional(),
+    nextKey: hash("This node's next validator key, if it has one").optional(),
     signer: z
       .strictObject({
         publicKey: hash("Validator key"),
-        isStateLost: z.boolean().describe("What the key has signed is not known, so it waits"),
+        isStateLost: z
+          .boolean()
+          .describe("True if the key's past signatures are unknown, so it waits"),
         signsFrom: height("First height that it may sign"),
       })
       .nullable()
-      .describe(
-        "The validator key that the node holds, with or without a vote; null if it holds none",
-      ),
+      .describe("The node's validator key, whether or not it votes; null if it has none"),
     validators: z.array(
       z.strictObject({
         publicKey: hash("Validator key"),
         nodeId: z.string(),
         power: z.int(),
-        mayLead: z.boolean().describe("False where it is convicted, or its leader slots failed"),
+        mayLead: z.boolean().describe("False if it is convicted, or has failed as leader"),
       }),
     ),
     ejected: z
@@ -167,10 +169,10 @@ const getConsensusInfo = defineMethod({
           publicKey: hash("Validator key"),
           nodeId: z.string(),
           height: height("Height of the block that carries the evidence"),
-          outFrom: height("First height at which it votes no more"),
+          outFrom: height("First height at which it no longer votes"),
         }),
       )
-      .describe("Validators that signed two messages which exclude each other"),
+      .describe("Validators that signed two conflicting messages"),
   }),
   handle(facts) {
     const { validators, leaderOrder, ejected, leader, self, ...state } = facts.consensus();

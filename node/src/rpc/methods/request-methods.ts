@@ -1,5 +1,5 @@
-// RPC methods by which a node asks the chain to let its own validator join or leave (docs/adr/0062). They spend coins.
-// Only the admin listener has a wallet in its facts, so on the RPC port they can do nothing.
+// RPC methods that register, activate or retire the node's own validator (docs/adr/0062). They
+// spend coins. Only the admin listener has a wallet, so they always fail on the RPC port.
 
 import * as z from "zod";
 import { CodedError } from "../../types/errors.ts";
@@ -16,31 +16,31 @@ const maxFee = z
   .string()
   .max(32)
   .optional()
-  .describe("Highest fee in TIME, as --max-fee of time-cli. Without it: 0.1");
+  .describe("Maximum fee in TIME, like time-cli's --max-fee. Default: 0.1");
 
 const result = z.strictObject({
   publicKey: hash("The validator key of this node"),
   status: z
     .enum(["sent", "pending", "done"])
     .describe(
-      "sent: by this call. pending: an earlier request waits for a block. done: the chain has it. Only sent has paid",
+      "sent: this call sent the request. pending: an earlier request is waiting for a block. done: it is already on chain. Only sent pays a fee",
     ),
-  txid: hash("For waitfortransaction").optional().describe("Of a request that is sent or pending"),
+  txid: hash("For waitfortransaction").optional().describe("Set if the status is sent or pending"),
 });
 
 const registerValidator = defineMethod({
   name: "registervalidator",
   summary: "Locks the bond for this node's validator key. Needs the admin token.",
   params: z.strictObject({
-    tier: z.enum(TIERS).default("Bronze").describe("It locks 1, 10 or 100 bonds"),
+    tier: z.enum(TIERS).default("Bronze").describe("Locks 1, 10 or 100 bonds"),
     owner: addressParam
       .optional()
-      .describe("Address that gets the bond back, and the rewards. Without it: the wallet's"),
+      .describe("Address that receives the rewards and the returned bond. Default: the wallet's"),
     admission: z
       .string()
       .regex(/^[0-9a-f]{128}$/, "expected 128 lowercase hex digits")
       .optional()
-      .describe("What `time-cli validator admit` printed, where the network asks for it"),
+      .describe("Output of `time-cli validator admit`, if the network requires admission"),
     maxFee,
   }),
   result,
@@ -62,7 +62,10 @@ const exitValidator = defineMethod({
   summary: "Lets this node's validator leave. Needs the admin token.",
   params: z.strictObject({
     maxFee,
-    force: z.boolean().default(false).describe("Also if too few of the remaining validators sign"),
+    force: z
+      .boolean()
+      .default(false)
+      .describe("Exit even if too few of the remaining validators are signing"),
   }),
   result,
   waits: true,

@@ -1,4 +1,4 @@
-// RPC methods about what validators have at stake: their bonds, and the evidence that has cost somebody a part.
+// RPC methods about stake: validators' bonds, and the evidence that slashed them.
 
 import * as z from "zod";
 import { toHex } from "../../codec/hex.ts";
@@ -16,21 +16,21 @@ import { addressText, amounts } from "../views.ts";
 
 const getBonds = defineMethod({
   name: "getbonds",
-  summary: "What validators have locked. No balance of an address has it in it.",
+  summary: "Validators' locked bonds. They are not included in any address's balance.",
   params: z.strictObject({
-    address: addressParam.optional().describe("Only what comes back to this address"),
+    address: addressParam.optional().describe("Only bonds owned by this address"),
   }),
   result: z.strictObject({
     total: z.strictObject(amountFields),
     bonds: z.array(
       z.strictObject({
         publicKey: hash("Validator key"),
-        owner: z.string().describe("Address that gets it back"),
+        owner: z.string().describe("Address that the bond is returned to"),
         tier: z.enum(TIERS).describe("It has locked 1, 10 or 100 bonds"),
         ...amountFields,
-        freeAt: height("Height of the block that pays it back")
+        freeAt: height("Height of the block that returns it")
           .optional()
-          .describe("Absent: its validator has not left"),
+          .describe("Absent if its validator has not left"),
       }),
     ),
   }),
@@ -58,8 +58,8 @@ const getBonds = defineMethod({
 });
 
 const Statement = z.strictObject({
-  blockhash: hash("What it signed for; zeros are the vote for no block"),
-  validRound: z.int().describe("Of a proposal; -1 for none, and for a vote"),
+  blockhash: hash("The block that it signed; all zeros for a nil vote"),
+  validRound: z.int().describe("A proposal's valid round; -1 if it has none, and for a vote"),
   signature: z.string().regex(/^[0-9a-f]{128}$/),
 });
 
@@ -69,7 +69,7 @@ const statementView = ({ blockHash, validRound, signature }: SignedStatement) =>
   signature: toHex(signature),
 });
 
-/** `keys`: the validator's key and the one before it. Either may have signed twice. */
+/** `keys`: the validator's current and previous key. Either may have double-signed. */
 function proofIn(
   facts: NodeFacts,
   keys: readonly string[],
@@ -81,7 +81,8 @@ function proofIn(
 
 const getEvidence = defineMethod({
   name: "getevidence",
-  summary: "Who was convicted of signing twice, with the proof. Forgotten once the bond is free.",
+  summary:
+    "Validators convicted of double signing, with the proof. An entry is removed once the bond is released.",
   params: z.strictObject({
     publicKey: hashParam("Validator key").optional().describe("Only this validator"),
   }),
@@ -98,7 +99,7 @@ const getEvidence = defineMethod({
           second: Statement,
         })
         .optional()
-        .describe("Absent where this node no longer keeps that block"),
+        .describe("Absent if this node no longer keeps that block"),
     }),
   ),
   handle(facts, { publicKey: wanted }) {

@@ -16,7 +16,9 @@ import { keptFrom, storedBlock } from "../stored-block.ts";
 import { TransactionView, transactionView } from "../views.ts";
 
 const MAX_WAIT_MS = 120_000;
-/** Outputs that are looked for when only a txid is known. Each costs a read, and a payment has two. */
+/**
+ * How many outputs are probed when only a txid is known. Each costs a read, and a payment has two.
+ */
 const PROBED_OUTPUTS = 8;
 
 const Finality = z.strictObject({
@@ -44,7 +46,7 @@ function found(
   return { ...transactionView(facts, transaction), ...rest, hex };
 }
 
-/** The transaction as this node sees it now, or undefined where it knows none of this id. */
+/** The pending or final transaction, or undefined if this node does not know it. */
 function look(facts: NodeFacts, txid: Uint8Array): z.input<typeof FoundTransaction> | undefined {
   const location = facts.store.transaction(txid);
   const certified = location === undefined ? undefined : storedBlock(facts, location.height);
@@ -73,7 +75,10 @@ function look(facts: NodeFacts, txid: Uint8Array): z.input<typeof FoundTransacti
   });
 }
 
-/** The block that holds a transaction. A node that lacks this block still knows it from an unspent output. */
+/**
+ * The height of a transaction's block. A node without that block can still infer it from an unspent
+ * output.
+ */
 function finalHeightOf(
   { store }: NodeFacts,
   txid: Uint8Array,
@@ -88,7 +93,7 @@ function finalHeightOf(
   return undefined;
 }
 
-/** Why a node that does not know a transaction cannot rule out that it is final; "" if it can. */
+/** Why a transaction unknown to this node may still be final; "" if that can be ruled out. */
 function blindSpot(facts: NodeFacts): string {
   if (!facts.isCaughtUp())
     return "; this node has not caught up, so it may be final in a later block";
@@ -96,7 +101,7 @@ function blindSpot(facts: NodeFacts): string {
   return kept === "" ? "" : `${kept}, so it may be final in an earlier one`;
 }
 
-/** Why `look` has found nothing. */
+/** Explains why the lookup found nothing. */
 function whyNotShown(facts: NodeFacts, txid: string): string {
   const height = finalHeightOf(facts, fromHex(txid, 32), PROBED_OUTPUTS);
   return height === undefined
@@ -129,14 +134,17 @@ const sendRawTransaction = defineMethod({
     onlyNew: z
       .boolean()
       .default(false)
-      .describe("Return TX_KNOWN for a final transaction too, to tell two equal payments apart"),
+      .describe(
+        "Return TX_KNOWN for a final transaction too, to distinguish two identical payments",
+      ),
   }),
   result: hash("Transaction id"),
   handle(facts, { hex, onlyNew }) {
     const transaction = transactionIn(hex);
     const submitted = facts.submit(transaction);
     if (submitted.ok) return toHex(submitted.value);
-    // A transaction that was sent before fails by its own effects: its inputs are spent, its request is done.
+    // A resent transaction fails because of its own effects: its inputs are spent, or its request
+    // is applied.
     const id = txidOf(transaction.body);
     const txid = toHex(id);
     const height = finalHeightOf(facts, id, transaction.body.outputs.length);
@@ -153,12 +161,12 @@ const sendRawTransaction = defineMethod({
   },
 });
 
-/** @throws CodedError CODEC_MALFORMED where it is the hex of no transaction. */
+/** @throws CodedError CODEC_MALFORMED if `hex` is not a transaction. */
 function transactionIn(hex: string): Transaction {
   try {
     return decodeTransaction(fromHex(hex));
   } catch (cause) {
-    throw new CodedError("CODEC_MALFORMED", `hex: it encodes no transaction: ${reasonOf(cause)}`, {
+    throw new CodedError("CODEC_MALFORMED", `hex: not a valid transaction: ${reasonOf(cause)}`, {
       cause,
     });
   }
@@ -166,7 +174,7 @@ function transactionIn(hex: string): Transaction {
 
 type WaitEnd = "done" | "timeout" | "stopping" | "gone";
 
-/** Ends at the first commit that makes `isDone` true, or at whatever else ends the wait before it. */
+/** Resolves at the first commit that makes `isDone` true, or on timeout, shutdown or disconnect. */
 function untilCommit(
   facts: NodeFacts,
   timeoutMs: number,
@@ -189,24 +197,24 @@ function untilCommit(
     const unsubscribe = facts.onCommit(() => {
       if (isDone()) finish("done");
     });
-    // What was committed before the subscription is seen here; what comes later, by it.
+    // Covers commits from before the subscription.
     if (isDone()) finish("done");
     else if (gone.aborted) finish("gone");
     else if (facts.stopping.aborted) finish("stopping");
   });
 }
 
-/** Why a wait ended without finality. None of these says that the transaction failed. */
+/** Why a wait ended without finality. None of these means that the transaction failed. */
 function endedEarly(facts: NodeFacts, end: WaitEnd, { txid, timeoutMs }: WaitParams): CodedError {
   if (end === "stopping") {
-    const reason = `the node stops, so the wait for transaction ${txid} ended before its time`;
+    const reason = `the node stops, so the wait for transaction ${txid} ended early`;
     return new CodedError("RPC_STOPPING", reason);
   }
-  if (end === "gone") return new CodedError("RPC_TIMEOUT", "the client has gone");
+  if (end === "gone") return new CodedError("RPC_TIMEOUT", "the client disconnected");
   const reason =
     facts.mempool.getByTxid(txid) !== undefined
       ? `transaction ${txid} is still pending after ${timeoutMs} ms`
-      : `this node heard nothing of transaction ${txid} in ${timeoutMs} ms${blindSpot(facts)}; if several nodes answer at this address, another one may know it`;
+      : `this node did not see transaction ${txid} within ${timeoutMs} ms${blindSpot(facts)}; if several nodes share this address, another one may know it`;
   return new CodedError("RPC_TIMEOUT", reason);
 }
 
@@ -223,7 +231,7 @@ async function waitForFinality(
   const id = fromHex(params.txid, 32);
   const release = context.takeWaitingPlace();
   if (release === undefined) {
-    throw new CodedError("RPC_BUSY", "as many calls wait for transactions as this node allows");
+    throw new CodedError("RPC_BUSY", "too many calls are waiting for transactions");
   }
   try {
     const isFinal = (): boolean => facts.store.transaction(id) !== undefined;
@@ -241,10 +249,10 @@ async function waitForFinality(
 const waitForTransaction = defineMethod({
   name: "waitfortransaction",
   summary:
-    "Answers when a transaction is final; with -11 when it is not in time, with -28 when the node stops.",
+    "Waits until a transaction is final. Fails with -11 on timeout, and with -28 if the node stops.",
   params: z.strictObject({
     txid: hashParam("Transaction id"),
-    timeoutMs: z.int().min(0).max(MAX_WAIT_MS).default(30_000).describe("Longest wait"),
+    timeoutMs: z.int().min(0).max(MAX_WAIT_MS).default(30_000).describe("Maximum wait"),
   }),
   result: FoundTransaction,
   waits: true,

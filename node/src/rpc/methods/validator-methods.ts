@@ -1,5 +1,5 @@
-// RPC methods about validators: who votes and when, who joins or leaves, and what is at stake. Whoever wants to
-// join or leave sends a transaction (`time-cli validator`).
+// Read-only RPC methods about the validator set and its certificates. Joining and leaving are
+// transactions (`time-cli validator`).
 
 import * as z from "zod";
 import { equalBytes } from "../../codec/bytes.ts";
@@ -22,30 +22,32 @@ const STATES = ["registered", "joining", "active", "leaving", "left"] as const;
 
 const MemberView = z.strictObject({
   publicKey: hash("Validator key"),
-  formerKey: hash("The key before that, where evidence of its time still convicts").optional(),
-  signsFrom: height("First height at which the present key signs").optional(),
+  formerKey: hash(
+    "Its previous key, while evidence against that key can still convict it",
+  ).optional(),
+  signsFrom: height("First height at which the current key signs").optional(),
   nodeId: z.string(),
   state: z
     .enum(STATES)
     .describe(
-      "registered: has not been ready yet. joining: votes soon. leaving: votes for the last time soon. left: may still be convicted",
+      "registered: not yet marked ready. joining: starts voting soon. leaving: stops voting soon. left: can still be convicted",
     ),
   from: height("First height at which it votes").optional(),
-  until: height("First height at which it votes no more").optional(),
+  until: height("First height at which it no longer votes").optional(),
   convictedAt: height("Height of the block with evidence against it").optional(),
   lastSigned: height("Last height whose certificate in a block holds its signature").optional(),
   tier: z
     .enum(TIERS)
-    .describe("1, 10 or 100 bonds, and as many parts of the rewards; always one vote"),
-  bond: z.strictObject(amountFields).describe("What it has locked"),
+    .describe("1, 10 or 100 bonds, and as many shares of the rewards; always one vote"),
+  bond: z.strictObject(amountFields).describe("Its locked bond"),
   owner: z.string().describe("Address that gets the bond back").optional(),
   rewardsTo: z
     .string()
-    .describe("Address that gets its rewards. A change of the key does not move it"),
+    .describe("Address that receives its rewards. A key rotation does not change it"),
   bondFreeAt: height("Height of the block that pays the bond back").optional(),
 });
 
-/** Where a member stands for the height after the head. */
+/** A member's state at the height after the head. */
 function stateOf({ from, until }: Member, next: number): (typeof STATES)[number] {
   if (until <= next) return "left";
   if (until !== NEVER) return "leaving";
@@ -83,21 +85,21 @@ function memberView(facts: NodeFacts, member: Member): z.input<typeof MemberView
 
 const getValidators = defineMethod({
   name: "getvalidators",
-  summary: "Who votes, who joins or leaves, and the rules for that.",
+  summary: "Active, joining and leaving validators, and the membership rules.",
   params: z.strictObject({
     publicKey: hashParam("Validator key").optional().describe("Only this validator"),
   }),
   result: z.strictObject({
     height: height("Height of the newest block"),
     members: z.array(MemberView),
-    validatorBond: z.strictObject(amountFields).describe("What a new Bronze validator locks"),
-    minValidators: z.int().describe("No exit leaves fewer"),
+    validatorBond: z.strictObject(amountFields).describe("Bond of a new Bronze validator"),
+    minValidators: z.int().describe("Exits that would leave fewer validators are rejected"),
     setChanges: z.int().describe("Joins and exits in this epoch"),
-    maxSetChanges: z.int().describe("The most that an epoch may have"),
+    maxSetChanges: z.int().describe("Maximum joins and exits per epoch"),
     nextEpoch: height("First height of the next epoch"),
-    admissionKey: hash("Public key that signs whom the network admits")
+    admissionKey: hash("Public key that signs admissions")
       .optional()
-      .describe("Absent: whoever locks the bond may join"),
+      .describe("If absent, anyone who locks the bond may join"),
   }),
   handle(facts, { publicKey }) {
     const head = facts.head();
@@ -112,7 +114,7 @@ const getValidators = defineMethod({
       ),
       validatorBond: amounts(validatorBond),
       minValidators,
-      // The changes of the epoch of the next block, which is what somebody who asks will be judged by.
+      // Counts the next block's epoch, because a request sent now is checked against that one.
       setChanges: head.height % EPOCH_BLOCKS === 0 ? 0 : setChanges,
       maxSetChanges: mostChanges(head.validatorState, facts.genesis.parameters),
       nextEpoch: (epoch + 1) * EPOCH_BLOCKS + 1,
@@ -127,18 +129,18 @@ function finalBlock(facts: NodeFacts, at: Height): CertifiedBlock {
   return certified;
 }
 
-/** The validators of a height, as long as evidence could convict them. */
+/** The validators of a height, known for as long as evidence could convict them. */
 function setOf(facts: NodeFacts, at: Height): ValidatorSet {
   const head = facts.head();
   const known = head.height - facts.genesis.parameters.maxEvidenceAgeBlocks;
-  if (at <= known) throw notFound(`validators are known of the heights above ${known} only`);
+  if (at <= known) throw notFound(`validators are known only for heights above ${known}`);
   return validatorsAt(head, at);
 }
 
 const getCommit = defineMethod({
   name: "getcommit",
   summary: "The certificate that made a block final: who signed it, with the signatures.",
-  params: z.strictObject({ height: height("Height, from 1 on") }),
+  params: z.strictObject({ height: height("Height, at least 1") }),
   result: z.strictObject({
     height: height("Height"),
     round: z.int(),
@@ -173,7 +175,7 @@ const getCommit = defineMethod({
 const getLightBlock = defineMethod({
   name: "getlightblock",
   summary: "A block's header, its certificate and its validators: what a light client checks.",
-  params: z.strictObject({ height: height("Height, from 1 on") }),
+  params: z.strictObject({ height: height("Height, at least 1") }),
   result: z.strictObject({
     hex: z.string().describe("SSZ of header, certificate and validators"),
   }),

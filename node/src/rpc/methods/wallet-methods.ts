@@ -53,16 +53,16 @@ const listUnspent = defineMethod({
       .max(MAX_UNSPENT)
       .default(1000)
       .describe(
-        "Most outputs in the answer. A list of this length may be cut; getbalance has the total",
+        "Maximum outputs to return. A list of this length may be truncated; getbalance has the total",
       ),
   }),
   result: z.array(
     z.strictObject({
-      txid: hash("Transaction that made it"),
+      txid: hash("Transaction that created it"),
       vout: z.int(),
       address: z.string(),
       ...amountFields,
-      height: z.int().describe("Block that made it; 0 is genesis"),
+      height: z.int().describe("Block that created it; 0 is genesis"),
       confirmations: z.int(),
       spentByPending: z
         .boolean()
@@ -74,7 +74,7 @@ const listUnspent = defineMethod({
     const owner = keyHashOf(facts, address);
     const utxos = await utxosOf(facts, owner, limit);
     const shown = addressText(facts, owner);
-    // The list is of `head`; blocks that came while it was read may have spent from it.
+    // The list reflects `head`; blocks committed during the read may have spent some of it.
     const isOld = (): boolean => facts.head().height !== head;
     const isSpent = (outPoint: OutPoint): boolean =>
       facts.mempool.isSpent(outPoint) || (isOld() && facts.store.utxo(outPoint) === undefined);
@@ -93,7 +93,7 @@ const listUnspent = defineMethod({
 
 const validateAddress = defineMethod({
   name: "validateaddress",
-  summary: "Whether a text is an address of this network, and if not, why.",
+  summary: "Whether a string is a valid address on this network, and if not, why.",
   params: z.strictObject({ address: z.string().trim().max(1000).describe("The text") }),
   result: z.strictObject({
     isvalid: z.boolean(),

@@ -1,5 +1,5 @@
-// "Did you mean": the nearest of some known words to a word that is unknown. Used for configuration
-// keys, environment variables and RPC methods. Pure; cost is bounded by the length limit.
+// "Did you mean" suggestions for unknown configuration keys, environment variables and RPC methods.
+// The length limit bounds the cost.
 
 const MAX_WORD_CHARACTERS = 64;
 
@@ -28,14 +28,14 @@ function editDistance(from: string, to: string): number {
   return previous[to.length] ?? 0;
 }
 
-/** The candidate nearest to `word` regardless of case, or undefined where none is near. */
+/** The candidate nearest to `word`, ignoring case, or undefined if none is close. */
 export function closest(word: string, candidates: Iterable<string>): string | undefined {
   if (word.length > MAX_WORD_CHARACTERS) return undefined;
   let best: string | undefined;
   let bestDistance = Math.max(2, Math.floor(word.length / 3)) + 1;
   for (const candidate of candidates) {
     const distance = editDistance(word.toLowerCase(), candidate.toLowerCase());
-    // A word that shares nothing with the candidate is no typing error of it.
+    // A word that shares nothing with the candidate is not a typo of it.
     if (distance < bestDistance && distance < candidate.length) {
       best = candidate;
       bestDistance = distance;

@@ -1,12 +1,11 @@
-// Codes of configuration, listeners, RPC, time-cli and the devnet.
-// Part of the node's one catalogue: see types/errors.ts.
+// Error codes of the configuration, listeners, RPC, admin API, time-cli and the devnet.
 
 import { type ErrorEntry, entry } from "./error-entry.ts";
 
 export const FACE_ERRORS = {
   // configuration and listeners
   CONFIG_INVALID: entry(
-    "The configuration has an unknown key or a bad value.",
+    "The configuration has an unknown key or an invalid value.",
     "Correct each listed key at its source; docs/reference/config.md lists every key.",
   ),
   CONFIG_UNREADABLE: entry(
@@ -14,15 +13,15 @@ export const FACE_ERRORS = {
     "Check the path and its permissions, or name another file with --config.",
   ),
   PORT_IN_USE: entry(
-    "Another process listens on the address and port.",
+    "Another process is listening on this address and port.",
     "Stop that process (ss -ltnp shows it) or configure another port.",
   ),
   PORT_DENIED: entry(
-    "The system does not let this user listen on the port.",
+    "This user is not permitted to listen on the port.",
     "Use a port above 1023, or grant the process CAP_NET_BIND_SERVICE.",
   ),
   HOST_UNAVAILABLE: entry(
-    "The host to listen on is not an address of this machine.",
+    "The listen host is not an address of this machine.",
     "Use 0.0.0.0, 127.0.0.1 or an address that `ip addr` lists.",
   ),
   // RPC
@@ -32,15 +31,15 @@ export const FACE_ERRORS = {
     'Send {"jsonrpc":"2.0","id":1,"method":"getblockcount","params":[]}.',
   ),
   RPC_METHOD_UNKNOWN: entry(
-    "The node has no RPC method of this name.",
+    "The node has no RPC method with this name.",
     "docs/reference/rpc.md lists the methods; compare the versions of client and node.",
   ),
   RPC_INVALID_PARAMS: entry(
-    "The parameters do not fit the method.",
+    "The parameters are invalid for this method.",
     "Compare them with the method in docs/reference/rpc.md.",
   ),
   RPC_BODY_TOO_LARGE: entry(
-    "The request body is above rpc.maxBodyBytes.",
+    "The request body exceeds rpc.maxBodyBytes.",
     "Send smaller requests, or raise rpc.maxBodyBytes on the node.",
   ),
   RPC_BATCH_TOO_LARGE: entry(
@@ -48,56 +47,56 @@ export const FACE_ERRORS = {
     "Split the batch, or raise rpc.maxBatch on the node.",
   ),
   RPC_ANSWER_TOO_LARGE: entry(
-    "The answer, or the answers of a batch together, would be larger than 8 MiB.",
-    "Ask for less: a smaller limit, a lower verbosity, fewer requests in a batch.",
+    "The response, or all responses of a batch together, would exceed 8 MiB.",
+    "Request less: a smaller limit, a lower verbosity, or a smaller batch.",
   ),
   RPC_NOT_FOUND: entry(
-    "The node knows no such block or transaction.",
-    "Check the id, and ask a caught-up node that keeps all blocks. A payment that one node does not know may be pending or final at another: do not pay again, send the same bytes.",
+    "The node does not know this block or transaction.",
+    "Check the id, and query a caught-up node that keeps all blocks. A payment that one node does not know may be pending or final on another: do not pay again, send the same bytes.",
   ),
   RPC_TIMEOUT: entry(
-    "The transaction was not final within the time asked for.",
-    "Do not pay again. Ask with gettransaction; if it stays pending, check getconsensusinfo.",
+    "The transaction did not become final within the timeout.",
+    "Do not pay again. Check it with gettransaction; if it stays pending, check getconsensusinfo.",
   ),
   RPC_BUSY: entry(
-    "As many calls wait for transactions, or as many bytes for their readers, as the node allows.",
-    "Retry after a moment, or ask another node.",
+    "The node has reached its limit of calls waiting for transactions, or of response bytes waiting to be read.",
+    "Retry shortly, or use another node.",
   ),
   RPC_STOPPING: entry(
-    "The node is shutting down. It says nothing of the transaction.",
-    "Ask with gettransaction, here after the restart or another node now. Do not pay again.",
+    "The node is shutting down. The transaction may still become final.",
+    "Check it with gettransaction, on another node or on this one after the restart. Do not pay again.",
   ),
   RPC_INTERNAL: entry(
-    "The node failed to answer; its log has the cause.",
+    "The request failed inside the node; its log has the cause.",
     "Look for the request's method in the node's log at level error.",
   ),
   // admin API
   ADMIN_TOKEN_FILE: entry(
     "The admin token cannot be read, or is not one line of 32 to 512 printable characters.",
-    "Write one, e.g. `openssl rand -hex 32 > admin-token`, chmod 600, and name the file in admin.tokenFile.",
+    "Create one, e.g. with `openssl rand -hex 32 > admin-token`, run chmod 600 on it, and set admin.tokenFile to its path.",
   ),
   ADMIN_UNAUTHORIZED: entry(
-    "The request shows no admin token, or a wrong one.",
-    "Send the token of the node's admin.tokenFile: `time-cli … --token-file FILE`, or the header Authorization: Bearer TOKEN.",
+    "The request's admin token is missing or wrong.",
+    "Send the token from the node's admin.tokenFile: `time-cli … --token-file FILE`, or the header Authorization: Bearer TOKEN.",
   ),
   ADMIN_REQUEST: entry(
-    "The admin request does not fit: an unknown path or method, or a body of another form.",
+    "The admin request has an unknown path or method, or an invalid body.",
     "Compare it with docs/reference/admin.md.",
   ),
   ADMIN_NOT_FOUND: entry(
-    "There is no such link or ban, so nothing was ended.",
-    "`time-cli get-peer-info` and `time-cli list-banned` show what there is.",
+    "There is no such link or ban, so nothing was changed.",
+    "List the current ones with `time-cli get-peer-info` and `time-cli list-banned`.",
   ),
   FAULT_REFUSED: entry(
-    "This node cannot be given the fault that was asked for.",
-    "The message says why; `time-cli list-faults` shows the faults that it has.",
+    "This fault cannot be injected into this node.",
+    "The message says why; `time-cli list-faults` shows the active faults.",
   ),
   ADMIN_UNREACHABLE: entry(
-    "Nothing answers at the admin address, or what answers is no admin API.",
-    "Check --admin-url (TIME_ADMIN_URL), and that the node has admin.tokenFile set; its log names the admin address at the start.",
+    "The admin address is unreachable, or does not serve the admin API.",
+    "Check --admin-url (TIME_ADMIN_URL), and that the node has admin.tokenFile set. The node logs its admin address at startup.",
   ),
   ADMIN_IDENTITY: entry(
-    "What answers at the admin address does not show the node id that was asked for. The token was not sent.",
+    "The server at the admin address does not have the expected node id. The token was not sent.",
     "Check --admin-url and --node-id; the node's /status has its node id.",
   ),
   // time-cli
@@ -114,44 +113,44 @@ export const FACE_ERRORS = {
     "Check the path, the directory and the permissions.",
   ),
   VALIDATOR_NODE_ABSENT: entry(
-    "The validator's own node was not seen running with its keys and caught up. Nothing was sent.",
-    "Start it with the registered node key and validator key, let it catch up, and name it with --rpc-url.",
+    "The validator's own node could not be confirmed as running with its keys and caught up. Nothing was sent.",
+    "Start it with the registered node key and validator key, let it catch up, and pass its address as --rpc-url.",
   ),
   VALIDATOR_KEY_WAITS: entry(
-    "The validator's key may not sign yet. With a vote it would count as a failed validator, and could halt the chain. Nothing was sent.",
-    "Wait until its node is linked to more than two thirds of the validators, and try again. If it cannot be, and the key has never signed: stop the node, run `timed init --signed-up-to 0`, and start it. If keys.signAboveHeight holds the key, wait for that height.",
+    "The validator's key may not sign yet. If it became active now, it would count as a failed validator and could halt the chain. Nothing was sent.",
+    "Wait until its node is connected to more than two thirds of the validators, and try again. If that is impossible and the key has never signed: stop the node, run `timed init --signed-up-to 0`, and start it. If keys.signAboveHeight blocks the key, wait for that height.",
   ),
   VALIDATOR_NEEDED: entry(
-    "Without this validator too few of the others sign for a quorum. The chain would halt, and no block could undo the exit. Nothing was sent.",
-    "Bring the silent validators back, or let them leave first. If they do run, add --force.",
+    "Without this validator, too few of the others are signing to form a quorum. The chain would halt, and no block could undo the exit. Nothing was sent.",
+    "Bring the validators that are not signing back, or let them leave first. If they are in fact running, add --force.",
   ),
   NEXT_KEY_NOT_LOADED: entry(
-    "The validator's own node was not seen holding both keys. It would sign nothing from the change until it is started with the new key. Nothing was sent.",
-    "Name the new key as keys.nextValidatorKeyFile, start the node again, and name it with --rpc-url. Or accept the gap with --skip-node-check.",
+    "The validator's own node could not be confirmed as holding both keys. It would sign nothing from the key change until it is restarted with the new key. Nothing was sent.",
+    "Set keys.nextValidatorKeyFile to the new key, restart the node, and pass its address as --rpc-url. Or accept the gap with --skip-node-check.",
   ),
   CLI_CHAIN_MISMATCH: entry(
-    "The node serves another chain than the one that was asked for.",
+    "The node serves a different chain than expected.",
     "Check --rpc-url and --genesis.",
   ),
   RPC_UNREACHABLE: entry(
-    "No TimeCoin node answers at the RPC address.",
-    "Start the node, or name it with --rpc-url or TIME_RPC_URL.",
+    "No TimeCoin node responds at the RPC address.",
+    "Start the node, or set its address with --rpc-url or TIME_RPC_URL.",
   ),
   RPC_BAD_ANSWER: entry(
-    "What answers at the RPC address is not a TimeCoin node, or one of another version.",
+    "The server at the RPC address is not a TimeCoin node, or runs a different version.",
     "Check the URL, and that client and node have the same version.",
   ),
   WALLET_NEEDS_TOKEN: entry(
-    "The method spends coins, so it needs the admin token, also on loopback.",
-    "Send the call to /rpc of the admin API, with the token. Or use `time-cli validator`.",
+    "The method spends coins, so it needs the admin token, even on loopback.",
+    "Send the call with the token to the admin API's /rpc. Or use `time-cli validator`.",
   ),
   WALLET_UNUSABLE: entry(
     "The node lacks a key that the request needs.",
-    "Name a funded key of its own in admin.walletKeyFile, and the validator's key in keys.validatorKeyFile. Start the node again after a change of these settings.",
+    "Set admin.walletKeyFile to a separate, funded key, and keys.validatorKeyFile to the validator's key. Then restart the node.",
   ),
   FUNDS_INSUFFICIENT: entry(
-    "The address does not hold the amount and the fee.",
-    "Check get-balance and list-unspent. Coins of a pending transaction are held until it is final; if you repeat a payment, first check that the pending one is not that payment.",
+    "The address's balance does not cover the amount and the fee.",
+    "Check get-balance and list-unspent. Coins spent by a pending transaction are unavailable until it is final. Before you repeat a payment, check that the pending one is not that same payment.",
   ),
   FUNDS_FRAGMENTED: entry(
     "The amount needs more inputs than one transaction may have.",
@@ -162,28 +161,28 @@ export const FACE_ERRORS = {
     "Pay from smaller coins (list-unspent shows them), or accept the fee with --max-fee.",
   ),
   NODE_BEHIND: entry(
-    "The node still fetches older blocks, so it does not know which coins are spent.",
-    "Ask another node, or wait until time-cli status says that it has caught up.",
+    "The node is still catching up, so it does not know which coins are spent.",
+    "Use another node, or wait until time-cli status shows that it has caught up.",
   ),
   COIN_UNPROVEN: entry(
-    "The node has dropped the transaction that made a coin, so what the coin is worth cannot be checked. Nodes that joined by snapshot or keep few blocks have.",
-    "Pay through a node that keeps all blocks. Or, where the node is your own, add --trust-node: one that lies could make you pay a higher fee.",
+    "The node no longer has the transaction that created a coin, so the coin's value cannot be verified. This happens on nodes that joined by snapshot or prune blocks.",
+    "Pay through a node that keeps all blocks. Or, if the node is your own, add --trust-node; a dishonest node could make you pay a higher fee.",
   ),
   PAYMENT_KNOWN: entry(
-    "This very payment is pending or final already: another `send` of the same amount to the same address made it from the same coins at the same moment, or an earlier one that was interrupted. No second payment was made.",
-    "Look at the named payment with time-cli get-transaction. It pays the amount once. Only if you mean to pay a second time, wait until it is final and run send again.",
+    "An identical payment is already pending or final. A concurrent or interrupted `send` paid the same amount to the same address from the same coins. No second payment was made.",
+    "Inspect the named payment with time-cli get-transaction: it pays the amount once. If you do mean to pay a second time, wait until it is final and run send again.",
   ),
   PAYMENT_PENDING: entry(
-    "The node took the payment; it was not final within --timeout. It did not fail.",
-    "Do not pay again. Follow this one with time-cli wait-for-transaction and its txid. Where no node knows it any more (all that held it have ended before it was final), send the same bytes again: time-cli send-raw-transaction with the hex that send has shown. That cannot pay twice.",
+    "The node accepted the payment, but it did not become final within --timeout. It did not fail.",
+    "Do not pay again. Follow it with time-cli wait-for-transaction and its txid. If no node knows it any more (every node that held it stopped before it was final), send the same bytes again: time-cli send-raw-transaction with the hex that send printed. That cannot pay twice.",
   ),
   PAYMENT_UNKNOWN: entry(
-    "The node's answer to a payment was lost, and the node did not show the payment afterwards. It may have taken it.",
-    "Do not pay again before you know: ask for the txid with time-cli get-transaction, also at another node. Where no node knows it, send the same bytes: time-cli send-raw-transaction with the hex that send has shown. That cannot pay twice.",
+    "The node's response to a payment was lost, and a later lookup did not find the payment. The node may have accepted it.",
+    "Do not pay again before you know: look up the txid with time-cli get-transaction, on another node too. If no node knows it, send the same bytes: time-cli send-raw-transaction with the hex that send printed. That cannot pay twice.",
   ),
   // devnet
   DEVNET_STOP: entry(
-    "A node of the devnet did not stop in time and was killed.",
+    "A devnet node did not stop in time and was killed.",
     "Nothing is lost. If it happens again, read the end of that node's log.",
   ),
   DEVNET_DIRECTORY: entry(
@@ -191,11 +190,11 @@ export const FACE_ERRORS = {
     "Name an empty or new directory with --dir.",
   ),
   DEVNET_NODE_EXITED: entry(
-    "A node of the devnet ended unexpectedly, and the devnet with it.",
-    "Read the last lines of its log above; the whole log is in the named file. To kill nodes and see the others go on, start the devnet with --restart.",
+    "A devnet node exited unexpectedly, which stopped the devnet.",
+    "Read the last lines of its log above; the named file has the full log. To kill nodes while the others keep running, start the devnet with --restart.",
   ),
   DEVNET_NO_BLOCK: entry(
-    "The devnet made no block in time.",
+    "The devnet produced no block in time.",
     "Read the nodes' logs in the named directory; a busy machine may need --first-block-timeout.",
   ),
 } as const satisfies Record<string, ErrorEntry>;

@@ -1,8 +1,8 @@
-// The addresses that this node may dial, by node id (docs/adr/0019). Configured ones stay for ever. Of those
-// that others told, one source fills only its own bucket, so that one attacker's network cannot push out what
-// others said. An address is tried once this node itself has linked with its id there. Validators of the chain
-// are known by their keys, so their ids need no bucket: there are only so many. The book has no clock and draws
-// nothing: the dialler brings the time and the chance.
+// The addresses that this node may dial, by node id (docs/adr/0019). Configured ones are permanent.
+// Learned ones are limited per source, so that one attacker's network cannot push out the others.
+// An address is "tried" once this node has dialled it and authenticated its id. Validators are
+// identified by key and few in number, so they are exempt from the limits. The book uses no clock
+// and no randomness; the dialler supplies both.
 
 import type { UnixMs } from "../../../types/chain.ts";
 import type { PeerLimits } from "../limits.ts";
@@ -17,24 +17,27 @@ export interface AddressBookOptions {
   readonly limits: BookLimits;
   /** A validator of the chain, or a configured peer. */
   readonly isProtected: (peerId: string) => boolean;
-  /** The group of a host as it is written: of an address its range, else the name itself. */
+  /** A host's group before resolution: the range of an IP address, or the name itself. */
   readonly groupOfHost: (host: string) => string;
 }
 
-/** What of an entry outlives the process. */
+/** The persisted part of an entry. */
 export type SavedAddress = Pick<
   AddressEntry,
   "source" | "group" | "isTried" | "isAnchor" | "lastLinkedMs"
 >;
 
-/** From here on an entry may make room for another, and another address of its id takes its place. */
+/** After this many failures an entry may be evicted, or replaced by another address for its id. */
 const FAILURES_TO_YIELD = 3;
-/** An address that never worked is forgotten then; of a validator later, as there may be no other. */
+/**
+ * An address that never worked is forgotten after this many; a validator's later, as it may have no
+ * other.
+ */
 const FAILURES_TO_FORGET = 4;
 const FAILURES_TO_FORGET_PROTECTED = 8;
-/** A tried address that keeps failing is forgotten so long after its last link. */
+/** A tried address that keeps failing is forgotten this long after its last link. */
 const TRIED_KEPT_MS = 7 * 86_400_000;
-/** Addresses of one source, and of one group among them; tried addresses of one group. */
+/** Limits: addresses per source, per source and group, and tried addresses per group. */
 const MAX_OF_SOURCE = 64;
 const MAX_OF_SOURCE_AND_GROUP = 16;
 const MAX_TRIED_OF_GROUP = 16;
@@ -69,7 +72,10 @@ export class AddressBook {
     this.#entries.set(address.id, this.#entryOf(address, "", true));
   }
 
-  /** What somebody of `source` says of another node. False where it changes nothing. */
+  /**
+   * Records an address that a peer in `source` advertised for another node. False if nothing
+   * changed.
+   */
   learn(address: PeerAddress, source: string): boolean {
     if (address.id === this.#options.selfId) return false;
     const known = this.#entries.get(address.id);
@@ -77,7 +83,10 @@ export class AddressBook {
     return this.#addOther(known, address, source);
   }
 
-  /** The peer's own word over its own link: counts as soon as the old address has failed at all. */
+  /**
+   * Records the address that a peer advertises for itself. It replaces the old one after a single
+   * failure.
+   */
   ownWord(address: PeerAddress, source: string): void {
     const known = this.#entries.get(address.id);
     if (known === undefined) this.learn(address, source);
@@ -86,21 +95,23 @@ export class AddressBook {
     if (entry?.address.text === address.text) entry.isOwnWord = true;
   }
 
-  /** This node has dialled the entry's address and found its id there, in this group of addresses. */
+  /**
+   * Marks the entry as tried: this node dialled it and authenticated its id, in this address group.
+   */
   proved(entry: AddressEntry, group: string): void {
     if (entry.isConfigured) return;
     this.#leaveBuckets(entry);
     entry.others = [];
     entry.group = group;
     entry.isTried = true;
-    // Where the group or all have their share already, it stays as one that was told.
+    // If the tried buckets are full, it stays a learned address.
     if (!this.#enterBucket(entry, this.#tried)) {
       entry.isTried = false;
       if (!this.#enterBucket(entry, this.#told)) this.#entries.delete(entry.address.id);
     }
   }
 
-  /** A failed attempt: the next one goes to another address of the id, or the entry is forgotten. */
+  /** Records a failed dial, then switches to another address for the id or forgets the entry. */
   failed(entry: AddressEntry, nowMs: UnixMs): void {
     entry.failures++;
     if (entry.isConfigured) return;
@@ -121,7 +132,7 @@ export class AddressBook {
     this.#entries.delete(entry.address.id);
   }
 
-  /** An entry of an earlier process. */
+  /** Restores a saved entry. */
   restore(address: PeerAddress, saved: SavedAddress): void {
     if (address.id === this.#options.selfId || this.#entries.has(address.id)) return;
     const entry = { ...this.#entryOf(address, saved.source, false), ...saved };
@@ -136,7 +147,10 @@ export class AddressBook {
     return true;
   }
 
-  /** One more address of a known id: kept beside the first, or in its place where that keeps failing. */
+  /**
+   * Another address for a known id: kept as a fallback, or as a replacement if the first keeps
+   * failing.
+   */
   #addOther(entry: AddressEntry, address: PeerAddress, source: string): boolean {
     const isKnown = [entry, ...entry.others].some((one) => one.address.text === address.text);
     if (entry.isConfigured || isKnown) return false;
@@ -166,12 +180,12 @@ export class AddressBook {
     });
   }
 
-  /** False where there is no room; another entry may have to go. */
+  /** May evict another entry. False if there is no space. */
   #enterBucket(entry: AddressEntry, buckets: Buckets): boolean {
     if (this.#options.isProtected(entry.address.id)) return true;
     const crowd = buckets.ownCrowd(entry);
     if (crowd !== undefined || buckets.isFull) {
-      // Within its own share an entry that works stays; a larger share gives up any.
+      // Within its own share only a failing entry is evicted; from a larger share, any.
       const worst =
         crowd === undefined
           ? worstOf(buckets.largerCrowd(entry), 0)
@@ -189,7 +203,10 @@ export class AddressBook {
   }
 }
 
-/** The entry to evict: neither linked nor being dialled; the one that fails most, linked longest ago. */
+/**
+ * The entry to evict: not linked or being dialled, with the most failures, then the oldest last
+ * link.
+ */
 function worstOf(entries: Iterable<AddressEntry>, leastFailures: number): AddressEntry | undefined {
   let worst: AddressEntry | undefined;
   for (const entry of entries) {

@@ -1,32 +1,34 @@
-// What the book holds of one node id: where it is said to be, who said so, and how dialling it went.
+// One node id's entry in the address book: its address, who advertised it, and its dial history.
 
 import type { PeerAddress } from "./peer-address.ts";
 
 export interface AddressEntry {
   address: PeerAddress;
   readonly isConfigured: boolean;
-  /** This node has dialled it and the node id was proved there. */
+  /** This node has dialled the address and authenticated the node id. */
   isTried: boolean;
-  /** Linked when an earlier process ended: dialled at once, until that fails. */
+  /** Linked when the previous process exited, so it is dialled at once, until a dial fails. */
   isAnchor: boolean;
-  /** The peer itself named it over its own link. */
+  /** The peer advertised this address itself, over its own link. */
   isOwnWord: boolean;
-  /** Group of addresses of whoever told it first. */
+  /** The address group of the peer that first advertised it. */
   readonly source: string;
-  /** Group of the address: of the host as it is written, of a tried one that of the address linked with. */
+  /**
+   * The address's group: from the unresolved host or, once tried, from the IP address connected to.
+   */
   group: string;
-  /** Further addresses of the same id, one from each source, while none is tried. */
+  /** Fallback addresses for the id, one per source, until one is tried. */
   others: readonly { readonly address: PeerAddress; readonly source: string }[];
-  /** Failed attempts, and links that broke soon, in a row. */
+  /** Consecutive failed dials and short-lived links. */
   failures: number;
-  /** Not before; monotonic. */
+  /** Earliest time of the next dial; monotonic. */
   nextDialMs: number;
-  /** Since when the link stands that was dialled or accepted; undefined where none does; monotonic. */
+  /** When the current link opened, in either direction; undefined if there is none. Monotonic. */
   linkedSinceMs: number | undefined;
-  /** When a link last stood, by the wall clock; 0 where none did. */
+  /** Wall-clock time at which it was last linked; 0 if never. */
   lastLinkedMs: number;
   isDialing: boolean;
-  /** The version that the next dial speaks, where the peer refused a newer one. */
+  /** The protocol version for the next dial, if the peer refused a newer one. */
   version: number | undefined;
   /** The last reason logged, so that a peer that stays down is not logged at each attempt. */
   lastReason: string | undefined;

@@ -1,11 +1,11 @@
-// Shares of the address book: at most so many entries in all, and at most so many of one kind (told by one
-// source, of one group of addresses). Says which entries stand in the way of one more; the book decides who
-// goes. An entry's kind is read when it enters and is kept until it leaves, as its group may change between.
+// The address book's quotas: a limit on all entries, and limits per kind (source, or address
+// group). It reports which entries block a new one, and the book chooses which to evict. An entry's
+// kinds are recorded when it is added, because its group may change before it is removed.
 
 import type { AddressEntry } from "./address-entry.ts";
 
 export interface Share {
-  /** The kind that an entry is of. */
+  /** An entry's kind. */
   readonly of: (entry: AddressEntry) => string;
   readonly max: number;
 }
@@ -23,7 +23,7 @@ export class Buckets {
     this.#members = shares.map(() => new Map());
   }
 
-  /** The members of the first full share that `entry` would overfill. */
+  /** The members of the first share that has no space for `entry`. */
   ownCrowd(entry: AddressEntry): ReadonlySet<AddressEntry> | undefined {
     for (const [i, { of, max }] of this.#shares.entries()) {
       const members = this.#members[i]?.get(of(entry));
@@ -32,7 +32,7 @@ export class Buckets {
     return undefined;
   }
 
-  /** Where all places are taken: the members of the largest kind, if it is larger than the entry's own. */
+  /** For a full book: the members of the largest kind, if that is larger than the entry's own. */
   largerCrowd(entry: AddressEntry): ReadonlySet<AddressEntry> {
     const [share] = this.#shares;
     const own = share === undefined ? 0 : (this.#members[0]?.get(share.of(entry))?.size ?? 0);

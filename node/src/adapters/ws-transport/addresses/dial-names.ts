@@ -1,6 +1,6 @@
-// How the name of one dial is resolved, and how long that may take. Configured peers get nameTimeoutMs. So do
-// validators, but only in half of the places for dials: anybody can tell a name for a validator, also one that is
-// never resolved. Every other name gets the time of a handshake. Used by the transport for each dial.
+// Chooses the resolver and DNS timeout of each dial. Configured peers get nameTimeoutMs. So do
+// validators, but only in half of the dial slots, because anyone can advertise a name for a
+// validator that never resolves. Every other name gets the handshake timeout.
 
 import type { LookupFunction } from "node:net";
 import type { PeerLimits } from "../limits.ts";
@@ -10,14 +10,14 @@ type NameLimits = Pick<PeerLimits, "nameTimeoutMs" | "maxDialing">;
 
 interface DialName {
   readonly options: { readonly lookup: LookupFunction; readonly nameTimeoutMs?: number };
-  /** The dial is over. */
+  /** Call when the dial ends. */
   end(): void;
 }
 
 export class DialNames {
   readonly #limits: NameLimits;
   readonly #lookups: ReturnType<typeof peerLookups>;
-  /** Dials in progress to told addresses that have the long time. */
+  /** Dials in progress to learned addresses that have the long timeout. */
   #patient = 0;
 
   constructor(limits: NameLimits, resolve?: LookupFunction) {

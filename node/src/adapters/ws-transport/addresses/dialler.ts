@@ -1,14 +1,16 @@
-// Keeps the node connected. Configured peers are dialled for ever, and a validator dials all other validators.
-// Everybody else is dialled until targetPeers outbound links stand.
-// Each address waits between attempts. The wait doubles from
-// minBackoffMs, with jitter, up to maxBackoffMs, or maxStrangerBackoffMs for strangers. Only a link that lived
-// for stableAfterMs resets it, so an address whose links keep breaking is dialled seldom. Where a validator or a
-// configured peer is back that was lost, the others that were lost are dialled, too. While a validator reaches no
-// quorum, the chain may stand still for want of one link: then these wait a second at most, and longer only where
-// more than five are missing. Strangers are dialled
-// at a bounded rate, whatever the book holds, and by chance: first by the source that announced them, then among those,
-// so that many addresses from one source are not dialled more often than few. There is one timer, for the earliest
-// address that is due.
+// Keeps the node connected.
+// - Configured peers are always dialled, and a validator dials all other validators. Other peers
+//   are dialled until there are targetPeers outbound links.
+// - Each address backs off exponentially, with jitter, from minBackoffMs up to maxBackoffMs
+//   (maxStrangerBackoffMs for untrusted peers). Only a link that lasts stableAfterMs resets the
+//   backoff, so a flapping address is rarely dialled.
+// - When a lost protected peer returns, the other lost ones are dialled at once.
+// - While a validator cannot reach a quorum, one missing link may be halting the chain, so
+//   protected peers back off for at most a second (longer if more than five are missing).
+// - Untrusted peers are dialled at a bounded rate and at random: first a source, then one of its
+//   addresses, so a source gains nothing by advertising many.
+//
+// One timer serves the earliest due address.
 
 import type { Clock, Random, Timer } from "../../../ports.ts";
 import { TokenBucket } from "../../../types/token-bucket.ts";
@@ -36,13 +38,13 @@ export interface DiallerOptions {
   >;
   /** This node holds a validator key. */
   readonly isValidator: boolean;
-  /** Outbound links that stand. */
+  /** The number of open outbound links. */
   readonly outboundLinks: () => number;
   /** A validator of the chain, or a configured peer. */
   readonly isProtected: (peerId: string) => boolean;
-  /** This node is a validator that is linked with fewer than a quorum. */
+  /** Whether this node is a validator that is linked to less than a quorum. */
   readonly isApart: () => boolean;
-  /** Whether as many strangers of this group of addresses are linked as may be. */
+  /** Whether this address group has reached its limit of outbound links to untrusted peers. */
   readonly isGroupFull: (group: string) => boolean;
   /** When a ban of the peer ends, or undefined. */
   readonly bannedUntil: (peerId: string) => number | undefined;
@@ -50,11 +52,12 @@ export interface DiallerOptions {
   readonly dial: (address: PeerAddress) => void;
 }
 
-/** Lost peers are dialled before their time this often at most. */
+/** Minimum interval between early redials of lost peers. */
 const HURRY_EVERY_MS = 1_000;
 /**
- * Without a quorum, the longest wait grows by this for each missing peer: 8 s where 40 are missing. So a large
- * network that starts does not spend its processors on dials to members that are not there yet.
+ * Without a quorum, the maximum backoff grows by this much per missing peer (8 s for 40). This
+ * keeps a large network that is starting up from spending its CPU on dials to members that are not
+ * up yet.
  */
 const APART_MS_PER_MISSING_PEER = 200;
 
@@ -66,7 +69,7 @@ export class Dialler {
   /** Outbound links, counted at each wake. */
   #outbound = 0;
   #isRunning = false;
-  /** A peer whose link keeps breaking must not make this node dial all the others each time. */
+  /** Keeps a flapping peer from triggering a redial of all the others each time. */
   #hurryFromMs = -Infinity;
 
   constructor(options: DiallerOptions) {
@@ -86,7 +89,7 @@ export class Dialler {
     this.#timer?.cancel();
   }
 
-  /** A link to the peer stands, whoever dialled it. */
+  /** A link to the peer opened, in either direction. */
   linked(peerId: string): void {
     const { book, clock } = this.#options;
     const entry = book.get(peerId);
@@ -98,7 +101,7 @@ export class Dialler {
     if (isBack) this.#hurry();
   }
 
-  /** The link to the peer is gone. */
+  /** The link to the peer closed. */
   unlinked(peerId: string): void {
     const { book, clock, limits } = this.#options;
     const entry = book.get(peerId);
@@ -114,7 +117,10 @@ export class Dialler {
     this.wake();
   }
 
-  /** The attempt ended: `group` of the address that the id was proved at, or undefined where it failed. */
+  /**
+   * A dial ended. `group` is that of the address where the id was authenticated; undefined on
+   * failure.
+   */
   dialled(peerId: string, group: string | undefined): void {
     const { book, clock } = this.#options;
     this.#dialing--;
@@ -131,7 +137,10 @@ export class Dialler {
     this.wake();
   }
 
-  /** What parted this node from one peer may have parted it from others, and be over for all of them. */
+  /**
+   * Redials lost peers early: what cut off one peer may have cut off others, and may be over for
+   * all.
+   */
   #hurry(): void {
     const { book, clock, limits } = this.#options;
     const nowMs = clock.monotonicMs();
@@ -145,7 +154,7 @@ export class Dialler {
     this.wake();
   }
 
-  /** A validator or a configured peer that once was linked, and is not. */
+  /** A protected peer that was linked before and is not now. */
   #isLost(entry: AddressEntry): boolean {
     return this.#isSure(entry) && entry.lastLinkedMs > 0 && entry.linkedSinceMs === undefined;
   }
@@ -164,7 +173,7 @@ export class Dialler {
     const nowMs = clock.monotonicMs();
     const { sure, strangers, nextMs } = this.#due(nowMs);
     for (const entry of sure.toSorted(longestDueFirst)) {
-      // Without room the end of a link or of an attempt wakes the dialler again.
+      // Without capacity, the dialler wakes again when a link or dial ends.
       if (this.#hasRoom(this.#targetFor(entry))) this.#dial(entry);
     }
     const strangersMs = this.#dialStrangers(strangers, nowMs);
@@ -185,7 +194,7 @@ export class Dialler {
       const isAnchor = entry.isAnchor && entry.failures === 0;
       const isSure = isAnchor || this.#isSure(entry);
       if (!isSure && isGroupFull(entry.group)) continue;
-      // A new address goes to the end of the queue: anybody can tell new ones.
+      // A new address joins the back of the queue, because anyone can advertise new ones.
       entry.nextDialMs ||= nowMs;
       const atMs = this.#dueAt(entry);
       if (atMs > nowMs) nextMs = Math.min(nextMs, atMs);
@@ -194,7 +203,10 @@ export class Dialler {
     return { sure, strangers, nextMs };
   }
 
-  /** Dials some of them; when the next one may be dialled, Infinity where something else must happen first. */
+  /**
+   * Dials as many as the rate allows. Returns when the next may be dialled, or Infinity to wait for
+   * an event.
+   */
   #dialStrangers(strangers: readonly AddressEntry[], nowMs: number): number {
     const left = new Set(strangers);
     while (left.size > 0 && this.#hasRoom(this.#options.limits.targetPeers)) {
@@ -209,7 +221,10 @@ export class Dialler {
     return Infinity;
   }
 
-  /** One of the tried in half of the draws; else a source by chance, then one of what it told. */
+  /**
+   * Half of the draws pick a tried address; the rest pick a random source, then one of its
+   * addresses.
+   */
   #draw(entries: readonly AddressEntry[]): AddressEntry | undefined {
     const tried = entries.filter(({ isTried }) => isTried);
     const told = entries.filter(({ isTried }) => !isTried);
@@ -221,7 +236,7 @@ export class Dialler {
     return ofSource[this.#below(ofSource.length)];
   }
 
-  /** A number below `count`, by chance. */
+  /** A random number below `count`. */
   #below(count: number): number {
     const [high = 0, low = 0] = this.#options.random.bytes(2);
     return ((high << 8) | low) % count;
@@ -237,7 +252,7 @@ export class Dialler {
     return Math.max(entry.nextDialMs, this.#options.bannedUntil(entry.address.id) ?? 0);
   }
 
-  /** With so many outbound links this address is dialled no more. */
+  /** The number of outbound links at which this address is no longer dialled. */
   #targetFor(entry: AddressEntry): number {
     const { limits, isValidator } = this.#options;
     const isNeeded = isValidator ? this.#isSure(entry) : entry.isConfigured;
@@ -270,7 +285,7 @@ export class Dialler {
 }
 
 /**
- * The address that has been due longest goes first, so that peers whose handshakes hang cannot keep the others waiting.
+ * The longest-due address goes first, so that peers whose handshakes hang cannot starve the others.
  */
 function longestDueFirst(a: AddressEntry, b: AddressEntry): number {
   return a.nextDialMs - b.nextDialMs || Number(b.isConfigured) - Number(a.isConfigured);

@@ -1,19 +1,20 @@
-// Name resolution for dials: one name at a time of configured peers, and one of all others. getaddrinfo blocks a thread
-// of the pool that LevelDB and the file system use as well (four by default): dozens of names on a slow DNS would
-// hold up the commit of a block. Strangers can tell names whose DNS never answers, so those have a queue of their own:
-// else a node that was restarted would wait for its own peers. Bounded queues: what does not fit fails like a name
-// server that says "try again", and the dialler does. The result is never kept: a pod's address changes when it
-// restarts.
+// Name resolution for dials, limited to one lookup at a time for configured peers and one for all
+// others. getaddrinfo blocks a thread of the pool (four by default) that LevelDB and the file
+// system also use, so dozens of slow lookups would delay block commits. Untrusted peers can
+// advertise names that never resolve, hence the separate queues.
+//
+// The queues are bounded: an overflow fails with EAI_AGAIN, and the dialler retries. Results are
+// never cached, because a pod's address changes when it restarts.
 
 import { lookup } from "node:dns";
 import type { LookupFunction } from "node:net";
 
 const MAX_WAITING = 64;
 
-/** The lookup of one dial. A dial that `isOver` before its turn is not answered, so nobody waits for its name. */
+/** The lookup for one dial. It is skipped if the dial `isOver` before its turn. */
 type LookupOfDial = (isConfigured: boolean, isOver?: () => boolean) => LookupFunction;
 
-/** The system's lookup by default; a test gives its own. */
+/** Uses the system's resolver by default. */
 export function peerLookups(resolve: LookupFunction = lookup): LookupOfDial {
   const [ofConfigured, ofOthers] = [oneAtATime(resolve), oneAtATime(resolve)];
   return (isConfigured, isOver = () => false) => (isConfigured ? ofConfigured : ofOthers)(isOver);

@@ -1,14 +1,17 @@
-// Which addresses a node tells its peers: of validators and configured peers first, then of strangers, at most
-// a few of one group, so that a crowd does not use this node to spread itself. Only what was tried here, or what
-// the peer itself said over its own link. Pure.
+// Chooses the addresses that a node advertises to its peers: protected peers first, then a few
+// untrusted ones per group, so that an attacker cannot use this node to spread its own. Only tried
+// and self-advertised addresses are shared.
 
 import type { AddressEntry } from "./address-entry.ts";
 
 const MAX_STRANGERS_OF_GROUP = 4;
-/** Failures in a row from which an address is not told, unless a link stands. */
+/** After this many consecutive failures an address is not shared, unless it is linked. */
 const FAILURES_TO_HIDE = 3;
 
-/** @param first where to begin among those that are protected: the caller goes round, as not all may fit. */
+/**
+ * @param first the starting offset among protected peers; the caller rotates it, as not all may
+ * fit.
+ */
 export function worthTelling(
   entries: Iterable<AddressEntry>,
   isProtected: (peerId: string) => boolean,

@@ -1,5 +1,5 @@
-// All that the node knows of addresses: the book, what outlives the process, what peers tell and are told. The
-// transport asks and tells it; the dialler works on its book.
+// The node's knowledge of peer addresses: the address book, its file, and address exchange with
+// peers.
 
 import { join } from "node:path";
 import { MAX_PEER_ADDRESSES } from "../../../types/limits.ts";
@@ -21,7 +21,7 @@ export interface KnownAddressesOptions {
   readonly configured: readonly PeerAddress[];
   readonly protectedPeers: ProtectedPeers;
   readonly groupsOf: IpGrouping;
-  /** Whether this node dialled the link that stands with the peer. */
+  /** Whether the current link to the peer is outbound. */
   readonly isOutbound: (peerId: string) => boolean;
 }
 
@@ -30,10 +30,10 @@ export class KnownAddresses {
   readonly #options: KnownAddressesOptions;
   readonly #rate: ToldRate;
   readonly #saved: SavedAddresses | undefined;
-  /** Where to go on among the protected peers when the next peer is told. */
+  /** The offset among protected peers for the next advertisement. */
   #introduced = 0;
 
-  /** Reads what an earlier process saved. */
+  /** Loads the saved addresses. */
   constructor(options: KnownAddressesOptions) {
     this.#options = options;
     const { transport, limits, protectedPeers, groupsOf } = options;
@@ -49,33 +49,33 @@ export class KnownAddresses {
     protectedPeers.remember(this.#saved?.restore() ?? []);
   }
 
-  /** What a peer says of others. "news" where the book is another now. */
+  /** Records addresses that a peer advertised. Returns "changed" if the book changed. */
   told(
     addresses: readonly string[],
     fromPeerId: string,
     group: string,
-  ): "news" | "known" | "tooFast" {
+  ): "changed" | "known" | "tooFast" {
     const { transport, protectedPeers } = this.#options;
     const nowMs = transport.clock.monotonicMs();
     if (!this.#rate.takes(fromPeerId, addresses.length, nowMs)) return "tooFast";
     const source = protectedPeers.has(fromPeerId) || group === "" ? fromPeerId : group;
-    let isNews = false;
+    let isChanged = false;
     for (const text of addresses) {
       const parsed = parsePeerAddress(text);
-      if (parsed.ok) isNews = this.book.learn(parsed.value, source) || isNews;
+      if (parsed.ok) isChanged = this.book.learn(parsed.value, source) || isChanged;
     }
-    if (isNews) this.changed();
-    return isNews ? "news" : "known";
+    if (isChanged) this.changed();
+    return isChanged ? "changed" : "known";
   }
 
-  /** What a linked peer says of itself. */
-  ownWord(told: string | undefined, group: string): void {
-    if (told === undefined) return;
-    const address = parsePeerAddress(told);
+  /** Records the address that a linked peer advertises for itself. */
+  ownWord(text: string | undefined, group: string): void {
+    if (text === undefined) return;
+    const address = parsePeerAddress(text);
     if (address.ok) this.book.ownWord(address.value, group);
   }
 
-  /** What is told to the next peer. */
+  /** The addresses to advertise to the next peer. */
   worthTelling(): readonly string[] {
     this.#introduced += MAX_PEER_ADDRESSES;
     const { protectedPeers } = this.#options;
@@ -83,12 +83,12 @@ export class KnownAddresses {
     return worthTelling(this.book.entries(), isProtected, this.#introduced);
   }
 
-  /** Something was learned or linked: it is saved soon. */
+  /** Schedules a save. */
   changed(): void {
     this.#saved?.changed();
   }
 
-  /** `done` when all is saved. */
+  /** Calls `done` once everything is saved. */
   close(done: () => void): void {
     if (this.#saved === undefined) done();
     else this.#saved.close(done);

@@ -1,6 +1,6 @@
-// The text form of a peer's address, "nodeId@host:port": the id pins who must answer there, the host is
-// a DNS name (resolved at each dial; a trailing dot is allowed), an IPv4 or a bracketed IPv6 address.
-// Used for configured peers, for what peers tell of others, and for the advertised address in a hello.
+// Parses and formats "nodeId@host:port". The id pins the node expected there. The host is a DNS
+// name (resolved at each dial; a trailing dot is allowed), an IPv4 address, or an IPv6 address in
+// brackets.
 
 import { isIP } from "node:net";
 import { fail, ok, type Result } from "../../../types/errors.ts";
@@ -21,7 +21,7 @@ const DNS_NAME = /^(?:[a-zA-Z0-9_](?:[a-zA-Z0-9_-]{0,61}[a-zA-Z0-9_])?\.)*[a-zA-
 
 type AddressResult<T> = Result<T, "PEER_ADDRESS_INVALID">;
 
-/** "host:port" taken apart. */
+/** Parses "host:port". */
 export function parseHostPort(text: string): AddressResult<{ host: string; port: number }> {
   const refuse = (reason: string) => fail("PEER_ADDRESS_INVALID", reason);
   if (text.length > MAX_PEER_ADDRESS_BYTES) return refuse("the address is too long");
@@ -41,7 +41,7 @@ export function parseHostPort(text: string): AddressResult<{ host: string; port:
     : refuse(`"${printable(host)}" is not a host name`);
 }
 
-/** "nodeId@host:port" taken apart. */
+/** Parses "nodeId@host:port". */
 export function parsePeerAddress(text: string): AddressResult<PeerAddress> {
   const at = text.indexOf("@");
   const id = text.slice(0, Math.max(at, 0)).toLowerCase();
@@ -61,7 +61,7 @@ export function formatPeerAddress(id: string, host: string, port: number): strin
   return `${id}@${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
 }
 
-/** Text of strangers, fit for a log line: printable ASCII, at most 80 characters. */
+/** Untrusted text made safe for a log line: printable ASCII, at most 80 characters. */
 function printable(text: string): string {
   return text.slice(0, 80).replaceAll(/[^\x20-\x7e]/g, "?");
 }

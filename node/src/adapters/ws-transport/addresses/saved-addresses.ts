@@ -1,6 +1,7 @@
-// The address book as a file: peers.json in the data directory. Holds what others told and what was tried, which
-// strangers were linked at the end (anchors: they are dialled first, so a restart does not hand the node to
-// whoever shouts loudest), and at which addresses protected peers were. Configured peers are not in it.
+// Persists the address book as peers.json in the data directory. It holds learned and tried
+// addresses, the last IP addresses of protected peers, and anchors: untrusted peers that were
+// linked at shutdown. Anchors are dialled first, so that a restart does not hand the node to
+// whoever advertises the most. Configured peers are not saved.
 
 import * as z from "zod";
 import type { Clock, Log } from "../../../ports.ts";
@@ -40,9 +41,9 @@ const AddressesSchema = z.strictObject({
 export interface SavedAddressesOptions {
   readonly path: string;
   readonly book: AddressBook;
-  /** Where protected peers were: node id and address. */
+  /** The last known IP addresses of protected peers, by node id. */
   readonly places: () => readonly (readonly [string, string])[];
-  /** Whether this node dialled the link that stands with the peer. */
+  /** Whether the current link to the peer is outbound. */
   readonly isOutbound: (peerId: string) => boolean;
   readonly clock: Clock;
   readonly log: Log;
@@ -66,7 +67,7 @@ export class SavedAddresses {
     });
   }
 
-  /** Puts what an earlier process saved into the book; where protected peers were is handed back. */
+  /** Loads the saved addresses into the book, and returns those of protected peers. */
   restore(): readonly (readonly [string, string])[] {
     const saved = this.#file.read();
     for (const { address, ...about } of saved?.addresses ?? []) {

@@ -1,5 +1,6 @@
-// How many addresses one peer may tell: a burst, then a few a second. An honest node tells up to 64 every five
-// seconds. Kept by node id over reconnects; beyond MAX_PEERS the id that told longest ago is forgotten.
+// Limits how many addresses one peer may advertise: a burst, then a few per second. An honest node
+// sends up to 64 every five seconds. The budget is kept by node id across reconnects, for the
+// MAX_PEERS most recent ids.
 
 import { BoundedMap } from "../../../types/bounded-map.ts";
 import { TokenBucket } from "../../../types/token-bucket.ts";
@@ -9,7 +10,7 @@ const MAX_PEERS = 1_024;
 export class ToldRate {
   readonly #perSec: number;
   readonly #atOnce: number;
-  /** In the order of the last telling. */
+  /** Least recently used first. */
   readonly #buckets = new BoundedMap<string, TokenBucket>(MAX_PEERS);
 
   constructor(perSec: number, atOnce: number) {
@@ -17,12 +18,12 @@ export class ToldRate {
     this.#atOnce = atOnce;
   }
 
-  /** Whether `count` more addresses of the peer are taken. */
+  /** Whether `count` more addresses from the peer are accepted. */
   takes(peerId: string, count: number, nowMs: number): boolean {
     const bucket = this.#buckets.get(peerId) ?? new TokenBucket(this.#perSec, this.#atOnce, nowMs);
     this.#buckets.delete(peerId);
     this.#buckets.set(peerId, bucket);
-    // Nothing is charged for what is not taken: a peer that slows down is heard again.
+    // Rejected addresses cost nothing, so a peer that slows down is heard again.
     if (bucket.take(0, nowMs) > 0) return false;
     bucket.take(count, nowMs);
     return true;

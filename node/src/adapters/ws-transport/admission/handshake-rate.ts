@@ -1,13 +1,13 @@
-// How many handshakes may begin in one second: from one address, from one group of them (/16), and from all. A
-// handshake costs about 2 ms of CPU before the peer is known. So a bound on how many run at one time is not enough:
-// short ones could follow each other without end. Without a bound for a group, four addresses took them all, and no
-// other stranger got in. Counted in windows of a second; the map holds at most twice maxPerSec keys.
+// Limits handshakes per second: per address, per address group (/16), and in total. A handshake
+// costs about 2 ms of CPU before the peer is authenticated, so limiting concurrency is not enough:
+// short ones could follow each other without end. Without the group limit, four addresses could use
+// the whole budget. The map holds at most twice maxPerSec keys.
 
 import type { IpGroups } from "../ip-groups.ts";
 
 const WINDOW_MS = 1_000;
 
-/** Handshakes in a second. */
+/** Handshakes per second. */
 export interface Share {
   readonly ofAddress: number;
   readonly ofGroup: number;

@@ -1,10 +1,10 @@
-// Inbound connections that have not shown a verified hello. Each is counted before anything is allocated for
-// it, and given back on every path, because the count follows the socket's own "close". Each has one deadline
-// from the first moment of TCP to the hello. What always holds:
-// - A newcomer finds a place: where all are taken it takes that of the worst, which is the oldest silent
-//   connection of the group of addresses that holds most places.
-// - Addresses of validators and configured peers have places and handshakes of their own.
-// - Nothing is spent on TLS before the other side has sent a byte, and then at a bounded rate.
+// Inbound connections without a verified hello. Each is counted before anything is allocated for
+// it, and is always released, because the count follows the socket's "close" event. One deadline
+// covers TCP through hello. Invariants:
+// - A new connection always gets a slot. If all are taken, it evicts the oldest silent connection
+//   of the address group that holds the most.
+// - The addresses of protected peers have reserved slots and a separate handshake rate.
+// - TLS starts only after the other side has sent a byte, and at a bounded rate.
 
 import type { Socket } from "node:net";
 import type { Clock, Timer } from "../../../ports.ts";
@@ -18,7 +18,7 @@ import { HandshakeRate, type Share, UNSHARED } from "./handshake-rate.ts";
 export interface PendingHandshake {
   readonly ip: IpGroups;
   readonly raw: Socket;
-  /** On a place of its own kind: the address of a validator or of a configured peer. */
+  /** Uses a slot reserved for the addresses of protected peers. */
   readonly isReserved: boolean;
 }
 
@@ -45,14 +45,14 @@ export interface PendingOptions {
   readonly groupsOf: IpGrouping;
   /** Whether a validator or a configured peer is known at this address. */
   readonly isExpected: (ip: IpGroups) => boolean;
-  /** The time that reserved places and this node's cluster have; absent: handshakeTimeoutMs. */
+  /** The timeout for reserved slots and cluster addresses; handshakeTimeoutMs by default. */
   readonly knownTimeoutMs?: () => number;
   readonly banOf: (ip: IpGroups) => Ban | undefined;
-  /** The connection was given up; its socket is destroyed afterwards. */
+  /** The connection was dropped; its socket is destroyed afterwards. */
   readonly dropped: (pending: PendingHandshake, reason: LinkEnd, detail: string) => void;
 }
 
-/** An address that the node itself has banned: a validator may stand behind it. */
+/** The rate for an automatically banned address, which a validator may share. */
 const BANNED: Share = { ofAddress: 1, ofGroup: Infinity };
 
 export class PendingHandshakes {
@@ -72,11 +72,11 @@ export class PendingHandshakes {
     return this.#entries.size;
   }
 
-  /** Takes a fresh connection, or says why not. */
+  /** Admits a new connection, or returns why not. */
   enter(raw: Socket): Result<PendingHandshake, LinkEnd> {
     const { clock, limits, groupsOf, banOf, dropped } = this.#options;
     const ip = groupsOf(raw.remoteAddress);
-    if (ip.address === "") return fail("PEER_CLOSED", "gone before it was taken");
+    if (ip.address === "") return fail("PEER_CLOSED", "closed before it was accepted");
     const ban = banOf(ip);
     if (ban?.by === "operator") return fail("PEER_BANNED", `${ban.target} is banned`);
     const isReserved = this.#hasReserved(ip);
@@ -93,7 +93,7 @@ export class PendingHandshakes {
     return ok(entry);
   }
 
-  /** The first byte has come: whether the handshake may begin. */
+  /** Called on the first byte: whether the handshake may start. */
   begin(pending: PendingHandshake): boolean {
     const { clock, limits, banOf } = this.#options;
     const { ip, raw, isReserved } = pending;
@@ -130,7 +130,7 @@ export class PendingHandshakes {
     return all < limits.reservedHandshakes && ofAddress < limits.maxPendingPerIp;
   }
 
-  /** Gives up the worst connection where a newcomer from this address would be one too many. */
+  /** Evicts the worst connection if a new one from this address would exceed a limit. */
   #makeRoom(ip: IpGroups, isBanned: boolean): void {
     const { maxPendingHandshakes, maxPendingPerIp } = this.#options.limits;
     const common = Array.from(this.#entries.values()).filter(({ isReserved }) => !isReserved);
@@ -143,7 +143,7 @@ export class PendingHandshakes {
   #drop(entry: Entry | undefined): void {
     if (entry === undefined) return;
     this.#leave(entry);
-    this.#options.dropped(entry, "PEER_TOO_MANY", "its place was needed for a newer connection");
+    this.#options.dropped(entry, "PEER_TOO_MANY", "its slot was needed for a newer connection");
     entry.raw.destroy();
   }
 
@@ -153,11 +153,11 @@ export class PendingHandshakes {
   }
 }
 
-/** The oldest that says nothing, or else the oldest. */
+/** The oldest silent connection, or else the oldest. */
 const worstOf = (entries: readonly Entry[]): Entry | undefined =>
   entries.find(({ hasSpoken }) => !hasSpoken) ?? entries[0];
 
-/** The entries of the group that has most of them, the newcomer counted. */
+/** The entries of the largest group, counting the new connection. */
 function ofLargestGroup(entries: readonly Entry[], newcomer: IpGroups): readonly Entry[] {
   const groups = new Map<string, Entry[]>();
   for (const entry of entries) {

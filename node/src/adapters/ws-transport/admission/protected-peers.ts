@@ -1,21 +1,20 @@
-// The peers that always have a place: configured peers, and the validators of the chain (the driver's word, followed as
-// the set changes). And from which addresses they come, so that a connection from there finds a handshake
-// place before anything is proved. An address counts once a link with its node key stood there, or where the
-// configuration itself names it; what strangers say of addresses never does. Bounded by the ids, and by
-// MAX_ADDRESSES for each.
+// The peers that always get a slot: configured peers and the chain's current validators. It also
+// tracks their IP addresses, so that a connection from one gets a reserved handshake slot before it
+// is authenticated. An address counts only if the peer has authenticated from it or the
+// configuration names it, never on another peer's word. Bounded by MAX_ADDRESSES per id.
 
 import { toHex } from "../../../codec/hex.ts";
 import { quorumPower } from "../../../crypto/certificate.ts";
 import { nodeIdOf } from "../../../crypto/pure-keys.ts";
 import type { IpGroups } from "../ip-groups.ts";
 
-/** A restarted pod has another address; the old ones are soon somebody else's. */
+/** A restarted pod gets a new address, and its old ones are soon reused. */
 const MAX_ADDRESSES = 2;
 
 export class ProtectedPeers {
   readonly #configured: ReadonlySet<string>;
   #validators: ReadonlySet<string> = new Set();
-  /** Hex of node key to node id: a set of 100 changes by one. */
+  /** Caches node ids by key hex, because a set of 100 changes by one at a time. */
   #idOfKey: ReadonlyMap<string, string> = new Map();
   /** The latest addresses of each protected peer, the newest last. */
   readonly #addresses = new Map<string, readonly string[]>();
@@ -44,7 +43,7 @@ export class ProtectedPeers {
     return this.#configured.has(peerId) || this.#validators.has(peerId);
   }
 
-  /** Whether this node is a validator that reaches fewer than a quorum, itself among them. */
+  /** Whether this node is a validator that reaches less than a quorum, counting itself. */
   isApart(selfId: string, linked: readonly { readonly id: string }[]): boolean {
     const reached = linked.filter(({ id }) => this.#validators.has(id)).length + 1;
     return this.#validators.has(selfId) && reached < quorumPower(this.#validators.size);
@@ -54,21 +53,21 @@ export class ProtectedPeers {
     return this.#configured.has(peerId);
   }
 
-  /** Where they were, by node id. */
+  /** Their last known IP addresses, by node id. */
   places(): readonly (readonly [string, string])[] {
     return Array.from(this.#addresses).flatMap(([id, known]) =>
       this.has(id) ? known.map((address) => [id, address] as const) : [],
     );
   }
 
-  /** Where peers were when an earlier process ended; counts for those that are protected. */
+  /** Loads saved addresses. They count only for peers that are protected. */
   remember(places: Iterable<readonly [string, string]>): void {
     for (const [id, address] of places) {
       this.#addresses.set(id, [...(this.#addresses.get(id) ?? []), address].slice(-MAX_ADDRESSES));
     }
   }
 
-  /** The peer is at this address: it proved so, or the configuration says so. */
+  /** Records a peer's authenticated or configured address. */
   foundAt(peerId: string, ip: IpGroups): void {
     if (!this.has(peerId) || ip.address === "") return;
     const others = (this.#addresses.get(peerId) ?? []).filter((known) => known !== ip.address);

@@ -1,19 +1,18 @@
-// Which stranger's inbound link makes room for a newcomer. Pure; asked by the link table where all places
-// for strangers are taken. Nobody gains by many links from one place: the group of addresses with most links
-// gives one up, and within it the one that behaved worst, then the youngest. So links that have stood for
-// long stay, and a newcomer of a group that has as many links as any other is refused.
+// Chooses which untrusted inbound link to evict when all slots are taken. Many links from one
+// network gain nothing: the address group with the most links loses one, the worst-scored and then
+// the youngest. So long-lived links stay, and a new link from the largest group is refused.
 
 export interface Place {
   readonly group: string;
-  /** Points for misdeeds. */
+  /** Penalty points. */
   readonly score: number;
   readonly connectedAtMs: number;
 }
 
-/** Points from which a link goes before any other, whatever its group. */
+/** At this score a link is evicted first, whatever its group. */
 const BAD_SCORE = 25;
 
-/** The place that a newcomer of `group` takes, or undefined where it is refused. */
+/** The slot that a new link from `group` takes over, or undefined if it is refused. */
 export function placeToGive<P extends Place>(places: readonly P[], group: string): P | undefined {
   const sizes = new Map<string, number>();
   for (const place of places) sizes.set(place.group, (sizes.get(place.group) ?? 0) + 1);

@@ -1,7 +1,6 @@
-// One attempt to reach one address: TCP, TLS, the pinned node id, WebSocket, hello; one deadline over
-// all of it. The host name is resolved anew by each attempt, and has a deadline of its own before that. No byte of
-// HTTP is sent before the other side has proved to be who was dialled. The dialler decides when to try and what to do
-// afterwards.
+// One dial: TCP, TLS, the pinned node id, WebSocket and hello, under one deadline. Each attempt
+// resolves the host name again, with a separate deadline. No HTTP is sent until the other side has
+// proved to be the node that was dialled.
 
 import { connect as connectTcp, isIP, type LookupFunction, type Socket } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
@@ -23,19 +22,19 @@ export interface DialOptions {
   readonly identity: NodeIdentity;
   readonly clock: Clock;
   readonly timeoutMs: number;
-  /** A longer time in all, which holds once TCP is connected to an expected address or this node's cluster. */
+  /** A longer total timeout, which applies once TCP connects to an expected or cluster address. */
   readonly knownTimeoutMs?: number;
-  /** The time for resolving a host name, with the wait behind other names; absent: timeoutMs. */
+  /** The timeout for name resolution, including queueing; timeoutMs by default. */
   readonly nameTimeoutMs?: number;
   readonly lookup: LookupFunction;
   readonly groupsOf: IpGrouping;
-  /** Address of this machine to dial from; absent: the system's choice. */
+  /** The local address to dial from; by default the system chooses. */
   readonly localAddress?: string;
-  /** Whether a validator or a configured peer is known at this address; absent: nowhere. */
+  /** Whether a protected peer is known at this address; false by default. */
   readonly isExpected?: (ip: IpGroups) => boolean;
-  /** Told each address that is tried, as the name is resolved. */
+  /** Called with each IP address that is tried. */
   readonly trying: (ip: string) => void;
-  /** What this node says of itself as the dialler. */
+  /** This node's hello as the dialler. */
   readonly hello: OwnHello;
 }
 
@@ -96,7 +95,7 @@ export function dialPeer(
     });
     socket.on("error", (error) => failed(error.message));
   });
-  return { abort: () => giveUp("PEER_CLOSED", "given up") };
+  return { abort: () => giveUp("aborted", "given up") };
 }
 
 function deadlineOfName(context: DialOptions, failed: (reason: string) => void): Timer {
@@ -109,7 +108,7 @@ function isKnown(raw: Socket, { groupsOf, isExpected }: DialOptions): boolean {
   return ip.isCluster || isExpected?.(ip) === true;
 }
 
-/** TLS on a connection that stands. */
+/** Starts TLS on an established connection. */
 function beginTls(
   raw: Socket,
   context: DialOptions,
@@ -119,13 +118,14 @@ function beginTls(
   const socket = connect({
     ...context.identity.linkOptions(),
     socket: flight ?? raw,
-    // The node id names the peer; a server name would only tell eavesdroppers.
+    // The node id identifies the peer; a server name would only inform eavesdroppers.
     servername: "",
     checkServerIdentity: () => undefined,
   });
   socket.once("secureConnect", () => {
     flight?.secured();
-    // This side's last message leaves first: else the other side would take it for a fault of this node.
+    // Let our last handshake message leave first, or the other side would blame this node for the
+    // failure.
     setImmediate(() => secured(socket));
   });
   return socket;
@@ -140,13 +140,13 @@ function provenKey(
   const key = peerKeyOf(socket.getPeerX509Certificate());
   if (!key.ok) return key;
   const id = nodeIdOf(key.value);
-  if (id === identity.nodeId) return fail("PEER_SELF", "this node answers at that address");
-  return id === address.id ? key : fail("PEER_IDENTITY", `node ${id} answers at that address`);
+  if (id === identity.nodeId) return fail("PEER_SELF", "this node itself is at that address");
+  return id === address.id ? key : fail("PEER_IDENTITY", `node ${id} is at that address`);
 }
 
 interface ProvenSocket {
   readonly socket: TLSSocket;
-  /** Below it: TCP. */
+  /** The underlying TCP socket. */
   readonly raw: Socket;
   readonly key: Uint8Array;
   readonly address: PeerAddress;

@@ -1,8 +1,8 @@
-// The hello exchange on a fresh WebSocket. The dialler speaks first; the listener verifies, decides
-// whether it takes the link at all, and only then answers. So the listener's hello is the one moment at
-// which a link begins to exist, on both sides, and duplicates are settled without a race. The listener
-// answers in the dialler's version of the protocol. Until the
-// verified hello no byte of the peer goes anywhere else, and no more than MAX_UNVERIFIED_BYTES arrive.
+// The hello exchange on a new WebSocket. The dialler sends first. The listener verifies, decides
+// whether to accept the link, and only then replies, in the dialler's protocol version. So the
+// listener's hello is the single moment at which a link starts to exist on both sides, and
+// duplicates are settled without a race. Until the hello is verified, none of the peer's bytes go
+// anywhere else, and at most MAX_UNVERIFIED_BYTES are accepted.
 
 import type { TLSSocket } from "node:tls";
 import type { RawData, WebSocket } from "ws";
@@ -27,12 +27,12 @@ import {
 export interface HelloExchange {
   readonly ws: WebSocket;
   readonly socket: TLSSocket;
-  /** The peer's key as TLS proved it, 32 bytes. */
+  /** The peer's TLS-authenticated key, 32 bytes. */
   readonly key: Uint8Array;
-  /** What this side says; its `dialler` decides who speaks first. */
+  /** This side's hello; its `dialler` flag decides who sends first. */
   readonly own: OwnHello;
   readonly sign: (message: Uint8Array) => Uint8Array;
-  /** The listener's last word before it answers: a reason where the link is not wanted. */
+  /** The listener's check before it replies: returns a reason if the link is refused. */
   readonly admit: (hello: Hello) => CloseReason | undefined;
 }
 
@@ -73,7 +73,7 @@ export function exchangeHello(options: HelloExchange, done: (outcome: HelloOutco
     if (!own.dialler) {
       const unwanted = options.admit(verified.value);
       if (unwanted !== undefined) {
-        refuse(unwanted, "this node does not take the link");
+        refuse(unwanted, "this node refuses the link");
         return;
       }
       say(verified.value.protocolVersion);
@@ -90,7 +90,7 @@ export function exchangeHello(options: HelloExchange, done: (outcome: HelloOutco
         : fail(reason, "the peer refused the link"),
     );
   });
-  // Stays for the life of the socket: an error without a listener would end the process.
+  // Stays for the socket's lifetime: an error without a listener would crash the process.
   ws.on("error", (error) => {
     const reason = reasonOfError(error);
     settle(fail(reason === "PEER_CLOSED" ? "PEER_HANDSHAKE_FAILED" : reason, error.message));

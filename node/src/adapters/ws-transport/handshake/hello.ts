@@ -1,7 +1,7 @@
-// The first frame in each direction: who the sender claims to be, signed by its node key together with
-// keying material of the very TLS channel (RFC 8446 §7.5), so that a hello proves nothing on another
-// channel. Byte 0 is HELLO_TYPE, bytes 1-2 the protocol version (so that another version is recognised
-// whatever its layout), then SSZ. The direction is signed too: a hello cannot be reflected.
+// The first frame in each direction: the sender's identity, signed by its node key together with
+// keying material from this TLS channel (RFC 8446 §7.5), so a hello cannot be replayed on another
+// channel. The direction is signed too, so it cannot be reflected. Byte 0 is HELLO_TYPE, bytes 1-2
+// are the protocol version (recognizable whatever follows), and the rest is SSZ.
 
 import { ByteListType, ByteVectorType, ContainerType } from "@chainsafe/ssz";
 import { concatBytes, equalBytes } from "../../../codec/bytes.ts";
@@ -13,7 +13,9 @@ import type { PeerRole } from "../../../ports.ts";
 import { CodedError, fail, ok, type Result } from "../../../types/errors.ts";
 import { MAX_CHAIN_ID_BYTES, MAX_PEER_ADDRESS_BYTES } from "../../../types/limits.ts";
 
-/** The newest version of the peer protocol that this program speaks, and the oldest. 2 adds snapshots, 3 height reports. */
+/**
+ * The newest and oldest supported peer protocol versions. 2 adds snapshots, 3 adds height reports.
+ */
 export const PROTOCOL_VERSION = 3;
 export const OLDEST_PROTOCOL_VERSION = 1;
 export const EXPORTER_LABEL = "EXPORTER-timecoin-hello";
@@ -30,11 +32,11 @@ export interface Hello {
   /** 32 bytes. */
   readonly genesisHash: Uint8Array;
   readonly role: PeerRole;
-  /** Who dialled: the sender or the receiver of this hello. */
+  /** True if the sender of this hello dialled. */
   readonly dialler: boolean;
-  /** 16 random bytes of the sender's process: another value means that it was restarted. */
+  /** 16 random bytes per process: a new value means that the sender restarted. */
   readonly session: Uint8Array;
-  /** "host:port" under which others reach the sender, or "" where it does not want to be dialled. */
+  /** The sender's advertised "host:port", or "" if it does not want to be dialled. */
   readonly listenAddress: string;
 }
 
@@ -78,15 +80,15 @@ export function encodeHello(
   return concatBytes(head, HelloSchema.serialize({ body, signature }));
 }
 
-/** What a side says of itself. */
+/** This side's hello. */
 export interface OwnHello extends Hello {
-  /** The oldest version that it takes of the other side; a dialler takes the one it said. */
+  /** The oldest version that it accepts; a dialler accepts only the one that it sent. */
   readonly oldestVersion: number;
 }
 
 /**
- * The hello in `frame`, if `key` (the peer's key as TLS proved it) signed it for this channel and for
- * this side, and if it speaks of the chain that `own` speaks of, in a version that `own` takes.
+ * The hello in `frame`, if the peer's TLS-authenticated `key` signed it for this channel and
+ * direction, and its chain and version match `own`.
  */
 export function verifyHello(
   frame: Uint8Array,
@@ -118,7 +120,7 @@ export function verifyHello(
 
 function sameChain(hello: Hello, own: Hello): Result<Hello, HelloRefusal> {
   if (hello.chainId !== own.chainId) {
-    // Chain ids of genesis files are plain; another one may hold anything, so it is not repeated.
+    // A genesis chain id is plain text, but a peer's may hold anything, so it is not echoed.
     const shown = /^[a-z0-9-]+$/.test(hello.chainId) ? `"${hello.chainId}"` : "an unreadable id";
     return fail("PEER_CHAIN_MISMATCH", `the peer is of chain ${shown}, this node "${own.chainId}"`);
   }

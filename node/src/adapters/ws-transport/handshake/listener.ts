@@ -1,6 +1,6 @@
-// The P2P port: TCP, then TLS with the peer's own certificate, then one HTTP upgrade, then the hello.
-// Each layer is handed the connection only when the one below is satisfied, and each connection is
-// counted and timed from its first moment (PendingHandshakes). What comes out is a Channel.
+// The P2P listener: TCP, then TLS with a client certificate, one HTTP upgrade, and the hello. Each
+// layer gets the connection only after the one below has accepted it, and PendingHandshakes counts
+// and times every connection from the start. The result is a Channel.
 
 import type { Server as HttpServer } from "node:http";
 import {
@@ -27,19 +27,19 @@ import { type NodeIdentity, peerKeyOf } from "./node-identity.ts";
 export interface ListenerOptions {
   readonly identity: NodeIdentity;
   readonly pending: PendingHandshakes;
-  /** What this node says of itself as the listener. */
+  /** This node's hello as the listener. */
   readonly hello: OwnHello;
-  /** Whether the link is wanted; asked when the peer's hello is verified. */
+  /** Decides whether to accept the link, once the peer's hello is verified. */
   readonly admit: (candidate: Omit<Channel, "ws" | "socket">) => CloseReason | undefined;
   readonly accepted: (channel: Channel) => void;
-  /** A connection came to nothing; `pending` where it had a place. */
+  /** A connection failed; `pending` is set if it had a slot. */
   readonly refused: (refusal: InboundRefusal) => void;
 }
 
 export interface InboundRefusal {
-  /** Where it came from. */
+  /** The remote address. */
   readonly ip: string;
-  /** The node id, where the peer had proved it. */
+  /** The node id, if the peer had authenticated. */
   readonly peerId?: string | undefined;
   readonly reason: LinkEnd;
   readonly detail: string;
@@ -55,10 +55,10 @@ export class PeerListener {
     noServer: true,
     clientTracking: false,
   });
-  /** Whose connection it is, and the key that it has proved, between TCP and hello. */
+  /** Each socket's pending entry and authenticated key, between TCP and hello. */
   readonly #pending = new WeakMap<TLSSocket, PendingHandshake>();
   readonly #keys = new WeakMap<TLSSocket, Uint8Array>();
-  /** What has its reason already: destroying a socket makes every layer above it complain too. */
+  /** Connections already reported: destroying a socket makes every layer above it fail too. */
   readonly #reported = new WeakSet<PendingHandshake>();
 
   constructor(options: ListenerOptions) {
@@ -66,7 +66,7 @@ export class PeerListener {
     this.#tcp = createTcpServer({ noDelay: true }, (raw) => this.#onTcp(raw));
     this.#http = createHttpServer({ maxHeaderSize: MAX_UNVERIFIED_BYTES }, (request, response) => {
       response.writeHead(426, { connection: "close" }).end();
-      this.#refuse(request.socket as TLSSocket, "an HTTP request that is no WebSocket upgrade");
+      this.#refuse(request.socket as TLSSocket, "an HTTP request that is not a WebSocket upgrade");
     });
     this.#http.on("clientError", (error, socket) =>
       this.#refuse(socket as TLSSocket, error.message),
@@ -97,7 +97,7 @@ export class PeerListener {
     });
   }
 
-  /** Takes no further connection and drops those without a hello; `done` when the port is free. */
+  /** Stops accepting and drops connections without a hello. Calls `done` once the port is free. */
   close(done: () => void): void {
     this.#tcp.close(() => done());
     this.#options.pending.destroyAll();
@@ -105,7 +105,7 @@ export class PeerListener {
 
   #onTcp(raw: Socket): void {
     const { pending, refused } = this.#options;
-    // Errors surface as "close", which gives the count back; without a listener they would throw.
+    // Errors surface as "close", which releases the slot; without a listener they would throw.
     raw.on("error", () => raw.destroy());
     const entered = pending.enter(raw);
     if (!entered.ok) {
@@ -114,7 +114,7 @@ export class PeerListener {
       raw.destroy();
       return;
     }
-    // TLS begins with the first byte: a connection that says nothing costs no more than its socket.
+    // TLS starts with the first byte, so a silent connection costs only its socket.
     raw.once("data", (first: Buffer) => {
       raw.pause();
       raw.unshift(first);
@@ -122,7 +122,7 @@ export class PeerListener {
         this.#beginTls(entered.value);
         return;
       }
-      const reason = "too many handshakes begin in this second";
+      const reason = "too many handshakes per second";
       this.#report(entered.value, "PEER_TOO_MANY", reason);
       raw.destroy();
     });
@@ -150,7 +150,7 @@ export class PeerListener {
     });
   }
 
-  /** PendingHandshakes gave the connection up. */
+  /** PendingHandshakes dropped the connection. */
   dropped(pending: PendingHandshake, reason: LinkEnd, detail: string): void {
     this.#report(pending, reason, detail);
   }

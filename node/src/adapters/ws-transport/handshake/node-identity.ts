@@ -1,7 +1,7 @@
-// A node's identity on the network: its Ed25519 node key, and the self-signed certificate that shows it
-// in TLS. Peers are known by the key alone: names and dates in a certificate mean nothing here, so an
-// unset clock cannot cut a node off. The secret stays in closures and in OpenSSL's memory; no property
-// and no log line shows it.
+// A node's network identity: its Ed25519 node key, and the self-signed certificate that presents it
+// in TLS. Peers are identified by key alone. Certificate names and dates are ignored, so a wrong
+// clock cannot cut a node off. The secret stays in closures and OpenSSL's memory, never in a
+// property or a log line.
 
 import { constants, type X509Certificate } from "node:crypto";
 import {
@@ -21,7 +21,10 @@ export interface NodeIdentity {
   sign(message: Uint8Array): Uint8Array;
   /** This certificate, TLS 1.3, Ed25519, nothing else. */
   serverOptions(): SecureContextOptions;
-  /** The same for both ends of a link, with the key parsed once for all; the other side shows a certificate, too. */
+  /**
+   * The same for both ends of a peer link, with the key parsed once and a client certificate
+   * required.
+   */
   linkOptions(): CommonConnectionOptions;
 }
 
@@ -46,7 +49,7 @@ export function openNodeIdentity(seed: Seed): NodeIdentity {
     secureOptions: constants.SSL_OP_NO_TICKET,
   };
   const secureContext = createSecureContext(settings);
-  // There is no authority that could refuse: peerKeyOf() judges the certificate.
+  // There is no certificate authority: peerKeyOf() validates the certificate.
   const linkOptions = { secureContext, requestCert: true, rejectUnauthorized: false };
   return {
     nodeId: nodeIdOf(key.publicKey),
@@ -58,8 +61,8 @@ export function openNodeIdentity(seed: Seed): NodeIdentity {
 }
 
 /**
- * The node key behind a peer's certificate.
- * Refused (PEER_IDENTITY): none shown, not Ed25519, not signed by its own key, a point of small order.
+ * The node key in a peer's certificate. Fails with PEER_IDENTITY if the certificate is missing, not
+ * Ed25519 or not self-signed, or if the key is a point of small order.
  */
 export function peerKeyOf(
   certificate: X509Certificate | undefined,

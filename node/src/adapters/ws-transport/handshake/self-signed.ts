@@ -1,6 +1,6 @@
-// The self-signed X.509 certificate of a node key, in DER (RFC 5280, RFC 8410). All nodes have the same
-// certificate but for the key and the signature, so the rest is constant. The test compares it with what an X.509
-// library makes; a daemon does not load that library (docs/adr/0034). Called by node-identity.ts.
+// Builds a node key's self-signed X.509 certificate in DER (RFC 5280, RFC 8410). Certificates
+// differ only in key and signature, so the rest is constant, and the daemon need not load an X.509
+// library (docs/adr/0034). The test compares the result with such a library's.
 
 import type { SigningKey } from "../../../crypto/keys.ts";
 

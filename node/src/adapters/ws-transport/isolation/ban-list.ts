@@ -1,8 +1,8 @@
-// The bans that a node keeps, its own and operators', by node id and by range of addresses. A ban of
-// the node's own grows: each one of the same target lasts four times as long as the last, up to a day,
-// and is remembered for a day after its end. Never more than MAX_BANS: expired ones go first, then the
-// node's own that end soonest; an operator's is never dropped for another. Wall-clock times, because
-// the list outlives the process (saved-bans.ts). Its only caller is isolation.ts.
+// The node's automatic and manual bans, by node id and address range. A repeated automatic ban
+// lasts four times as long as the last, up to a day, and is remembered for a day after it ends.
+//
+// Bounded by MAX_BANS: expired bans are evicted first, then the automatic ones that end soonest,
+// but never an active manual ban. Times are wall-clock, because the list is persisted.
 
 import {
   type Ban,
@@ -15,22 +15,22 @@ import type { UnixMs } from "../../../types/chain.ts";
 import { fail, ok, type Result } from "../../../types/errors.ts";
 import { type IpRange, isInRange, parseIpRange } from "../../../types/ip-range.ts";
 
-/** A ban with what it grows by. */
+/** A ban with its repeat count. */
 export interface KeptBan extends Ban {
-  /** Bans of the node's own of this target so far, this one included. */
+  /** Automatic bans of this target so far, including this one. */
   readonly strikes: number;
 }
 
 interface Entry {
   readonly ban: KeptBan;
-  /** Undefined where the target is a node id. */
+  /** Undefined if the target is a node id. */
   readonly range: IpRange | undefined;
 }
 
 /** Each further ban of the same target is this many times longer. */
 const GROWTH = 4;
 const MAX_OWN_BAN_MS = 86_400_000;
-/** So long after its end a ban is remembered, and makes the next one longer. */
+/** How long after its end a ban still lengthens the next one. */
 const REMEMBERED_MS = 86_400_000;
 const NODE_ID = /^[0-9a-f]{40}$/;
 
@@ -41,7 +41,7 @@ export class BanList {
     return this.#entries.size;
   }
 
-  /** Everything kept, expired bans that are still remembered included. */
+  /** All entries, including expired bans that are still remembered. */
   kept(): readonly KeptBan[] {
     return Array.from(this.#entries.values(), ({ ban }) => ban);
   }
@@ -52,13 +52,13 @@ export class BanList {
       .toSorted((a, b) => b.untilMs - a.untilMs || (a.target < b.target ? -1 : 1));
   }
 
-  /** The ban of a node id that holds now. */
+  /** The active ban of a node id. */
   ofNode(peerId: string, nowMs: UnixMs): Ban | undefined {
     const ban = this.#entries.get(peerId)?.ban;
     return ban !== undefined && ban.untilMs > nowMs ? ban : undefined;
   }
 
-  /** The ban that holds now of a range with this address; an operator's before the node's own. */
+  /** The active ban that covers this address; a manual ban takes precedence. */
   ofAddress(address: readonly number[], nowMs: UnixMs): Ban | undefined {
     let own: Ban | undefined;
     for (const { ban, range } of this.#entries.values()) {
@@ -69,9 +69,9 @@ export class BanList {
     return own;
   }
 
-  /** Bans by an operator's wish, whatever stood before. */
-  set(target: string, durationMs: number, told: { reason: string; nowMs: UnixMs }): BanResult {
-    const { reason, nowMs } = told;
+  /** Sets a manual ban, replacing any existing one. */
+  set(target: string, durationMs: number, details: { reason: string; nowMs: UnixMs }): BanResult {
+    const { reason, nowMs } = details;
     const parsed = parseTarget(target);
     if (!parsed.ok) return parsed;
     if (!Number.isSafeInteger(durationMs) || durationMs < 1 || durationMs > MAX_BAN_MS) {
@@ -87,19 +87,19 @@ export class BanList {
       strikes,
     } as const;
     const isKept = this.#keep({ ban, range: parsed.value.range }, nowMs);
-    return isKept ? ok(ban) : fail("BANS_FULL", `${MAX_BANS} bans of operators stand`);
+    return isKept ? ok(ban) : fail("BANS_FULL", `there are already ${MAX_BANS} manual bans`);
   }
 
   /**
-   * Bans by the node's own judgement, for `baseMs` the first time and longer each further time. An
-   * operator's ban and a longer one stay as they are. `grows` false: for exactly `baseMs`.
+   * Sets an automatic ban: `baseMs` the first time, and longer on each repeat unless `grows` is
+   * false. It never shortens a ban or replaces a manual one.
    */
   strike(
     target: string,
     baseMs: number,
-    told: { reason: string; nowMs: UnixMs; grows: boolean },
+    details: { reason: string; nowMs: UnixMs; grows: boolean },
   ): Ban | undefined {
-    const { reason, nowMs, grows } = told;
+    const { reason, nowMs, grows } = details;
     const parsed = parseTarget(target);
     if (!parsed.ok) return undefined;
     this.#forgetOld(nowMs);
@@ -121,10 +121,10 @@ export class BanList {
     return this.#keep({ ban, range: parsed.value.range }, nowMs) ? ban : undefined;
   }
 
-  /** A ban of an earlier process. It ends at most MAX_BAN_MS from now, whatever the clocks did. */
+  /** Restores a saved ban. It ends at most MAX_BAN_MS from now, whatever the clock did. */
   restore(kept: KeptBan, nowMs: UnixMs): void {
     const parsed = parseTarget(kept.target);
-    // A wall clock that was set back while the node was stopped makes no ban longer.
+    // A wall clock set back while the node was stopped must not lengthen a ban.
     const aheadMs = Math.max(0, kept.sinceMs - nowMs);
     const untilMs = Math.min(kept.untilMs - aheadMs, nowMs + MAX_BAN_MS);
     const ban = { ...kept, sinceMs: kept.sinceMs - aheadMs, untilMs };
@@ -182,6 +182,6 @@ function parseTarget(
   return fail("BAN_TARGET_INVALID", "neither a node id (40 hex digits) nor an address or range");
 }
 
-/** Reasons end up in logs and answers: printable, and short. */
+/** Reasons appear in logs and responses, so they must be printable and short. */
 const shortened = (reason: string): string =>
   reason.replaceAll(/[^\x20-\x7e]/g, "?").slice(0, MAX_BAN_REASON_CHARS);

@@ -1,13 +1,12 @@
-// The judge of peers: adds up what they do wrong, ends links, bans. Each misdeed of a stranger counts for its
-// node id, its address and its network, so that new keys and new addresses of one attacker do not begin at
-// zero. What always holds:
-// - A validator of the chain and a configured peer are never punished for load, only for what the driver has
-//   proved (ban()), and then only by their id and for the time that the driver says.
-// - Addresses inside the cluster's own ranges are never banned by the node itself.
-// - An operator's ban holds for everybody.
-// - What neighbours did makes a peer's own lies weigh more, and nothing else: a peer that does not lie is not judged by
-//   where it comes from, and a slow or a busy peer is not judged as a liar.
-// Called by the transport; operators come in through the port Bans.
+// Scores peers, and decides on disconnects and bans. An untrusted peer's offence counts against its
+// node id, its address and its network, so an attacker's new keys and addresses do not start at
+// zero. Invariants:
+// - A protected peer is never penalized for load. It is banned only for a violation that the driver
+//   has proven, only by id, and only for the time that the driver gives.
+// - Cluster addresses are never banned automatically.
+// - A manual ban applies to everyone.
+// - Offences in a peer's address group only increase the weight of its own dishonest messages. An
+//   honest peer is not judged by its origin, and a slow or busy peer is not treated as dishonest.
 
 import type { Clock, Log, Metrics } from "../../../ports.ts";
 import type { Ban, BanRefusal, Bans } from "../../../types/bans.ts";
@@ -18,7 +17,7 @@ import { BanList, type KeptBan } from "./ban-list.ts";
 import { savedBans } from "./saved-bans.ts";
 import { Scores } from "./scores.ts";
 
-/** The peer that a misdeed is charged to. */
+/** The peer that an offence is charged to. */
 export interface Suspect {
   readonly peerId: string;
   readonly ip: IpGroups;
@@ -26,18 +25,27 @@ export interface Suspect {
   readonly isProtected: boolean;
 }
 
-/** A proven fault, which the driver counts; the score of a node id; that of an address or network. */
+/**
+ * A proven violation (counted by the driver), a node id's score, or an address's or network's
+ * score.
+ */
 export type BanCause = "protocol" | "score" | "range";
 
 export type Sentence = "none" | "disconnect" | "ban";
 
-/** From here on the link of a node id is closed. */
+/** At this score a node id is disconnected. */
 const DISCONNECT_POINTS = 50;
-/** From here on it is banned. An address needs three such node ids, a network three such addresses. */
+/**
+ * At this score it is banned. Banning an address takes three such ids, and a network three such
+ * addresses.
+ */
 export const BAN_POINTS = 100;
-/** Each time a link is closed for its score. */
+/** Added each time a link is closed for its score. */
 const RETURN_POINTS = 10;
-/** A lie weighs up to so much where lies of the same group (/16, /32 of IPv6) have so many points each. */
+/**
+ * A dishonest message's weight grows by 1 per POINTS_A_WEIGHT of its address group, up to
+ * MAX_WEIGHT.
+ */
 const MAX_WEIGHT = 3;
 const POINTS_A_WEIGHT = 50;
 const ADDRESS_FACTOR = 3;
@@ -50,13 +58,13 @@ export interface IsolationOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: Metrics;
-  /** Where the bans outlive the process; undefined: they do not. */
+  /** The file that persists the bans; undefined keeps them in memory. */
   readonly path: string | undefined;
-  /** Node ids that the configuration refuses for ever. */
+  /** Node ids that the configuration refuses permanently. */
   readonly refused: ReadonlySet<string>;
-  /** The node has banned somebody by its own judgement. */
+  /** Called for each automatic ban. */
   readonly banned: (ban: Ban, cause: BanCause) => void;
-  /** An operator has; links are to be closed. */
+  /** Called for each manual ban; the links that it covers must be closed. */
   readonly bannedByOperator: () => void;
 }
 
@@ -68,7 +76,7 @@ export class Isolation implements Bans {
   /** Wall-clock time at which the monotonic clock showed 0. */
   readonly #originMs: number;
 
-  /** Reads the bans of earlier processes. */
+  /** Loads the saved bans. */
   constructor(options: IsolationOptions) {
     this.#options = options;
     const { path, clock } = options;
@@ -78,14 +86,14 @@ export class Isolation implements Bans {
     this.gauge();
   }
 
-  /** Charges load or bad manners to a peer; what is to become of its link. */
+  /** Penalizes a peer for load or minor misbehaviour, and returns what happens to its link. */
   penalise({ peerId, ip, isProtected }: Suspect, points: number, reason: string): Sentence {
     if (isProtected) return "none";
     this.penaliseAddress(ip, points, reason);
     const score = this.#scores.charge(peerId, points, this.#options.clock.monotonicMs());
     if (score < DISCONNECT_POINTS) return "none";
     if (score < BAN_POINTS) {
-      // A peer that comes back and goes on does not do so for long.
+      // So a peer that reconnects and continues is banned soon.
       this.#scores.charge(peerId, RETURN_POINTS, this.#options.clock.monotonicMs());
       return "disconnect";
     }
@@ -94,8 +102,8 @@ export class Isolation implements Bans {
   }
 
   /**
-   * Charges what no honest peer keeps doing. Its link ends with a ban only: else who lies would come back with
-   * another key before it is banned.
+   * Penalizes behaviour that no honest peer repeats. The link ends only with a ban: after a mere
+   * disconnect, the peer would return with a new key before it was ever banned.
    */
   accuse({ peerId, ip, isProtected }: Suspect, points: number, reason: string): Sentence {
     if (isProtected) return "none";
@@ -108,7 +116,7 @@ export class Isolation implements Bans {
     return "ban";
   }
 
-  /** Bans for a proven fault: a stranger for `banMs` and longer each time, a protected peer for `banMs`. */
+  /** Bans for a proven violation. Repeats grow longer, except for a protected peer. */
   ban({ peerId, ip, isProtected }: Suspect, banMs: number, reason: string): void {
     if (!isProtected) {
       this.#lied(ip, BAN_POINTS);
@@ -117,7 +125,9 @@ export class Isolation implements Bans {
     this.#strike(peerId, banMs, { reason, grows: !isProtected, cause: "protocol" });
   }
 
-  /** Charges a connection that came to nothing, before it was known who it is. */
+  /**
+   * Penalizes an address and its network, e.g. for a connection that failed before authentication.
+   */
   penaliseAddress(ip: IpGroups, points: number, reason: string): void {
     if (ip.isCluster || ip.address === "") return;
     const levels = [
@@ -131,12 +141,12 @@ export class Isolation implements Bans {
     }
   }
 
-  /** Points of a node id now: the peer with the most points is the first to make room. */
+  /** A node id's current score. The highest-scoring peer is evicted first. */
   scoreOf(peerId: string): number {
     return this.#scores.of(peerId, this.#options.clock.monotonicMs());
   }
 
-  /** Until when (monotonic clock) no link with the node is wanted, wherever it is. */
+  /** When the node id's ban ends, on the monotonic clock. */
   nodeBannedUntil(peerId: string): number | undefined {
     if (this.#options.refused.has(peerId)) return Infinity;
     const ban = this.#bans.ofNode(peerId, this.#nowMs());
@@ -150,7 +160,7 @@ export class Isolation implements Bans {
     return ban !== undefined && (ban.by === "operator" || !isProtected);
   }
 
-  /** The ban of an address, before it is known who comes from it. */
+  /** The ban that applies to an address before the peer is authenticated. */
   addressBan(ip: IpGroups): Ban | undefined {
     const ban = this.#bans.ofAddress(ip.bytes, this.#nowMs());
     return ban?.by === "node" && ip.isCluster ? undefined : ban;
@@ -184,23 +194,25 @@ export class Isolation implements Bans {
     return count;
   }
 
-  /** `done` when all is saved. */
+  /** Calls `done` once everything is saved. */
   close(done: () => void): void {
     if (this.#saved === undefined) done();
     else this.#saved.close(done);
   }
 
-  /** Bans end without an event, so the gauge is set again from time to time. */
+  /** Bans expire without an event, so the gauge must be refreshed periodically. */
   gauge(): void {
     this.#options.metrics.gauge("p2p_bans", this.list().length);
   }
 
-  /** The time of day. A wall clock that is set back while the node runs makes no ban longer. */
+  /**
+   * Wall-clock time derived from the monotonic clock, so that a clock step cannot lengthen a ban.
+   */
   #nowMs(): UnixMs {
     return Math.round(this.#originMs + this.#options.clock.monotonicMs());
   }
 
-  /** How much a lie from this group of addresses weighs now. */
+  /** The current weight of a dishonest message from this address group. */
   #weightOf(ip: IpGroups): number {
     if (ip.isCluster || ip.address === "") return 1;
     const lies = this.#scores.of(liesOf(ip), this.#options.clock.monotonicMs());
@@ -215,12 +227,12 @@ export class Isolation implements Bans {
   #strike(
     target: string,
     baseMs: number,
-    told: { reason: string; grows: boolean; cause: BanCause },
+    details: { reason: string; grows: boolean; cause: BanCause },
   ): void {
     const nowMs = this.#nowMs();
-    const ban = this.#bans.strike(target, baseMs, { ...told, nowMs });
+    const ban = this.#bans.strike(target, baseMs, { ...details, nowMs });
     this.#scores.forget(target);
-    if (ban !== undefined) this.#options.banned(ban, told.cause);
+    if (ban !== undefined) this.#options.banned(ban, details.cause);
     this.#changed();
   }
 

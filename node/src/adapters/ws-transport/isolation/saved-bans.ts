@@ -1,4 +1,4 @@
-// The ban list as a file: bans.json in the data directory. Read at start, so that a restart frees nobody.
+// Persists the ban list as bans.json in the data directory, so that bans survive a restart.
 
 import * as z from "zod";
 import type { Clock, Log } from "../../../ports.ts";
@@ -29,7 +29,7 @@ const BansSchema = z.strictObject({
     .max(MAX_BANS),
 });
 
-/** The file at `path`; `kept` is asked for at each write. */
+/** The file at `path`; `kept` is called for each write. */
 export function savedBans(
   path: string,
   kept: () => readonly KeptBan[],

@@ -1,6 +1,6 @@
-// What peers have done wrong recently, in points: by node id, by address or by network. Points halve every
-// ten minutes, so a fault is forgiven in time and a habit is not. Bounded: beyond maxKeys the key that was
-// charged longest ago is forgotten. Pure; the caller brings the time.
+// Recent penalty points by node id, address or network. Points halve every ten minutes, so an
+// occasional offence is forgiven but a habit is not. Beyond maxKeys, the least recently charged key
+// is forgotten.
 
 import { BoundedMap } from "../../../types/bounded-map.ts";
 
@@ -19,7 +19,7 @@ export class Scores {
     this.#scores = new BoundedMap(maxKeys);
   }
 
-  /** Adds points; what the key has now. */
+  /** Adds points and returns the key's new score. */
   charge(key: string, points: number, nowMs: number): number {
     const total = this.of(key, nowMs) + points;
     this.#scores.delete(key);
@@ -32,7 +32,7 @@ export class Scores {
     return score === undefined ? 0 : score.points * 0.5 ** ((nowMs - score.atMs) / HALF_LIFE_MS);
   }
 
-  /** The key was punished: it begins anew. */
+  /** Resets the key's score after a ban. */
   forget(key: string): void {
     this.#scores.delete(key);
   }

@@ -1,7 +1,7 @@
-// A first-in first-out queue of frames that knows its size. Small frames count FRAME_OVERHEAD_BYTES more,
-// so that a bound in bytes is also a bound on their number. The outbox holds one for each class.
+// A FIFO queue of frames that tracks its size. Each frame counts FRAME_OVERHEAD_BYTES extra, so a
+// byte limit also limits the number of frames.
 
-/** About what an array slot and a typed array cost beside their bytes. */
+/** The approximate memory overhead of an array slot and a typed array. */
 export const FRAME_OVERHEAD_BYTES = 128;
 
 export class FrameQueue {
@@ -23,7 +23,7 @@ export class FrameQueue {
     if (frame === undefined) return undefined;
     this.#head++;
     this.#sizeBytes -= frame.length + FRAME_OVERHEAD_BYTES;
-    // Drop the taken part once it is the larger one: constant work per frame on average.
+    // Compact once the consumed part is the larger one: amortized constant time per frame.
     if (this.#head * 2 > this.#frames.length) {
       this.#frames = this.#frames.slice(this.#head);
       this.#head = 0;

@@ -1,7 +1,6 @@
-// Who is connected: one link per peer. It decides whether a link is wanted, settles duplicates, counts per
-// direction and address, and turns the life of links into the transport's events, in order for each
-// peer: connected, frames, disconnected. A superseded link drains beside the standing one and still
-// delivers. Its only callers are the transport and the links.
+// The connected peers, with one link each. The table admits links, settles duplicates, counts links
+// by direction and address, and emits the transport's events in order for each peer: connected,
+// frames, disconnected. A superseded link keeps delivering while it drains beside the current one.
 
 import type { Clock, Peer, TransportEvents } from "../../../ports.ts";
 import { rangeOf } from "../../../types/ip-range.ts";
@@ -21,13 +20,13 @@ export interface LinkTableOptions {
   readonly clock: Clock;
   readonly limits: PeerLimits;
   readonly events: TransportEvents;
-  /** Validators and configured peers: they always have a place, and never make room for others. */
+  /** Validators and configured peers always get a slot and are never evicted. */
   readonly isProtected: (peerId: string) => boolean;
-  /** Points of a peer for its misdeeds. */
+  /** A peer's penalty points. */
   readonly scoreOf: (peerId: string) => number;
-  /** Charges a peer; how its link ends, if it does. */
+  /** Penalizes a peer. Returns the close reason if its link must end. */
   readonly penalise: (channel: Channel, points: number, reason: string) => CloseReason | undefined;
-  /** Told after each change of a peer's state; `reason` only at the end. */
+  /** Called when a peer connects, and with `reason` when it disconnects. */
   readonly changed: (channel: Channel, reason: LinkEnd | undefined) => void;
 }
 
@@ -55,7 +54,7 @@ export class LinkTable {
     this.#work = new StrangerWork(options.limits, options.clock.monotonicMs());
   }
 
-  /** Events go to others from now on, who are told of the links that stand. */
+  /** Switches to a new event handler, and replays `connected` for the open links. */
   handOver(events: TransportEvents): void {
     this.#events = events;
     for (const peer of this.peers()) events.connected(peer);
@@ -65,7 +64,7 @@ export class LinkTable {
     return Array.from(this.#entries.values(), ({ peer }) => peer);
   }
 
-  /** Outbound links with strangers of a group of addresses. */
+  /** Outbound links to untrusted peers in an address group. */
   outboundOfGroup(group: string): number {
     let count = 0;
     for (const { link, peer } of this.#entries.values()) {
@@ -100,7 +99,7 @@ export class LinkTable {
     return bytes;
   }
 
-  /** Why an inbound link is not wanted, or undefined. May make room for it. */
+  /** Why an inbound link is refused, or undefined. May evict another link. */
   refusalOf(candidate: Candidate): CloseReason | undefined {
     if (this.#stopped) return "PEER_STOPPING";
     if (candidate.peerId === this.#options.selfId) return "PEER_SELF";
@@ -110,7 +109,7 @@ export class LinkTable {
     return isSure || this.#hasPlaceFor(candidate) ? undefined : "PEER_TOO_MANY";
   }
 
-  /** Takes a link whose hellos are exchanged. */
+  /** Adds a link after its hello exchange. */
   add(channel: Channel): void {
     const { clock, limits } = this.#options;
     const current = this.#entries.get(channel.peerId);
@@ -140,8 +139,8 @@ export class LinkTable {
       this.#remove(current, "PEER_REPLACED");
       this.#enter(link);
     } else {
-      const [standing, spare] = settlement === "swap" ? [link, current.link] : [current.link, link];
-      current.link = standing;
+      const [kept, spare] = settlement === "swap" ? [link, current.link] : [current.link, link];
+      current.link = kept;
       if (settlement === "swap") current.peer = { ...current.peer, outbound: channel.outbound };
       this.#draining.add(spare);
       // Only the lower id ends the spare link: when it does, the other side has swapped already.
@@ -153,7 +152,7 @@ export class LinkTable {
     return this.#entries.get(peerId)?.link.send(frame) ?? false;
   }
 
-  /** Judges a linked peer, and ends its links where the sentence says so. */
+  /** Applies a penalty to a linked peer, and disconnects it if `judge` returns a reason. */
   charge(
     peerId: string,
     reason: string,
@@ -164,22 +163,22 @@ export class LinkTable {
     if (end !== undefined) this.disconnect(peerId, end, reason);
   }
 
-  /** Ends the peer's links; the event follows when the caller has returned. */
-  disconnect(peerId: string, closeReason: CloseReason, told: string): void {
+  /** Closes the peer's links. The event is emitted after the caller returns. */
+  disconnect(peerId: string, closeReason: CloseReason, detail: string): void {
     const entry = this.#entries.get(peerId);
     if (entry === undefined) return;
     this.#entries.delete(peerId);
     entry.link.close(closeReason);
     for (const link of this.#draining)
       if (link.channel.peerId === peerId) link.destroy(closeReason);
-    queueMicrotask(() => this.#announceEnd(entry, told, closeReason));
+    queueMicrotask(() => this.#announceEnd(entry, detail, closeReason));
   }
 
   checkStalled(): void {
     for (const link of this.#links) link.checkStalled();
   }
 
-  /** No event leaves the table any more; `done` when every link is told that this node stops, and gone. */
+  /** Closes every link and emits no more events. Calls `done` once all links are gone. */
   stop(done: () => void): void {
     this.#stopped = true;
     this.#emptied = done;
@@ -205,7 +204,7 @@ export class LinkTable {
     );
   }
 
-  /** Whether a stranger may have an inbound link; another one may have to make room. */
+  /** Whether an untrusted peer gets an inbound slot. May evict another. */
   #hasPlaceFor({ ip }: Candidate): boolean {
     const { maxInbound, maxPerIp, maxPerNetwork } = this.#options.limits;
     const places = this.#strangers();
@@ -273,10 +272,10 @@ export class LinkTable {
     this.#announceEnd(entry, reason, reason);
   }
 
-  #announceEnd(entry: Entry, told: string, reason: LinkEnd): void {
+  #announceEnd(entry: Entry, detail: string, reason: LinkEnd): void {
     if (this.#stopped) return;
     this.#options.changed(entry.link.channel, reason);
-    this.#events.disconnected(entry.peer, told);
+    this.#events.disconnected(entry.peer, detail);
   }
 }
 
@@ -284,15 +283,15 @@ function ipOf({ ip: { bytes } }: Channel): string | undefined {
   return bytes.length === 0 ? undefined : rangeOf(bytes, 8 * bytes.length).text;
 }
 
-/** Where the peer was dialled, or says that it listens, or else where it came from. */
+/** The dialled address, else the advertised one, else the socket's remote address. */
 function addressOf(channel: Channel): string {
   return channel.dialledAddress ?? advertisedAddress(channel) ?? channel.remoteAddress;
 }
 
-/** Where others reach the peer by its own word, if it wants to be dialled. */
+/** The address that the peer advertises, if it wants to be dialled. */
 export function advertisedAddress(candidate: Candidate): string | undefined {
-  const told = parseHostPort(candidate.hello.listenAddress);
-  return told.ok
-    ? formatPeerAddress(candidate.peerId, told.value.host, told.value.port)
+  const parsed = parseHostPort(candidate.hello.listenAddress);
+  return parsed.ok
+    ? formatPeerAddress(candidate.peerId, parsed.value.host, parsed.value.port)
     : undefined;
 }

@@ -1,6 +1,6 @@
-// One authenticated link: a WebSocket over TLS whose hello is verified. It orders what is sent (outbox),
-// slows a peer that sends too fast (the socket waits, TCP pushes back), notices a peer that does not
-// read, and ends exactly once with one reason. The link table owns it; nothing is delivered after end.
+// One authenticated link: a WebSocket over TLS with a verified hello. It prioritizes outgoing
+// frames, throttles a fast sender through TCP backpressure, detects a peer that does not read, and
+// ends exactly once with one reason. Nothing is delivered after it ends.
 
 import type { TLSSocket } from "node:tls";
 import type { RawData, WebSocket } from "ws";
@@ -22,7 +22,7 @@ import { Outbox } from "./outbox.ts";
 import type { RoomPart, StrangerRoom } from "./stranger-room.ts";
 import { PIECE_MS, type WorkShare } from "./stranger-work.ts";
 
-/** What the hello exchange found: an open socket and who is behind it. */
+/** The result of the hello exchange: an open socket and the authenticated peer. */
 export interface Channel {
   readonly ws: WebSocket;
   readonly socket: TLSSocket;
@@ -33,12 +33,12 @@ export interface Channel {
   readonly ip: IpGroups;
   /** "nodeId@ip:port" of the other end of the socket. */
   readonly remoteAddress: string;
-  /** The address that was dialled; undefined where the peer dialled. */
+  /** The address that was dialled; undefined for an inbound link. */
   readonly dialledAddress: string | undefined;
   readonly hello: Hello;
 }
 
-/** Points of what breaks the rules of the link; isolation.ts says what they lead to. */
+/** Penalty points for link-level offences; isolation.ts has the thresholds. */
 const MALFORMED_POINTS = 50;
 const CONTROL_POINTS = 1;
 const SLOW_POINTS = 20;
@@ -46,7 +46,7 @@ const SLOW_POINTS = 20;
 export interface LinkEvents {
   frame(link: Link, frame: Uint8Array): void;
   ended(link: Link, reason: LinkEnd): void;
-  /** It broke a rule that no honest peer breaks, or lets us wait; `points` say how bad that is. */
+  /** The peer broke a link rule or stalled the link. `reason` becomes a metric label. */
   misbehaved(link: Link, points: number, reason: string): void;
 }
 
@@ -56,15 +56,21 @@ export interface LinkOptions {
   readonly events: LinkEvents;
   readonly work: WorkShare;
   readonly room: StrangerRoom;
-  /** A validator of the chain or a configured peer: its frames never wait. */
+  /** Whether the peer is protected; if so, its frames are never held. */
   readonly isProtected: () => boolean;
 }
 
-/** Blocks, snapshots and their chunks: this node asked for them, and what it did not ask for costs little. */
+/**
+ * Blocks, snapshots and chunks are exempt from the work budget: unsolicited ones are dropped
+ * cheaply.
+ */
 const ANSWERS: ReadonlySet<number | undefined> = new Set([0x22, 0x24, 0x26]);
-/** Honest peers do not send so many frames at once. */
+/** No honest peer sends this many frames at once. */
 const MAX_HELD_FRAMES = 1_000;
-/** So many may wait for free: an honest peer waits for answers, or sends a few each second. */
+/**
+ * This many may be held without penalty: an honest peer waits for responses, or sends a few per
+ * second.
+ */
 const FREE_HELD_FRAMES = 64;
 const FRAMES_A_POINT = 10;
 
@@ -78,13 +84,13 @@ export class Link {
   readonly #work: WorkShare;
   readonly #room: RoomPart;
   readonly #isProtected: () => boolean;
-  /** Frames that wait because their sender has used up its share of work; the socket is paused. */
+  /** Frames held because their sender has used up its work budget; the socket is paused. */
   #held: Uint8Array[] = [];
   #workTimer: Timer | undefined;
   #resumeTimer: Timer | undefined;
   #graceTimer: Timer | undefined;
   #progress = { writes: 0, atMs: 0 };
-  /** Given once; what the other side says afterwards does not change it. */
+  /** Set once; a later close code from the peer does not change it. */
   #reason: CloseReason | undefined;
   #ended = false;
   #closeWhenFlushed = false;
@@ -112,7 +118,7 @@ export class Link {
     );
     const burst = Math.max(this.#limits.rateBytesPerSec, 2 * MAX_FRAME_BYTES);
     this.#budget = new TokenBucket(this.#limits.rateBytesPerSec, burst, nowMs);
-    // Before the frames in it are handed out.
+    // Runs before ws emits the chunk's frames.
     channel.socket.prependListener("data", this.#onChunk);
     channel.ws.on("message", this.#onMessage);
     channel.ws.on("close", this.#onClose);
@@ -129,12 +135,12 @@ export class Link {
     return this.#outbox.pendingBytes;
   }
 
-  /** How long work for this peer must wait, as that of a stranger. */
+  /** How long work for this peer must wait under the budget for untrusted peers. */
   get workWaitMs(): number {
     return this.#work.waitMs(this.#clock.monotonicMs());
   }
 
-  /** Work for this peer took so long, outside of the handing over of a frame. */
+  /** Charges work done for this peer outside of frame delivery. */
   worked(ms: number): void {
     this.#work.spend(ms, this.#clock.monotonicMs());
   }
@@ -143,16 +149,16 @@ export class Link {
     return equalBytes(this.channel.hello.session, other.hello.session);
   }
 
-  /** False where the frame was not taken; a peer that lets consensus frames pile up is dropped. */
+  /** False if the frame was not queued. A peer that lets consensus frames pile up is dropped. */
   send(frame: Uint8Array): boolean {
     if (!this.open) return false;
     const result = this.#outbox.put(frame);
-    // Not within the caller's own call: the end of the link is an event like any other.
+    // Deferred, so that the link's end event does not fire inside the caller's send.
     if (result === "overflow") queueMicrotask(() => this.#tooSlow());
     return result === "queued";
   }
 
-  /** Drops the link where something waits and nothing was written for stallTimeoutMs. */
+  /** Drops the link if frames are queued and nothing was written for stallTimeoutMs. */
   checkStalled(): void {
     const nowMs = this.#clock.monotonicMs();
     const writes = this.#outbox.completedWrites;
@@ -173,8 +179,9 @@ export class Link {
   }
 
   /**
-   * Lets a superseded link run out: what it still receives is delivered. With `flush` this side closes
-   * once all is written; without, the other side does. Cut off after the handshake timeout.
+   * Winds down a superseded link, still delivering what it receives. With `flush`, this side closes
+   * once everything is written; otherwise the other side does. It is cut off after the handshake
+   * timeout.
    */
   drain(flush: boolean): void {
     if (!this.open) return;
@@ -207,7 +214,10 @@ export class Link {
     if (this.#held.length === 0) this.#room.emptied();
   };
 
-  /** What TLS decrypted at once. Counted by pieces too: bytes that come one by one cost as much as frames. */
+  /**
+   * Each decrypted chunk is charged like a frame, because bytes that trickle in one by one cost as
+   * much.
+   */
   readonly #onChunk = (chunk: Buffer): void => {
     if (this.#ended) return;
     this.#charge(chunk.length + FRAME_COST_BYTES);
@@ -244,13 +254,13 @@ export class Link {
     this.destroy("PEER_SLOW");
   }
 
-  /** Others need the room that its bytes take. */
+  /** Evicted, because other peers need the receive buffer that its bytes occupy. */
   #endsNoFrame(): void {
     this.#events.misbehaved(this, SLOW_POINTS, "frames that it does not end, or too many at once");
     this.destroy("PEER_TOO_MANY");
   }
 
-  /** Hands the frame on, or holds it until its sender may cause work again. */
+  /** Delivers the frame, or holds it until its sender has work budget again. */
   #take(frame: Uint8Array): void {
     const waitMs = this.#held.length > 0 ? undefined : this.#waitMs(frame);
     if (waitMs === 0) {
@@ -306,7 +316,7 @@ export class Link {
   readonly #charge = (cost: number): void =>
     this.#pause(this.#budget.take(cost, this.#clock.monotonicMs()));
 
-  /** Reads nothing more for so long. */
+  /** Stops reading for `waitMs`. */
   #pause(waitMs: number): void {
     if (waitMs === 0 || this.#resumeTimer !== undefined) return;
     this.channel.ws.pause();
@@ -321,7 +331,7 @@ export class Link {
     if (this.#workTimer === undefined) return;
     this.#workTimer.cancel();
     this.#workTimer = undefined;
-    // The closing handshake is to be read.
+    // Resume, so that the closing handshake can be read.
     if (this.#resumeTimer === undefined) this.channel.ws.resume();
   }
 

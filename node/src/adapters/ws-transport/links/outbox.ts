@@ -1,15 +1,15 @@
-// What waits to be written to one peer, in two classes. Consensus frames go first; bulk (blocks,
-// transactions, addresses) has a bound of its own. The socket never holds more than WINDOW_BYTES of
-// ours, and large frames are written in fragments of FRAGMENT_BYTES, so a consensus frame waits for at
-// most the window and the rest of the one bulk frame being written (WebSocket cannot interleave
-// messages), and a write that completes shows progress on a slow link.
+// One peer's send queue, in two classes. Consensus frames go first; bulk frames (blocks,
+// transactions, addresses) have their own limit. At most WINDOW_BYTES are handed to the socket, and
+// large frames are written in fragments. So a consensus frame waits for at most the window and the
+// rest of one bulk frame (WebSocket cannot interleave messages), and completed writes show progress
+// on a slow link.
 //
-// Bounds: maxBulkBytes for bulk (more is refused), maxTotalBytes for all (overflow: the link is slow).
-// Frames are shared between peers: nobody may change one after it was put in.
+// Bounds: maxBulkBytes for bulk (more is refused), and maxTotalBytes overall (overflow: the link is
+// too slow). Frames are shared between peers, and must not be modified once queued.
 
 import { FRAME_OVERHEAD_BYTES, FrameQueue } from "./frame-queue.ts";
 
-/** The socket below: takes a fragment and calls back when the system has taken it. */
+/** The underlying socket: calls back once the kernel has accepted a fragment. */
 export interface FragmentSink {
   write(fragment: Uint8Array, last: boolean, taken: () => void): void;
 }
@@ -21,7 +21,7 @@ export interface OutboxLimits {
 
 export type PutResult = "queued" | "refused" | "overflow";
 
-/** Handed to the socket and not yet taken by the system. */
+/** Bytes handed to the socket and not yet accepted by the kernel. */
 export const WINDOW_BYTES = 256 * 1024;
 /** 32 fragments carry the largest frame: half of what a receiver allows. */
 export const FRAGMENT_BYTES = 64 * 1024;
@@ -58,7 +58,10 @@ export class Outbox {
     return this.#writes;
   }
 
-  /** Takes a frame. "refused": the bulk queue is full; "overflow": nothing more may wait. */
+  /**
+   * Queues a frame. "refused": no space for a bulk frame; "overflow": no space even for an urgent
+   * one.
+   */
   put(frame: Uint8Array): PutResult {
     if (this.pendingBytes + frame.length > this.#limits.maxTotalBytes) {
       return isUrgent(frame) ? "overflow" : "refused";
@@ -73,7 +76,7 @@ export class Outbox {
     return "queued";
   }
 
-  /** Drops all that was not handed over; the link is gone. */
+  /** Drops everything not yet handed to the socket. */
   clear(): void {
     this.#urgent.clear();
     this.#bulk.clear();

@@ -1,9 +1,9 @@
-// Two links to one peer: which stands? Both sides apply this rule to the same facts and so agree.
-//
-// - The peer's session is another: it was restarted, whatever is left of the old link is dead.
-// - Both links were dialled by the same side: that side lost the old one, or it would not have dialled.
-// - Both sides dialled at once: the link dialled by the lower node id stands, and the peer stays
-//   connected all along (the links are swapped, not ended).
+// Decides which of two links to one peer is kept. Both sides apply this rule to the same facts, so
+// they agree.
+// - The peer's session differs: it restarted, and the old link is dead.
+// - The same side dialled both: it lost the old link, or it would not have dialled.
+// - Both sides dialled at once: the link dialled by the lower node id is kept. The links are
+//   swapped, so the peer stays connected throughout.
 
 export interface LinkFacts {
   /** This node dialled. */
@@ -11,7 +11,10 @@ export interface LinkFacts {
   readonly sameSession: boolean;
 }
 
-/** replace: a new connection of the peer; swap: the same connection on another link; refuse: keep. */
+/**
+ * replace: the peer reconnected; swap: same connection on another link; refuse: keep the current
+ * link.
+ */
 export type Settlement = "replace" | "swap" | "refuse";
 
 export function settleDuplicate(

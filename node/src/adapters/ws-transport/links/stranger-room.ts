@@ -1,8 +1,7 @@
-// How much of what strangers send may wait in this node: frames that are not whole yet, and frames that wait for
-// their sender's share of work. One frame has up to 2 MiB and may take any time to come, so 128 links that each left
-// one unfinished took 256 MiB for as long as they liked. All strangers together have MAX_WAITING_BYTES. Where they
-// need more, the link goes whose bytes have waited longest: an honest peer's frame is whole after a moment. Used by
-// the links.
+// Bounds the received bytes that untrusted peers can park in this node: incomplete frames, and
+// frames held for their sender's work budget. A frame can be 2 MiB and arrive arbitrarily slowly,
+// so 128 links could otherwise hold 256 MiB indefinitely. Above MAX_WAITING_BYTES in total, the
+// link whose bytes have waited longest is dropped, since an honest peer completes a frame quickly.
 
 const MAX_WAITING_BYTES = 32 * 1024 * 1024;
 
@@ -12,11 +11,11 @@ interface Part {
 }
 
 export class StrangerRoom {
-  /** Whoever has bytes here, the longest waiting first. */
+  /** The links with bytes in the buffer, longest waiting first. */
   readonly #parts = new Set<Part>();
   #usedBytes = 0;
 
-  /** The part of one link; `giveUp` ends it. */
+  /** One link's share; `giveUp` drops the link. */
   newPart(giveUp: () => void): RoomPart {
     const part: Part = { bytes: 0, giveUp };
     return {
@@ -45,8 +44,8 @@ export class StrangerRoom {
 }
 
 export interface RoomPart {
-  /** So many bytes have come and wait. */
+  /** Adds received bytes. */
   came(bytes: number): void;
-  /** Nothing of this link waits any more. */
+  /** Releases all of this link's bytes. */
   emptied(): void;
 }

@@ -1,16 +1,16 @@
-// How much of the event loop strangers may use: a fifth for all together, a tenth for one. The time that the
-// driver spends on a frame is measured, so no table of costs can be wrong, and a frame of 21 bytes that has 64
-// blocks read counts for what it costs. In one go strangers get MAX_TURN_MS at most, then everybody else has a
-// turn. Validators and configured peers are not counted. Used by the links; the caller brings the time.
+// Limits untrusted peers' use of the event loop: a fifth for all together, and a tenth for each.
+// The driver's time per frame is measured rather than estimated, so a 21-byte request that reads 64
+// blocks is charged its real cost. After MAX_TURN_MS of continuous work, they yield to everything
+// else. Protected peers are not charged.
 
 import { TokenBucket } from "../../../types/token-bucket.ts";
 import type { PeerLimits } from "../limits.ts";
 
 type WorkLimits = Pick<PeerLimits, "strangerWorkMsPerSec" | "strangerWorkMsPerSecEach">;
 
-/** What each piece takes in which a frame comes, before it is whole: it can come in thousands of them. */
+/** The cost of each chunk of an incomplete frame, which can arrive in thousands of them. */
 export const PIECE_MS = 0.01;
-/** After a quiet time, as many seconds' worth may come at once. */
+/** The burst after an idle period, in seconds of budget. */
 const BURST_SEC = 2;
 const MAX_TURN_MS = 10;
 /** Work that comes closer together than this counts as one turn. */
@@ -28,7 +28,7 @@ export class StrangerWork {
     this.#all = new TokenBucket(strangerWorkMsPerSec, BURST_SEC * strangerWorkMsPerSec, nowMs);
   }
 
-  /** What one stranger may use. */
+  /** The budget of one untrusted peer. */
   newShare(nowMs: number): WorkShare {
     const { strangerWorkMsPerSecEach } = this.#limits;
     const own = new TokenBucket(
@@ -60,8 +60,8 @@ export class StrangerWork {
 }
 
 export interface WorkShare {
-  /** How long the next frame must wait; 0: it is taken now. */
+  /** How long the next frame must wait; 0 if it can be handled now. */
   waitMs(nowMs: number): number;
-  /** A frame took so long, until now. */
+  /** Charges the time of a frame that has just been handled. */
   spend(spentMs: number, nowMs: number): void;
 }
