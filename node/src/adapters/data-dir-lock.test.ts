@@ -24,7 +24,7 @@ describe("data directory lock", () => {
     await again.release();
   });
 
-  it("says of a damaged lock folder that it holds no data and may go", async () => {
+  it("reports that a damaged lock folder holds no data and can be removed", async () => {
     const dir = join(root, "damaged");
     await (await lockDataDir(dir)).release();
     writeFileSync(join(dir, "lock", "CURRENT"), "nonsense");
@@ -35,7 +35,7 @@ describe("data directory lock", () => {
     });
   });
 
-  it("knows a data directory from a mistyped path, and makes none", async () => {
+  it("distinguishes a data directory from a mistyped path, and creates none", async () => {
     const dir = join(root, "used");
     await (await lockDataDir(dir)).release();
     requireDataDir(dir);
@@ -73,7 +73,7 @@ describe("data directory lock", () => {
     await lock.release();
   });
 
-  it("says so where the holder's name cannot be read", async () => {
+  it("still reports the lock if the holder's name cannot be read", async () => {
     const dir = join(root, "torn");
     const lock = await lockDataDir(dir);
     writeFileSync(join(dir, "lock-holder.json"), '{"pid":');

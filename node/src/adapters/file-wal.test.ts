@@ -35,7 +35,7 @@ walConformance("file", () => {
   const path = newPath();
   let saved = Buffer.alloc(0);
   return {
-    // What a process leaves that dies: the file as it is, no close().
+    // What a dying process leaves: the file as it is, without close().
     open: () => openFileWal({ path, genesisHash }),
     crash: () => {
       saved = readFileSync(path);
@@ -79,7 +79,7 @@ const failureOf = (act: () => unknown): CodedError => {
   throw new Error("nothing was thrown");
 };
 
-/** What is said of a damaged log as it is opened: it is kept under another name, and a new one begun. */
+/** The error from opening a damaged log, which is set aside for a new one. */
 const damageOf = (path: string, damaged: Uint8Array): CodedError => {
   const wal = openFileWal({ path, genesisHash });
   expect(wal.replay(4)).toEqual([]);
@@ -97,7 +97,7 @@ const damageOf = (path: string, damaged: Uint8Array): CodedError => {
 describe("a damaged file", () => {
   const records = [bytes(1, 1, 1), bytes(2, 2, 2, 2), bytes(3), bytes(4, 4)];
 
-  it("whose last record is torn at any byte loses that record alone, and goes on", () => {
+  it("whose last record is torn at any byte loses only that record, and continues", () => {
     const whole = statSync(writtenLog(records)).size;
     const last = whole - (12 + 2);
     for (let size = last; size < whole; size++) {
@@ -115,7 +115,7 @@ describe("a damaged file", () => {
     }
   });
 
-  it("with any bit turned before its last record is not replayed, whatever bit", () => {
+  it("with any bit flipped before its last record is not replayed", () => {
     const path = writtenLog(records);
     const intact = readFileSync(path);
     const lastStart = intact.length - (12 + 2);
@@ -133,7 +133,7 @@ describe("a damaged file", () => {
     }
   });
 
-  it("with a hole in its middle is set aside with the place", () => {
+  it("with a hole in its middle is set aside, and the offset is reported", () => {
     const path = writtenLog(records);
     const damaged = readFileSync(path);
     damaged.fill(0, WAL_HEADER_BYTES, WAL_HEADER_BYTES + 15);
@@ -216,7 +216,7 @@ describe("limits and failures", () => {
     expect(wal.replay(2)).toHaveLength(1);
   });
 
-  it("begins a new file where much of earlier heights stands in the old one", () => {
+  it("starts a new file once the old one holds much data of earlier heights", () => {
     const path = newPath();
     const wal = openFileWal({ path, genesisHash });
     const sizes = [300_000, 300_000, 500_000, 10].map((size, place) => {
@@ -333,7 +333,7 @@ describe("a crash at any operation", () => {
     );
   });
 
-  it("would be noticed to lose records on a disk that only pretends to sync", () => {
+  it("would be caught losing records on a disk that only pretends to sync", () => {
     class PretendingDisk extends MemoryDisk {
       override sync(): void {}
     }
@@ -357,7 +357,7 @@ describe("a crash at any operation", () => {
   const sameBytes = (a: Uint8Array, b: Uint8Array | undefined): boolean =>
     b !== undefined && Buffer.compare(a, b) === 0;
 
-  /** Where the n-th sync of the script ends; its end where there are fewer. */
+  /** Where the script's n-th sync ends; the script's end if it has fewer. */
   const endOfSync = (script: readonly Act[], n: number): number => {
     let syncs = 0;
     if (n === 0) return 0;

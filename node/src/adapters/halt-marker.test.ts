@@ -41,7 +41,7 @@ const roots: string[] = [];
 const newDirectory = (): string => {
   const root = mkdtempSync(join(tmpdir(), "timecoin-halt-"));
   roots.push(root);
-  // What tells a node's data directory from any other.
+  // What marks a directory as a node's data directory.
   mkdirSync(join(root, "lock"));
   return root;
 };
@@ -60,7 +60,7 @@ function refusalOf(directory: string): CodedError | undefined {
 }
 
 describe("the halt marker", () => {
-  it("holds both certificates and names who is to answer", () => {
+  it("holds both certificates and names the responsible validators", () => {
     expect(marker).toMatchObject({ height: 7, kind: "sameRound", suspects: [] });
     expect(marker.culprits).toEqual([
       { index: 0, publicKey: "01".repeat(32) },
@@ -85,14 +85,14 @@ describe("the halt marker", () => {
     expect(refusal?.action).toContain("timed halt clear");
   });
 
-  it("refuses it also where it is damaged", () => {
+  it("refuses it even if the marker is damaged", () => {
     const directory = newDirectory();
     writeFileSync(join(directory, "halted.json"), "{");
     expect(readHaltMarker(directory)).toBe("damaged");
     expect(refusalOf(directory)?.code).toBe("NODE_HALTED");
   });
 
-  it("is there whole or not at all, whenever the machine dies", () => {
+  it("is written atomically, whenever the machine dies", () => {
     for (let point = 0; point < 8; point++) {
       for (const keeps of ALL_CRASHES) {
         const disk = new MemoryDisk();
@@ -135,7 +135,7 @@ describe("timed halt", () => {
     expect(await halt("show", "--data-dir", directory)).toContain("cannot be read");
   });
 
-  it("sets the chain of a diverged node aside, also where it was interrupted before", async () => {
+  it("sets a diverged node's chain aside, even after an interrupted attempt", async () => {
     const directory = newDirectory();
     const chain = join(directory, "chain");
     mkdirSync(chain);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { repeatedSignal } from "./repeated-signal.ts";
 
-it("takes the signal that npm passes on for the same wish, and a later one for another", () => {
+it("treats the signal that npm forwards as the same request, and a later one as a second", () => {
   let nowMs = 7_000;
   const isAgain = repeatedSignal(() => nowMs);
   expect(isAgain()).toBe(false);

@@ -59,7 +59,7 @@ describe("loadConfig", () => {
     expect(testnet.mempool).toEqual({ maxTxs: 20_000, maxBytes: 64 * 1024 * 1024, ttlBlocks: 600 });
   });
 
-  it("lays flags over environment over file, and says which it took", () => {
+  it("prefers flags to the environment and that to the file, and reports the source", () => {
     const yaml = `${MINIMAL}rpc: {port: 1, maxBatch: 2, enabled: false}\n`;
     const env = { TIMECOIN_RPC_PORT: "3", TIMECOIN_RPC_MAX_BATCH: "4" };
     const { config, sources } = effective(load(yaml, env, [["rpc.port", "5"]]));
@@ -92,7 +92,7 @@ describe("loadConfig", () => {
     expect(config.log.level).toBe("debug");
   });
 
-  it("names every problem with its place, its reason and the likely key", () => {
+  it("names every problem with its location, its reason and the likely key", () => {
     const yaml = `${MINIMAL}rpc:\n  prot: 1\n  maxBatch: 0\nmaxTxs: 3\np2p:\n  peers: [x]\n__proto__: 1\n`;
     expect(reason(yaml, { TIMECOIN_OPS_PORT: "http" }).split("\n")).toEqual([
       'p2p.peers.0 (config.yaml:9:11): is not nodeId@host:port (40 hex digits before the @), got "x"',
@@ -234,13 +234,13 @@ describe("loadConfig", () => {
     expect(load(MINIMAL, { TIMECOIN_DATA_DIR: "~data" }).ok).toBe(true);
   });
 
-  it("refuses cluster ranges that are none", () => {
+  it("refuses invalid cluster ranges", () => {
     const text = reason(`${MINIMAL}p2p: {clusterRanges: [10.0.0.0/8, 10.0.0.0/40, "fd00::/8"]}\n`);
     expect(text).toContain("p2p.clusterRanges.1 (");
     expect(text).toContain("is not a range such as 10.0.0.0/8");
   });
 
-  it("never shows a key that was put in place of a file name", () => {
+  it("never shows a key that was given instead of a file name", () => {
     const text = reason(MINIMAL, { TIMECOIN_KEYS_VALIDATOR_KEY_FILE: SECRET });
     expect(text).toContain("looks like a key");
     expect(text).not.toContain(SECRET);

@@ -45,7 +45,7 @@ class World {
     }
   }
 
-  /** The one in the making is ready, and the oldest that is offered is `oldest`. */
+  /** Completes the snapshot in progress, with `oldest` as the oldest one offered. */
   ready(oldest: Height): void {
     const one = this.making.shift();
     if (one === undefined) throw new Error("none is in the making");
@@ -75,7 +75,7 @@ describe("ChainUpkeep", () => {
     expect(lastPruned(world)).toBe(100);
   });
 
-  it("keeps the same blocks of a snapshot in the making, however long that takes", () => {
+  it("keeps those blocks for a snapshot in progress too, however long it takes", () => {
     const world = new World();
     world.grow(2_000);
     expect(world.making.map(({ height }) => height)).toEqual([200]);
@@ -85,7 +85,7 @@ describe("ChainUpkeep", () => {
     expect(lastPruned(world)).toBe(100);
   });
 
-  it("goes on to drop blocks when the snapshot is replaced", () => {
+  it("resumes pruning when the snapshot is replaced", () => {
     const world = new World();
     world.grow(200);
     world.ready(200);

@@ -60,12 +60,12 @@ function stopping(...ids: string[]) {
   };
 }
 
-describe("a node that is told to stop", () => {
+describe("a stopping node", () => {
   it("does not wait with an empty pool", async () => {
     expect(await stopping().isOver()).toBe(true);
   });
 
-  it("waits for what it had taken, and not for what comes later", async () => {
+  it("waits for what it had accepted, and not for what arrives later", async () => {
     const node = stopping("a", "b");
     node.pool.add("later");
     node.block("a");
@@ -85,13 +85,13 @@ describe("a node that is told to stop", () => {
     expect(node.warn).not.toHaveBeenCalled();
   });
 
-  it("names the format where a node that knows none ignores it", async () => {
+  it("records the format where an older node ignores it", async () => {
     const node = stopping("a", "b");
     node.clock.advance(3_000);
     expect(await node.isOver()).toBe(true);
     const text = readFileSync(join(node.dataDir, "waiting-transactions"), "utf8");
     expect(formatOfWaiting(text)).toBe("timecoin/waiting-transactions/1");
-    // As b1dcf56a reads it.
+    // As a node that knows no format marker reads it.
     const read = text.match(/.+/g)?.map((line) => decodeTransaction(Buffer.from(line, "hex")));
     expect(read?.map(encodeTransaction)).toEqual([named("a"), named("b")].map(encodeTransaction));
   });

@@ -57,7 +57,7 @@ function check(
   checkOwnKeys(NodeConfigSchema.parse({ ...files, keys }), chain, log);
 }
 
-it("is content with both keys of one member, and with a node that has no validator key", () => {
+it("accepts both keys of one member, and a node without a validator key", () => {
   check(VALIDATOR, NODE);
   check(undefined, RICH);
   expect(warned).toEqual([]);

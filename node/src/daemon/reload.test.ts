@@ -57,14 +57,14 @@ it("applies log level and token, to logs that exist already, and names the rest"
   expect(lines.join()).not.toContain(SECOND);
 });
 
-it("says what waits for a restart also where fewer lines are wanted from now on", () => {
+it("reports changes that need a restart even if the log level is raised", () => {
   const reload = started();
   written = ok(configOf({ log: { level: "warn" }, rpc: { maxBatch: 11 } }));
   reload.reload();
   expect(lines.join()).toContain('"needRestart":["rpc.maxBatch"]');
 });
 
-it("names the token only where it is another one, and warns where everybody can read it", () => {
+it("reports the token only if it changed, and warns if it is world-readable", () => {
   chmodSync(tokenFile, 0o644);
   const reload = started();
   expect(lines.join()).toContain(`${tokenFile} can be read by every user: chmod 600`);
@@ -82,7 +82,7 @@ it("does not wait for a pipe that nobody writes to", () => {
   });
 });
 
-it("changes nothing where the configuration or the token is refused", () => {
+it("changes nothing if the configuration or the token is invalid", () => {
   const reload = started();
   written = fail("CONFIG_INVALID", "rcp: unknown key");
   expect(reload.reload()).toMatchObject({ ok: false, code: "CONFIG_INVALID" });

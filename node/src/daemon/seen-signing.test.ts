@@ -35,7 +35,7 @@ describe("seenSigning", () => {
     expect(seen(0, 0)).toBe(0);
   });
 
-  it("looks back as many blocks as it is told, and no further", () => {
+  it("searches exactly the configured number of blocks", () => {
     const { network: world, seen } = network();
     const head = world.at(0).height;
     const last = seen(3, 100);
@@ -46,7 +46,7 @@ describe("seenSigning", () => {
     expect(seen(3, head - last - 1)).toBe(0);
   });
 
-  it("refuses where one of these blocks is lost, and looks at no other", () => {
+  it("refuses if one of these blocks is lost, and reads no other", () => {
     const { network: world, seen } = network();
     const head = world.at(0).height;
     world.at(0).store.damage(head - 2);
@@ -68,7 +68,7 @@ describe("seenSigning", () => {
     expect(seenSigning({ ...parts, publicKey: new Uint8Array(32) })).toBe(0);
   });
 
-  it("goes by the signature where the log is ahead of the store: the place may be a newer key's", () => {
+  it("checks the signature if the log is ahead of the store: the index may be a newer key's", () => {
     const world = new DriverNetwork();
     const { genesisHash } = world;
     const next = openSigningKey(new Uint8Array(32).fill(99));
@@ -85,7 +85,7 @@ describe("seenSigning", () => {
     expect(seen).toEqual([0, 3]);
   });
 
-  it("takes each height's own set: after an ejection the places in it are others", () => {
+  it("uses each height's own set, because an ejection shifts the indexes", () => {
     const world = new DriverNetwork();
     world.start();
     world.untilHeight(3);
@@ -111,7 +111,7 @@ describe("seenSigning", () => {
       seenSigning({ publicKey, genesisHash: world.genesisHash, store, wal, lastBlocks: 0 });
     expect(seen(first?.publicKey)).toBe(height);
     expect(seen(second?.publicKey)).toBe(0);
-    // It had this place before.
+    // It had this index before.
     expect(seen(world.keyOf(culprit).publicKey)).toBe(0);
   });
 });

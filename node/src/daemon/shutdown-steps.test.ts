@@ -32,7 +32,7 @@ describe("ShutdownSteps", () => {
     expect(closed).toEqual(["links", "store", "lock"]);
   });
 
-  it("closes once, however often it is told to", async () => {
+  it("closes once, however often it is run", async () => {
     const { steps, closed, add } = world();
     add("store");
     await Promise.all([steps.run(), steps.run()]);
@@ -40,7 +40,7 @@ describe("ShutdownSteps", () => {
     expect(closed).toEqual(["store"]);
   });
 
-  it("passes over a step that fails, and says which", async () => {
+  it("skips a step that fails, and reports it", async () => {
     const { steps, closed, failed, add } = world();
     add("lock");
     steps.add("store", () => Promise.reject(new Error("the disk is gone")));
@@ -52,7 +52,7 @@ describe("ShutdownSteps", () => {
     expect(failed).toEqual(["links", "store"]);
   });
 
-  it("passes over a step that never ends, and still reaches the others", async () => {
+  it("skips a step that never ends, and still reaches the others", async () => {
     const { steps, closed, failed, add } = world(20);
     add("lock");
     steps.add("stuck", () => new Promise<void>(() => undefined));

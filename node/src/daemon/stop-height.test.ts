@@ -14,7 +14,7 @@ const heightsOf = (network: DriverNetwork) => network.nodes.map(({ height }) => 
 const signedAbove = (network: DriverNetwork, height: number) =>
   network.signed.filter((place) => Number(place.split("/")[1]) > height);
 
-it("stops all after one height, also over a restart, and they go on without the setting", () => {
+it("stops all after one height, also across a restart, and they continue without the setting", () => {
   const network = new DriverNetwork({ fullNodes: 1, consensus: { stopHeight: 5 } });
   network.start();
   network.run(10_000);
@@ -33,7 +33,7 @@ it("stops all after one height, also over a restart, and they go on without the 
   network.checkSafety();
 });
 
-it("follows no quorum that goes on, and catches up to that height and no further", () => {
+it("does not follow a quorum past it, and catches up only to that height", () => {
   const network = new DriverNetwork({ fullNodes: 1 });
   const [stopped, late] = [network.at(3), network.at(4)];
   for (const node of [stopped, late]) stopAfter(node, 5);

@@ -55,7 +55,7 @@ it("signs each height with one key, and remembers both over a crash", () => {
   expect(again.both.publicKey).toEqual(NEXT.publicKey);
 });
 
-it("keeps the state of the next key where that becomes the only one, and back", () => {
+it("keeps the next key's state when it becomes the only key, and back", () => {
   sign(open().both, 10);
   const alone = guardKey(NEXT, options());
   expect([sign(alone, 10, 2), sign(alone, 11)]).toEqual([false, true]);
@@ -70,7 +70,7 @@ it.each([9, 10])("is lost on an empty disk until it has signed, here at height %
   expect(open().both.isLost).toBe(false);
 });
 
-it("is lost where only the first key has forgotten, as after a crash in between", () => {
+it("is lost if only the first key has forgotten, as after a crash in between", () => {
   const { first, both } = open();
   sign(both, 10);
   first.forget(12);
@@ -93,7 +93,7 @@ it("refuses a next key that is seen to have signed and has no state", () => {
   );
 });
 
-it("takes the word of `timed init` for a lost next key that is to be the only one", () => {
+it("accepts `timed init` for a lost next key that will be the only one", () => {
   wipe();
   open();
   const word = { ...options(), publicKey: NEXT.publicKey, seenHeight: 0, signedUpTo: 12 };
@@ -105,7 +105,7 @@ describe("a next key that has not signed here, and starts alone", () => {
   const formerKey = () => OLD.publicKey;
   beforeEach(() => void sign(open().both, 5));
 
-  it("is new where the blocks here have the change, and the old key's state is whole", () => {
+  it("is new if the local blocks have the change, and the old key's state is intact", () => {
     expect(guardKey(NEXT, { ...options(), formerKey }).isLost).toBe(false);
   });
 
@@ -117,12 +117,12 @@ describe("a next key that has not signed here, and starts alone", () => {
   it.each([
     ["has forgotten", () => open().first.forget(11)],
     ["has no state any more", () => disk.remove(statePath)],
-  ])("is lost where the old key %s", (_, lose) => {
+  ])("is lost if the old key %s", (_, lose) => {
     lose();
     expect(guardKey(NEXT, { ...options(), formerKey }).isLost).toBe(true);
   });
 
-  it("takes the word of `timed init`", () => {
+  it("accepts `timed init`", () => {
     const word = { ...options(), publicKey: NEXT.publicKey, seenHeight: 0, signedUpTo: 12 };
     expect(initSignState(word)).toBe("begun");
     expect(guardKey(NEXT, options())).toMatchObject({ isLost: false, minHeight: 12 });
@@ -130,7 +130,7 @@ describe("a next key that has not signed here, and starts alone", () => {
   });
 });
 
-it("takes no word of `timed init` for a next key that has signed", () => {
+it("ignores `timed init` for a next key that has signed", () => {
   sign(open().both, 10);
   const word = { ...options(), publicKey: NEXT.publicKey, seenHeight: 0, signedUpTo: 9 };
   expect(initSignState(word)).toBe("kept");

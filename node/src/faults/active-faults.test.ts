@@ -31,7 +31,7 @@ beforeEach(() => {
 const slow = (ttlMs: number) => FaultRequestSchema.parse({ ttlMs, network: { delayMs: 5 } });
 const cut = (ttlMs: number) => FaultRequestSchema.parse({ ttlMs, partition: {} });
 
-it("ends a fault by itself when its time is over", () => {
+it("ends a fault when it expires", () => {
   expect(faults.begin("a", slow(1_000))).toEqual({
     ok: true,
     value: {
@@ -50,7 +50,7 @@ it("ends a fault by itself when its time is over", () => {
   expect(faults.list()).toEqual([]);
 });
 
-it("puts a fault in the place of the one with the same id, with a time of its own", () => {
+it("replaces the fault with the same id, and restarts its timer", () => {
   faults.begin("a", slow(1_000));
   clock.advance(900);
   faults.begin("a", cut(1_000));
@@ -61,7 +61,7 @@ it("puts a fault in the place of the one with the same id, with a time of its ow
   expect(held).toEqual({ network: 0, partition: 0 });
 });
 
-it("ends one, or all, and says how many there were", () => {
+it("ends one or all, and returns how many", () => {
   for (const id of ["a", "b", "c"]) faults.begin(id, slow(1_000));
   expect([faults.end("a"), faults.end("a"), faults.endAll(), faults.endAll()]).toEqual([
     true,
@@ -73,7 +73,7 @@ it("ends one, or all, and says how many there were", () => {
   expect(clock.next()).toBe(false);
 });
 
-it("tells of each fault how often it has acted", () => {
+it("reports how often each fault took effect", () => {
   const [one, other] = [slow(1_000), slow(1_000)];
   faults.begin("one", one);
   faults.begin("other", other);
@@ -81,7 +81,7 @@ it("tells of each fault how often it has acted", () => {
   expect(faults.list().map((fault) => fault.hits)).toEqual([1, 0]);
 });
 
-it("takes no more than so many, and always another in the place of one", () => {
+it("limits the number of faults, but always allows a replacement", () => {
   for (let i = 0; i < MAX_FAULTS; i++) faults.begin(`f${i}`, slow(1_000));
   expect(faults.begin("more", slow(1_000))).toMatchObject({ ok: false, code: "FAULT_REFUSED" });
   expect(faults.begin("f0", slow(2_000)).ok).toBe(true);

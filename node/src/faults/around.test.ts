@@ -18,7 +18,7 @@ class Port extends Base {
   }
 }
 
-it("changes what it is told to, and leaves the rest to the port", () => {
+it("overrides the given members, and delegates the rest to the port", () => {
   const port = new Port();
   const changed = around(port, { add: (by) => port.add(10 * by) });
   expect([changed.add(1), changed.count, changed.name]).toEqual([10, 10, "port"]);

@@ -74,7 +74,7 @@ it("does nothing after its time", async () => {
   expect(init()).toBe("kept");
 });
 
-it("is taken back when the node stops in order", () => {
+it("is cancelled on a clean shutdown", () => {
   expect(existsSync(files.order)).toBe(true);
   faults.close();
   expect(existsSync(files.order)).toBe(false);

@@ -77,7 +77,7 @@ it("asks for the token as everything else does", async () => {
   expect(await ask("GET", "/faults")).toMatchObject({ body: { faults: [] } });
 });
 
-it("says what is wrong with a request", async () => {
+it("reports what is wrong with a request", async () => {
   const error = { code: "ADMIN_REQUEST" };
   expect(await ask("PUT", "/faults/cut", { ttlMs: 5 })).toMatchObject({
     status: 400,

@@ -19,7 +19,7 @@ it("takes one kind of fault at a time, and a time to live", () => {
   expect(refusal({ ttlMs: 3_600_001, network })).toMatch(/^ttlMs: /);
 });
 
-it("says what is wrong with a fault, and where", () => {
+it("reports what is wrong with a fault, and where", () => {
   const ofNetwork = (network: object): string => refusal({ ttlMs: 1, network });
   expect(ofNetwork({})).toBe("network: says nothing that is to happen, such as delayMs");
   expect(ofNetwork({ peers: ["ab".repeat(20)] })).toContain("says nothing");

@@ -1,4 +1,4 @@
-// Network faults between real transports on loopback: that they bite, and that they end.
+// Network faults between real transports on loopback: that they take effect, and that they end.
 
 import { lookup } from "node:dns";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -34,7 +34,7 @@ transportConformance("with a delay", async () =>
 const silent = (): void => {};
 const log: Log = { debug: silent, info: silent, warn: silent, error: silent };
 
-/** Answers pings, as the driver does. */
+/** Replies to pings, as the driver does. */
 class AnsweringEvents extends RecordedEvents {
   readonly #transport: Transport;
 

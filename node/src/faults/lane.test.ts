@@ -63,7 +63,7 @@ it("keeps the order whatever the jitter, and stays between its bounds", () => {
   expect(new Set(delaysMs).size).toBeGreaterThan(10);
 });
 
-it("loses nothing for good: a lost packet holds up its frame and all behind it", () => {
+it("loses nothing permanently: a lost packet delays its frame and all behind it", () => {
   const { clock, came, numbers, send } = openLane({ loss: 0.1 });
   for (const number of upTo(100)) send(number);
   expect(numbers().length).toBeLessThan(100);
@@ -87,7 +87,7 @@ it("holds up a large frame more often than a small one: it has more packets", ()
   expect(late(100_000)).toBeGreaterThan(70);
 });
 
-it("duplicates and reorders where it is asked to, and only there", () => {
+it("duplicates and reorders only if asked to", () => {
   const twice = openLane({ duplicate: 1 });
   twice.send(1);
   expect(twice.numbers()).toEqual([1, 1]);

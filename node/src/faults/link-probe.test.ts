@@ -24,12 +24,12 @@ async function measure(links: number, tookMs: (ping: number) => number, stepMs =
   return { links: await measured, sentAtMs };
 }
 
-it("takes the fastest ping, also where a busy machine is late with all others", async () => {
+it("takes the fastest ping, even if a busy machine delays all others", async () => {
   const { links } = await measure(1, (ping) => (ping === 3 ? 100 : 330));
   expect(links).toMatchObject([{ rttMs: 100, slowestMs: 330, pings: 5 }]);
 });
 
-it("counts a ping without an answer as the slowest", async () => {
+it("counts a ping without a pong as the slowest", async () => {
   const { links } = await measure(1, (ping) => (ping === 4 ? 60_000 : 2), 7);
   expect(links).toMatchObject([
     { rttMs: 2, slowestMs: expect.toSatisfy((ms: number) => ms >= 3_000) as number, pings: 5 },
@@ -44,7 +44,7 @@ it("pings the 49 links of a large set one by one, within two seconds", async () 
   expect(sentAtMs.at(-1)).toBeLessThanOrEqual(2_000);
 });
 
-it("takes no longer where its timers are late", async () => {
+it("takes no longer if its timers are late", async () => {
   const { sentAtMs } = await measure(49, () => 100, 200);
   expect(sentAtMs.at(-1)).toBeLessThanOrEqual(2_200);
 });

@@ -1,4 +1,5 @@
-// Faults of one node of a whole network, on virtual time: what they do to it, and that the others go on.
+// Faults on one node of a whole network, on virtual time: their effect on it, and that the others
+// continue.
 
 import { beforeEach, expect, it } from "vitest";
 import { DriverNetwork } from "../../test/driver-network.ts";
@@ -76,7 +77,7 @@ it("a full disk ends the node, and a restart finds everything", () => {
   network.checkSafety();
 });
 
-it("a silent validator is missed and not punished", () => {
+it("a silent validator is missed and not penalized", () => {
   begin(20_000, { byzantine: { behaviour: "Silent" } });
   goOn(10);
   expect(honest.metrics.value("missing_validators")).toBe(1);

@@ -1,4 +1,4 @@
-// Faults of the whole process, which nothing can take the place of: they are made in this one.
+// Faults of the whole process. They cannot be mocked, so they run in this one.
 
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";

@@ -73,7 +73,7 @@ async function ask(
 }
 
 describe("the token", () => {
-  it("is asked for on every path, and nothing is told without it", async () => {
+  it("is required on every path, and nothing is revealed without it", async () => {
     for (const shown of [
       "",
       TOKEN,
@@ -92,7 +92,7 @@ describe("the token", () => {
     expect(level).toBe("info");
   });
 
-  it("stands in no log line, and a flood of wrong ones fills no log", async () => {
+  it("is never logged, and a flood of wrong ones does not fill the log", async () => {
     for (let n = 0; n < 20; n++)
       await ask("GET", "/peers", undefined, `Bearer wrong-${n}-${TOKEN}`);
     await ask("PUT", "/drain", { draining: true });
@@ -118,7 +118,7 @@ describe("the admin API", () => {
     });
   });
 
-  it("says what is wrong with a body", async () => {
+  it("reports what is wrong with a body", async () => {
     expect(await ask("PUT", "/log-level", { level: "info", x: 1 })).toMatchObject({
       status: 400,
       body: { error: { message: 'Unrecognized key: "x"' } },
@@ -177,7 +177,7 @@ describe("the admin API", () => {
     expect(await ask("POST", "/reload")).toMatchObject({ body: { needRestart: ["rpc.port"] } });
   });
 
-  it("refuses other paths, other bodies and what is no JSON", async () => {
+  it("refuses other paths, other bodies and invalid JSON", async () => {
     expect(await ask("GET", "/nothing")).toMatchObject({ status: 400 });
     expect(await ask("PUT", "/drain", { draining: true, more: 1 })).toMatchObject({ status: 400 });
     const headers = { authorization: `Bearer ${TOKEN}` };

@@ -53,7 +53,7 @@ async function get(path: string) {
   return { status: response.status, body: (await response.json()) as Record<string, unknown> };
 }
 
-it("answers the probes with a reason", async () => {
+it("returns a reason with each probe", async () => {
   expect(await get("/livez")).toMatchObject({ status: 200, body: { ok: true } });
   expect(await get("/startupz")).toMatchObject({ status: 200 });
   expect(await get("/readyz")).toEqual({ status: 200, body: { ok: true, reason: "at height 5" } });
@@ -89,7 +89,7 @@ it("gives a status that its own schema parses", async () => {
   expect(NodeStatusSchema.parse(body)).toEqual(status);
 });
 
-it("makes the metrics once for all who ask at one time", async () => {
+it("renders the metrics once for concurrent scrapes", async () => {
   let open = (): void => {};
   mayText = new Promise((resolve) => (open = resolve));
   const answers = Array.from({ length: 20 }, () => fetch(`${listener.url}/metrics`));
@@ -106,7 +106,7 @@ it("exposes metrics as Prometheus expects them", async () => {
   expect(await response.text()).toContain("timecoin_txs_total 1\n");
 });
 
-it("answers unknown paths, other methods and failures plainly", async () => {
+it("returns plain errors for unknown paths, other methods and failures", async () => {
   expect(await get("/nothing")).toMatchObject({ status: 404 });
   expect((await fetch(`${listener.url}/status`, { method: "POST" })).status).toBe(404);
   metrics.text = () => Promise.reject(new Error("broken"));

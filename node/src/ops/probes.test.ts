@@ -74,14 +74,14 @@ describe("safeToStop", () => {
 });
 
 describe("ready", () => {
-  it("is not ready while it joins by snapshot, and says what it does", () => {
+  it("is not ready while it joins by snapshot, and reports the current step", () => {
     const sync = { joining: "3 of 9 chunks", state: "caughtUp", targetHeight: 0 } as const;
     const verdict = { ok: false, reason: "joining by snapshot: 3 of 9 chunks" };
     expect(caughtUp(fakeStatus({ sync }))).toEqual(verdict);
     expect(ready(true, fakeStatus({ sync }))).toEqual(verdict);
   });
 
-  it("is serving and caught up, without a word about the quorum", () => {
+  it("is serving and caught up, regardless of the quorum", () => {
     const stalled = fakeStatus({ lastCommitAtMs: null });
     expect(ready(true, stalled).ok).toBe(true);
     expect(ready(false, stalled).ok).toBe(false);

@@ -97,14 +97,14 @@ async function error(method: string, params?: unknown): Promise<[number, string]
 }
 
 describe("JSON-RPC 2.0", () => {
-  it("answers with the id that was sent, whatever its type", async () => {
+  it("responds with the id that was sent, whatever its type", async () => {
     for (const id of ["a", 7, null, 1.5]) {
       const body = JSON.stringify({ jsonrpc: "2.0", id, method: "getblockcount" });
       expect(await send(body)).toEqual({ jsonrpc: "2.0", id, result: 0 });
     }
   });
 
-  it("gives an id back digit by digit, also where a number could not hold it", async () => {
+  it("echoes an id digit for digit, even if a number cannot hold it", async () => {
     for (const id of ["12345678901234567890123", "-9007199254740993", "1.50", "1e400"]) {
       const text = await sendText(`{"jsonrpc":"2.0","id":${id},"method":"getblockcount"}`);
       expect(text).toBe(`{"jsonrpc":"2.0","id":${id},"result":0}`);
@@ -124,7 +124,7 @@ describe("JSON-RPC 2.0", () => {
     expect(await send('{"method":"getblockcount","id":null}')).toBeUndefined();
   });
 
-  it("lets everything else have its turn between the calls of a batch", async () => {
+  it("yields between the calls of a batch", async () => {
     let turn = 0;
     let isRunning = true;
     const count = (): void => {
@@ -147,7 +147,7 @@ describe("JSON-RPC 2.0", () => {
     expect(third).toBeGreaterThan(first);
   });
 
-  it("lets everything else have its turn within a long answer", async () => {
+  it("yields within a long response", async () => {
     node.commit(Array.from({ length: 200 }, (_, n) => transfer(n % 256)));
     let turns = 0;
     let isRunning = true;
@@ -163,7 +163,7 @@ describe("JSON-RPC 2.0", () => {
     expect(turns - short).toBeGreaterThan(short + 1);
   });
 
-  it("bounds what one answer may hold, the calls of a batch together", async () => {
+  it("bounds a response's size, counting a batch as one", async () => {
     room = new AnswerRoom({ maxAnswerBytes: 100, maxPendingBytes: 1000 });
     const one = { jsonrpc: "2.0", id: 1, method: "getblockcount" };
     expect(await send(JSON.stringify([one, one, one]))).toMatchObject([
@@ -173,7 +173,7 @@ describe("JSON-RPC 2.0", () => {
     ]);
   });
 
-  it("runs nothing for a client that went before its turn", async () => {
+  it("runs nothing for a client that disconnected before its turn", async () => {
     let calls = 0;
     const facts = node.facts as { head: () => ReturnType<typeof node.facts.head> };
     const { head } = facts;
@@ -196,7 +196,7 @@ describe("JSON-RPC 2.0", () => {
     expect(await call("getblockcount")).toMatchObject({ result: 0 });
   });
 
-  it("answers nothing to notifications", async () => {
+  it("sends no response to notifications", async () => {
     expect(await send('{"jsonrpc":"2.0","method":"getblockcount"}')).toBeUndefined();
     expect(await send('{"jsonrpc":"2.0","method":"nothing"}')).toBeUndefined();
     expect(await send('[{"jsonrpc":"2.0","method":"uptime"}]')).toBeUndefined();
@@ -221,7 +221,7 @@ describe("JSON-RPC 2.0", () => {
     }
   });
 
-  it("answers a batch in order, each by itself", async () => {
+  it("responds to a batch in order, each request independently", async () => {
     const batch = [
       { jsonrpc: "2.0", id: "a", method: "getblockcount" },
       { jsonrpc: "2.0", method: "uptime" },
@@ -258,7 +258,7 @@ describe("JSON-RPC 2.0", () => {
     }
   });
 
-  it("tells a client that writes a height as text that it is a number", async () => {
+  it("explains that a height given as text must be a number", async () => {
     const answer = JSON.stringify(await call("getblock", ["5"]));
     expect(answer).toContain("expected a height as a number, or 64 hex digits");
   });
@@ -291,7 +291,7 @@ describe("JSON-RPC 2.0", () => {
     await expect(call("getblockcount")).rejects.toThrow(InvariantError);
   });
 
-  it("answers any text with valid JSON-RPC or nothing", async () => {
+  it("responds to any text with valid JSON-RPC or nothing", async () => {
     const value = fc.oneof(
       fc.json(),
       fc.string(),
@@ -378,7 +378,7 @@ describe("methods", () => {
     expect(listed).toMatchObject([{ confirmations: 1, spentByPending: true }]);
   });
 
-  it("judge addresses", async () => {
+  it("validate addresses", async () => {
     expect(await result("validateaddress", [RICH_ADDRESS])).toEqual({
       isvalid: true,
       address: RICH_ADDRESS,
@@ -450,7 +450,7 @@ describe("methods", () => {
     expect(await result("getbalance", [` ${address}\r\n`])).toMatchObject({ address });
   });
 
-  it("refuse a transaction with the ledger's code, and what is none", async () => {
+  it("refuse a transaction with the ledger's code, and malformed bytes", async () => {
     node.submit = () => fail("TX_CONFLICT", "an input is spent already");
     const hex = toHex(encodeTransaction(transfer(1)));
     expect(await error("sendrawtransaction", [hex])).toEqual([-26, "TX_CONFLICT"]);
@@ -508,7 +508,7 @@ describe("evidence", () => {
 describe("waitfortransaction", () => {
   const txid = toHex(txidOf(transfer(1).body));
 
-  it("answers at the commit", async () => {
+  it("returns at the commit", async () => {
     const answer = result("waitfortransaction", [txid]);
     await expect.poll(() => node.listeners.size).toBe(1);
     node.commit([]);
@@ -518,7 +518,7 @@ describe("waitfortransaction", () => {
     expect(places).toBe(1);
   });
 
-  it("answers at once for what is final already", async () => {
+  it("returns at once for a transaction that is already final", async () => {
     node.commit([transfer(1)]);
     expect(await result("waitfortransaction", [txid, 0])).toMatchObject({ status: "final" });
   });
@@ -532,7 +532,7 @@ describe("waitfortransaction", () => {
     expect(node.listeners.size).toBe(0);
   });
 
-  it("ends with its own words when the node stops, and when it never heard of the transaction", async () => {
+  it("has distinct messages for a stopping node and an unknown transaction", async () => {
     const answer = call("waitfortransaction", [txid, 120_000]);
     await expect.poll(() => node.listeners.size).toBe(1);
     node.stopping.abort();
@@ -553,7 +553,7 @@ describe("waitfortransaction", () => {
     expect(pending?.message).toContain("still pending after 1 ms");
   });
 
-  it("refuses when all places are taken, and when the wait is too long", async () => {
+  it("refuses when all slots are taken, and when the wait is too long", async () => {
     places = 0;
     expect(await error("waitfortransaction", [txid, 1])).toEqual([-12, "RPC_BUSY"]);
     expect(await error("waitfortransaction", [txid, 120_001])).toEqual([

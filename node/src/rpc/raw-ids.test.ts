@@ -37,7 +37,7 @@ describe("parseKeepingIds", () => {
     );
   });
 
-  it("refuses what is no JSON", () => {
+  it("refuses invalid JSON", () => {
     for (const text of ["", "{", '"', '{"id":1', '{"id":1}}', '["\\', "]]]]{"]) {
       expect(() => parseKeepingIds(text)).toThrow(SyntaxError);
     }

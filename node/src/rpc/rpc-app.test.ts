@@ -46,7 +46,7 @@ async function post(body: string | Uint8Array<ArrayBuffer>, headers: Record<stri
   };
 }
 
-it("answers a POST of any content type with JSON", async () => {
+it("responds to a POST of any content type with JSON", async () => {
   for (const type of ["application/json", "text/plain", "application/x-www-form-urlencoded"]) {
     expect(await post(CALL, { "content-type": type })).toEqual({
       status: 200,
@@ -55,7 +55,7 @@ it("answers a POST of any content type with JSON", async () => {
   }
 });
 
-it("answers notifications with 204", async () => {
+it("responds to notifications with 204", async () => {
   expect(await post('{"jsonrpc":"2.0","method":"uptime"}')).toEqual({
     status: 204,
     answer: undefined,
@@ -80,7 +80,7 @@ async function raw(text: string, isEnough: (got: string) => boolean): Promise<st
   return got;
 }
 
-it("refuses a body that says it is too large before a byte of it comes", async () => {
+it("refuses a body whose declared length is too large before reading it", async () => {
   const head = "POST / HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-length: 1025\r\n\r\n";
   const got = await raw(head, (text) => text.includes("RPC_BODY_TOO_LARGE"));
   expect(got).toMatch(/^HTTP\/1.1 413 /);
@@ -93,7 +93,7 @@ it("refuses a body without a length once it is above the limit", async () => {
   expect(got).toMatch(/^HTTP\/1.1 413 /);
 });
 
-it("cuts the body that is on its way longest where all together hold too much", async () => {
+it("aborts the oldest body in flight if the total is too large", async () => {
   const head = "POST / HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-length: 1000\r\n\r\n";
   const slow = Array.from({ length: 3 }, () => connect(listener.port, "127.0.0.1"));
   const ended = slow.map((socket) => once(socket, "close"));
@@ -136,7 +136,7 @@ it.each(["/", "/health"])("reports at %s whether the node is ready", async (path
   expect([unready.status, await unready.json()]).toMatchObject([503, { ok: false }]);
 });
 
-it("answers the batches of python-bitcoinrpc as it reads them, and no others so", async () => {
+it("formats batch responses for python-bitcoinrpc, and only for it", async () => {
   const python = { "user-agent": "AuthServiceProxy/0.1" };
   expect((await post(`[${CALL}]`, python)).answer).toEqual([{ result: 0, error: null, id: 1 }]);
   expect((await post(`[${Array(11).fill(CALL).join()}]`, python)).answer).toMatchObject([
@@ -145,13 +145,13 @@ it("answers the batches of python-bitcoinrpc as it reads them, and no others so"
   expect((await post(`[${CALL}]`)).answer).toEqual([{ jsonrpc: "2.0", id: 1, result: 0 }]);
 });
 
-it("says what to do to other methods and paths", async () => {
+it("explains what to do for other methods and paths", async () => {
   const put = await fetch(listener.url, { method: "PUT" });
   expect([put.status, put.headers.get("allow")]).toEqual([405, "GET, HEAD, POST"]);
   expect((await fetch(`${listener.url}/other`, { method: "POST" })).status).toBe(404);
 });
 
-it("lets no web page read its answers", async () => {
+it("lets no web page read its responses", async () => {
   const response = await fetch(listener.url, {
     method: "POST",
     body: CALL,
@@ -161,7 +161,7 @@ it("lets no web page read its answers", async () => {
   expect(response.headers.get("x-powered-by")).toBeNull();
 });
 
-it("frees the place of a waiting client that goes away", async () => {
+it("frees the slot of a waiting client that disconnects", async () => {
   const params = [toHex(fakeHash(1)), 120_000];
   const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method: "waitfortransaction", params });
   const gone = new AbortController();

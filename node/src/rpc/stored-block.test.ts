@@ -3,7 +3,7 @@ import { FakeNode } from "../../test/fake-node-facts.ts";
 import { keptFrom, storedBlock } from "./stored-block.ts";
 
 describe("storedBlock", () => {
-  it("tells a block that is lost from one that does not exist", () => {
+  it("distinguishes a lost block from one that does not exist", () => {
     const node = new FakeNode();
     node.commit([]);
     const { facts, blocks } = node;
@@ -14,7 +14,7 @@ describe("storedBlock", () => {
     expect(() => storedBlock(withHole, head)).toThrow(`disk has lost block ${head}`);
   });
 
-  it("says from where on blocks are kept, where not all are", () => {
+  it("reports the lowest kept height on a pruned node", () => {
     const node = new FakeNode();
     node.commit([]);
     node.commit([]);

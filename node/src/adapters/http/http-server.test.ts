@@ -23,7 +23,7 @@ describe("listenHttp", () => {
     expect(await (await fetch(url)).text()).toBe("hello");
   });
 
-  it("says what for, where and who holds a port that is taken", async () => {
+  it("reports the purpose, address and holder of a port that is in use", async () => {
     const { port } = await listen((_request, response) => response.end(), local);
     await expect(listenHttp(() => {}, { ...local, port })).rejects.toMatchObject({
       code: "PORT_IN_USE",
@@ -60,7 +60,7 @@ describe("listenHttp", () => {
   }
   const REQUEST = "GET / HTTP/1.1\r\nhost: 127.0.0.1\r\n\r\n";
 
-  it("handles one request of a connection in a turn, however many come at once", async () => {
+  it("handles one pipelined request per event loop iteration", async () => {
     let turn = 0;
     const turns: number[] = [];
     const next = (): void => {
@@ -81,7 +81,7 @@ describe("listenHttp", () => {
     socket.destroy();
   });
 
-  it("takes a body that looks like many heads", async () => {
+  it("accepts a body that looks like many header blocks", async () => {
     const { url } = await listen((request, response) => {
       request.pipe(response);
     }, local);
@@ -150,7 +150,7 @@ describe("listenHttp", () => {
     for (const socket of full) socket.destroy();
   });
 
-  it("does not give away the place of a request that is being answered", async () => {
+  it("does not evict a connection whose request is being handled", async () => {
     let finish = (): void => {};
     let hits = 0;
     const { url } = await listen(
@@ -169,7 +169,7 @@ describe("listenHttp", () => {
     expect(hits).toBe(1);
   });
 
-  it("answers under addresses, localhost and given names only, where it is for this machine", async () => {
+  it("accepts only addresses, localhost and configured names on a loopback listener", async () => {
     const { port } = await listen((_request, response) => response.end(), {
       ...local,
       hostNames: ["node.example"],

@@ -1,5 +1,5 @@
-// Bytes of a closed or a running store change on the disk. Whatever they are: the store opens and can be
-// mended, or it refuses with STORE_CORRUPT; and it never gives out what was not written.
+// Corrupts the bytes of a closed or running store. The store must either open and be repairable, or
+// refuse with STORE_CORRUPT. It must never return data that was not written.
 
 import {
   closeSync,
@@ -34,7 +34,7 @@ const BLOCKS = 90;
 const REOPENED_EVERY = 20;
 const WALLETS = 5;
 
-/** What an undamaged store of the same blocks says at a height. */
+/** What an undamaged store of the same blocks returns at a height. */
 interface Moment {
   readonly head: ChainHead;
   readonly balances: readonly bigint[];
@@ -136,7 +136,7 @@ describe("LevelStore with a block that is lost", () => {
     },
   );
 
-  it("finds by its walk what leads to a block, and writes it again", async () => {
+  it("detects a block's missing index entries, and rewrites them", async () => {
     const wanted = storedOf(blocks[40] as CertifiedBlock);
     const [txid] = wanted.txids as [Uint8Array];
     const directory = await tampered(async (db) => {
@@ -179,8 +179,8 @@ async function firstListed(db: Raw): Promise<Uint8Array> {
   return key;
 }
 
-describe("LevelStore that is written anew", () => {
-  it("leaves a mark where a write shows that it is damaged, for the next start", async () => {
+describe("LevelStore that is rebuilt", () => {
+  it("leaves a marker for the next start if a write reveals damage", async () => {
     const directory = fresh();
     const store = await openLevelStore({ directory });
     const change = nextCommit(store);
@@ -196,7 +196,7 @@ describe("LevelStore that is written anew", () => {
     await close(third);
   });
 
-  it("goes on where a crash came between the two renames, and from an unfinished copy", async () => {
+  it("recovers from a crash between the two renames, and from an unfinished copy", async () => {
     const directory = await tampered((db) => db.del(KEYS.block(30)));
     cpSync(join(sound), rebuildingName(directory), { recursive: true });
     const store = await openLevelStore({ directory });
@@ -212,7 +212,7 @@ describe("LevelStore that is written anew", () => {
   });
 });
 
-/** Changes bytes somewhere in the store's files, beside LevelDB's own diary. */
+/** Changes bytes somewhere in the store's files, except LevelDB's LOG. */
 function flipBytes(directory: string, where: number, mask: readonly number[]): string {
   const files = readdirSync(directory)
     .filter((name) => !name.startsWith("LO"))
@@ -254,7 +254,7 @@ async function checkAndMend(store: LevelStore): Promise<void> {
   expect(balancesOf(store)).toEqual(moment?.balances);
 }
 
-/** Commits and starts again until LevelDB has merged tables; what the start says where it refuses. */
+/** Commits and restarts until LevelDB has compacted; returns the error if a start refuses. */
 async function goOn(directory: string, opened: LevelStore): Promise<string> {
   let store = opened;
   let ending = "went on";
@@ -262,7 +262,7 @@ async function goOn(directory: string, opened: LevelStore): Promise<string> {
     try {
       await commit(store, nextCommit(store));
     } catch (error) {
-      // Once: the next start has written everything anew.
+      // Only once: the next start has rebuilt everything.
       expect([ending, codeOf(error)]).toEqual(["went on", "STORE_CORRUPT"]);
       ending = "went on after a failed write";
     }
@@ -288,7 +288,7 @@ const damages = fc.record({
 });
 
 describe("LevelStore with bytes changed anywhere", () => {
-  it("is mended or refuses, and never gives out what was not written", {
+  it("is repaired or refuses, and never returns data that was not written", {
     timeout: 120_000,
   }, async () => {
     const endings = new Set<string>();

@@ -57,7 +57,7 @@ const failure = (promise: Promise<unknown>): Promise<CodedError> =>
     (error: unknown) => error as CodedError,
   );
 
-/** A closed store of three blocks, and a way at its records. */
+/** A closed store of three blocks, and raw access to its records. */
 async function sample(): Promise<string> {
   const directory = newDirectory();
   const store = await open(directory);
@@ -135,7 +135,7 @@ describe("LevelStore refuses", () => {
     expect(error.message).toContain(`format ${version}`);
   });
 
-  it("a directory that this process has open, and lets the lock stand", async () => {
+  it("a directory that this process has open, and keeps the lock", async () => {
     const directory = newDirectory();
     await open(directory);
     expect((await failure(openLevelStore({ directory }))).code).toBe("STORE_LOCKED");
@@ -229,7 +229,7 @@ describe("errors of the database", () => {
 });
 
 describe("LevelStore under SIGKILL", () => {
-  it("is at a whole block whenever it is killed, and goes on from there", {
+  it("is at a complete block whenever it is killed, and continues from there", {
     timeout: 60_000,
   }, async () => {
     const directory = newDirectory();

@@ -54,7 +54,7 @@ async function disorder(height: Height): Promise<void> {
 }
 
 describe("a database whose merge ends the process", () => {
-  it("is written anew at the next start, and goes on", async () => {
+  it("is rebuilt at the next start, and continues", async () => {
     await disorder(50);
     // The process that was running then.
     expect(await mergeEndsProcess(directory)).toBe(true);

@@ -96,7 +96,7 @@ describe("snapshots of a store", () => {
     expect(manifest && refuseChunk(manifest, 0, utxos)).toBeUndefined();
   });
 
-  it("are kept two at a time, the newest at or below a height is told", async () => {
+  it("are kept two at a time, and the newest at or below a height is offered", async () => {
     const { store } = await chain(1);
     for (let i = 0; i < 3; i++) {
       await made(store);
@@ -154,7 +154,7 @@ describe("a pruned store", () => {
     look(await open(directory));
   });
 
-  it("keeps the head's block, and goes back nowhere", async () => {
+  it("keeps the head's block, and never lowers its base", async () => {
     const { store } = await chain(5);
     await prune(store, 99);
     expect([store.base(), store.block(5) !== undefined]).toEqual([5, true]);
@@ -162,7 +162,7 @@ describe("a pruned store", () => {
     expect(store.base()).toBe(5);
   });
 
-  it("can be dropped from while a block is written", async () => {
+  it("can be pruned while a block is written", async () => {
     const { store, directory } = await chain(5);
     const writing = commit(store, nextCommit(store));
     await prune(store, 4);
@@ -172,7 +172,7 @@ describe("a pruned store", () => {
     expect((await open(directory)).base()).toBe(4);
   });
 
-  it("takes no block back that it dropped", async () => {
+  it("does not restore a pruned block", async () => {
     const { store } = await chain(5);
     const old = stored(store, 1);
     await prune(store, 3);
@@ -182,7 +182,7 @@ describe("a pruned store", () => {
     expect(store.block(1)).toBeUndefined();
   });
 
-  it("takes none back either that is dropped while it waits to be written", async () => {
+  it("does not restore a block that is pruned while its write is queued", async () => {
     const { store, directory } = await chain(5);
     const old = stored(store, 1);
     const pruning = prune(store, 3);
@@ -225,7 +225,7 @@ describe("a restored database", () => {
     return { store, directory };
   }
 
-  it("is the store that it was made from, without the older blocks, and goes on", async () => {
+  it("equals its source store without the older blocks, and continues", async () => {
     const { store, directory } = await source();
     const restored = await restore(store, directory);
     await restored.finish(store.head() as ChainHead);
@@ -242,7 +242,7 @@ describe("a restored database", () => {
     expect(next.head()).toEqual(change.head);
   });
 
-  it("that cannot take its place says so with a code, and the old one stays", async () => {
+  it("that cannot be swapped in fails with a code, and the old one stays", async () => {
     const { store, directory } = await source();
     const restored = await restore(store, directory);
     await restored.finish(store.head() as ChainHead);
@@ -257,7 +257,7 @@ describe("a restored database", () => {
     ["the head's block", [4, 3]],
     ["one below it", [5, 3]],
     ["all of them", []],
-  ])("is not completed where blocks are missing: %s", async (_, heights) => {
+  ])("is not completed if blocks are missing: %s", async (_, heights) => {
     const { store, directory } = await source();
     const restored = await RestoredDatabase.begin(directory, GENESIS_HASH);
     for (const height of heights) await restored.addBlock(stored(store, height));
@@ -266,7 +266,7 @@ describe("a restored database", () => {
     expect((await open(directory)).head()?.height).toBe(0);
   });
 
-  it("leaves the old one alone until it is whole, and nothing of itself", async () => {
+  it("leaves the old one untouched until it is complete, and leaves nothing behind", async () => {
     const { store, directory } = await source();
     const restored = await restore(store, directory);
     const crashed = newDirectory();

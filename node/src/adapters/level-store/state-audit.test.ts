@@ -70,7 +70,7 @@ it("with a lost balance ends in a failed write, and is whole after the next star
   await close(again);
 });
 
-it("says nothing where the store is closed before all is read", async () => {
+it("reports nothing if the store is closed before the audit ends", async () => {
   await lose(KEYS.utxo(output.outPoint));
   await close(await reopen());
   const store = await reopen();

@@ -57,7 +57,7 @@ describe("LevelStore after power loss within a batch", () => {
       const again = await openLevelStore({ directory: copy, audit: "full" });
       const height = again.head()?.height;
       expect([cut, height]).toEqual([cut, cut === afterBytes ? 2 : 1]);
-      // And it goes on from there.
+      // And it continues from there.
       await commit(again, nextCommit(again));
       expect(again.head()?.height).toBe((height ?? 0) + 1);
       await close(again);

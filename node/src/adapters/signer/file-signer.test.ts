@@ -51,7 +51,7 @@ const signers: readonly [string, () => LastingSigner][] = [
   ],
 ];
 describe.each(signers)("%s signer: the guard", (_, newSigner) => {
-  it("forgets, and signs nothing at or below what it was told of or had signed", () => {
+  it("after forget(), signs nothing at or below the given or last signed height", () => {
     for (const [told, floor] of [
       [9, 9],
       [3, 5],
@@ -93,7 +93,7 @@ describe.each(signers)("%s signer: the guard", (_, newSigner) => {
     expect(signer.sign(request(1, 0, 2))).toEqual(signer.sign(request(1, 0, 2)));
   });
 
-  it("refuses other bytes at the same place", () => {
+  it("refuses different bytes at the same height, round and step", () => {
     const signer = newSigner();
     signer.sign(request(1, 0, 2, "a"));
     expect(signer.sign(request(1, 0, 2, "b"))).toMatchObject({ ok: false, code: "SIGN_CONFLICT" });
@@ -138,14 +138,14 @@ describe("file signer", () => {
     expect(again.sign(request(3, 1, 1))).toMatchObject({ code: "SIGN_REGRESSION" });
   });
 
-  it("begins a state at the first start", () => {
+  it("creates a state at the first start", () => {
     const disk = diskWithKey();
     open(disk);
     expect(disk.paths()).toContain(statePath);
     expect(open(disk).sign(request(1, 0, 1)).ok).toBe(true);
   });
 
-  it("refuses to begin one where the chain data shows signatures of the key, unless it is given a floor", () => {
+  it("refuses to create one if the chain data has the key's signatures, unless given a floor", () => {
     const disk = diskWithKey();
     const seenHeight = () => 50;
     expect(codeOf(() => open(disk, { seenHeight }))).toBe("SIGN_STATE_MISSING");
@@ -167,7 +167,7 @@ describe("file signer", () => {
     expect(signer.sign(request(31, 0, 1)).ok).toBe(true);
   });
 
-  it("lets a state that began after a loss stand beside older signatures: it is held elsewhere", () => {
+  it("accepts a lost state beside older signatures, because SignHold holds it", () => {
     const disk = diskWithKey();
     open(disk);
     expect(open(disk, { seenHeight: () => 30 }).last).toBeUndefined();
@@ -194,7 +194,7 @@ describe("file signer", () => {
     expect(open(disk).sign(request(60, 0, 1))).toMatchObject({ code: "SIGN_REGRESSION" });
   });
 
-  it("begins anew under another genesis, keeps the old state and finds it when it comes back", () => {
+  it("starts a new state under another genesis, and restores the old one on returning", () => {
     const disk = diskWithKey();
     open(disk).sign(request(9, 0, 2));
     const seen = { genesisHash: otherGenesis, seenHeight: () => 7 };
@@ -217,21 +217,21 @@ describe("file signer", () => {
     expect(open(disk, { minHeight: 9 }).sign(request(10, 0, 1)).ok).toBe(true);
   });
 
-  it("begins as lost beside the state of another key that has never signed here", () => {
+  it("starts as lost beside the state of another key that has never signed here", () => {
     const disk = diskWithKey();
     open(disk).beginAsNew();
     disk.place(keyPath, new TextEncoder().encode(formatSeed(new Uint8Array(32).fill(8))));
     expect(open(disk).isLost).toBe(true);
   });
 
-  it("begins as lost there also where the blocks that the other key has followed show its signatures", () => {
+  it("starts as lost there even if the blocks that the other key followed have its signatures", () => {
     const disk = diskWithKey();
     open(disk);
     disk.place(keyPath, new TextEncoder().encode(formatSeed(new Uint8Array(32).fill(8))));
     expect(open(disk, { seenHeight: () => 40 })).toMatchObject({ isLost: true, minHeight: 40 });
   });
 
-  it("begins a new state for the key that the chain has put in the place of the old one", () => {
+  it("starts a new state for the key that replaced the old one on chain", () => {
     const disk = diskWithKey();
     open(disk).sign(request(9, 0, 2));
     const formerKey = () => publicKeyOf(seed());
@@ -248,7 +248,7 @@ describe("file signer", () => {
     ["the old key's state was lost", 9, {}],
     ["the old key's state is of another chain", undefined, { genesisHash: new Uint8Array(32) }],
     ["the chain data shows a signature of it", undefined, { seenHeight: () => 12, minHeight: 12 }],
-  ])("knows nothing of a new key where %s", (_case, forgotten, options) => {
+  ])("treats a new key as lost if %s", (_case, forgotten, options) => {
     const disk = diskWithKey();
     const old = open(disk);
     old.sign(request(9, 0, 2));
@@ -283,7 +283,7 @@ describe("file signer", () => {
       return damaged;
     };
 
-    it("in one copy goes on with the other, whatever byte it is, and mends it", () => {
+    it("in one copy continues with the other, whichever byte it is, and repairs it", () => {
       for (let at = 0; at < 2 * textBytes; at++) {
         disk.place(statePath, damagedAt(at < textBytes ? at : half + at - textBytes));
         expect(reopen().sign(request(9, 0, 2, "b"))).toMatchObject({ code: "SIGN_CONFLICT" });
@@ -291,7 +291,7 @@ describe("file signer", () => {
       }
     });
 
-    it("in both copies refuses to start, and where the file is cut short in the first", () => {
+    it("in both copies refuses to start, as does a file truncated in the first", () => {
       for (let at = 0; at < textBytes; at++) {
         disk.place(statePath, damagedAt(at, half + textBytes - 1 - at));
         expect(codeOf(reopen)).toBe("SIGN_STATE_DAMAGED");
@@ -300,7 +300,7 @@ describe("file signer", () => {
       }
     });
 
-    it("not, but of version 0.1, which wrote one copy, remembers it", () => {
+    it("only in appearance, being the single copy of version 0.1, reads it", () => {
       disk.place(statePath, intact.subarray(0, textBytes + 1));
       expect(reopen().sign(request(9, 0, 2, "b"))).toMatchObject({ code: "SIGN_CONFLICT" });
       expect(disk.read(statePath)).toEqual(intact);
@@ -353,8 +353,9 @@ describe("file signer on a real disk", () => {
   });
 });
 
-// The promise: however often it crashes, at whatever operation, and whatever the disk kept of what was
-// not synced, no two different byte strings are ever released with a signature for one place.
+// The guarantee: however often it crashes, at whatever operation, and whatever unsynced data
+// survives, no two different byte strings are ever signed and released for one height, round and
+// step.
 describe("crashes while signing", () => {
   const steps = fc.array(
     fc.record({
@@ -397,14 +398,14 @@ describe("crashes while signing", () => {
       }
     });
 
-  it("never release two signatures for one place", () => {
+  it("never release two signatures for one height, round and step", () => {
     fc.assert(
       neverTwo(() => new MemoryDisk()),
       { numRuns: 1_000 },
     );
   });
 
-  it("would be noticed to, without the sync of the file or of the directory", () => {
+  it("would be caught doing so without the sync of the file or the directory", () => {
     class PretendingDisk extends MemoryDisk {
       override sync(): void {}
     }

@@ -1,5 +1,5 @@
-// The one beginning of a sign state: never over another, never beside a trace of a signature, and new for
-// the signer that opens it.
+// Creating a sign state: never over an existing one, never beside evidence of a signature, and new
+// to the signer that opens it.
 
 import { describe, expect, it } from "vitest";
 import { MemoryDisk } from "../../../test/memory/memory-disk.ts";
@@ -46,7 +46,7 @@ const codeOf = (act: () => unknown): string => {
 };
 
 describe("initSignState", () => {
-  it("begins a state that is new, until the first signature", () => {
+  it("creates a state that is new until the first signature", () => {
     const disk = new MemoryDisk();
     expect(init(disk)).toBe("begun");
     expect(open(disk)).toMatchObject({ last: undefined, isLost: false, minHeight: 0 });
@@ -54,7 +54,7 @@ describe("initSignState", () => {
     expect(open(disk, 4)).toMatchObject({ last: { height: 4 }, isLost: false });
   });
 
-  it("is lost where nobody called it, also after a restart", () => {
+  it("is lost if it was never called, also after a restart", () => {
     const disk = new MemoryDisk();
     expect(open(disk).isLost).toBe(true);
     expect(open(disk).isLost).toBe(true);
@@ -75,14 +75,14 @@ describe("initSignState", () => {
     expect(open(lost).isLost).toBe(true);
   });
 
-  it("begins nothing beside chain data that shows a signature", () => {
+  it("creates nothing if the chain data has a signature", () => {
     const disk = new MemoryDisk();
     expect(codeOf(() => init(disk, { seenHeight: 3 }))).toBe("SIGN_STATE_MISSING");
     expect(codeOf(() => init(disk, { seenHeight: 3, signedUpTo: 2 }))).toBe("SIGN_STATE_MISSING");
     expect(disk.paths()).toEqual([]);
   });
 
-  it("takes a person's word for what was lost, as a floor that no start lowers", () => {
+  it("accepts signedUpTo for a lost state, as a floor that no start lowers", () => {
     const disk = new MemoryDisk();
     open(disk);
     expect(init(disk, { signedUpTo: 12, seenHeight: 12 })).toBe("begun");
@@ -92,7 +92,7 @@ describe("initSignState", () => {
     expect(signer.sign(request(13)).ok).toBe(true);
   });
 
-  it("takes the same word again, until the key has signed", () => {
+  it("accepts the same signedUpTo again, until the key has signed", () => {
     const disk = new MemoryDisk();
     open(disk);
     const word = { signedUpTo: 12, seenHeight: 12 };

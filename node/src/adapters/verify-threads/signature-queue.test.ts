@@ -1,5 +1,5 @@
-// The queue on one thread: a second queue over the same memory stands for another thread, so each order of steps is
-// certain.
+// The queue on one thread: a second queue over the same memory plays the worker, so the order of
+// steps is deterministic.
 
 import { describe, expect, it } from "vitest";
 import { walletOf } from "../../../test/ledger-fixtures.ts";
@@ -22,7 +22,7 @@ const good = signedOf(1);
 const forged = { ...good, message: flipped(good.message, 0) };
 
 describe("SignatureQueue", () => {
-  it("proves what the verify rule accepts and nothing else, also where libraries differ", () => {
+  it("proves exactly what the verification rule accepts, even where libraries differ", () => {
     const queue = new SignatureQueue();
     const other = new SignatureQueue(queue.memory);
     const cases = [...selfTestCases(), ...speccheckCases(), ...zip215Cases(), good, forged];
@@ -56,7 +56,7 @@ describe("SignatureQueue", () => {
     expect(new SignatureQueue(queue.memory).workFrom(0)).toBe(0);
   });
 
-  it("leaves to the caller what nobody has begun with, and to nobody else", () => {
+  it("leaves an unstarted signature to the caller alone", () => {
     const queue = new SignatureQueue();
     queue.add([good]);
     expect(queue.isProved(good)).toBe(false);
@@ -76,7 +76,7 @@ describe("SignatureQueue", () => {
     expect(proved).toEqual([false, true, false]);
   });
 
-  it("does not take the late verdict of a thread for the signature that came a ring later", () => {
+  it("does not apply a worker's late result to the signature that reused its slot", () => {
     const queue = new SignatureQueue();
     queue.add([good]);
     let calls = 0;

@@ -1,4 +1,4 @@
-// Real threads beside the ledger. The clock is virtual, so it alone says when threads start and end.
+// Real threads with the ledger. The virtual clock alone decides when they start and stop.
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -139,7 +139,7 @@ describe("VerifyThreads", () => {
     expect(running()).toBe(2);
   });
 
-  it("goes on where no thread can be made", () => {
+  it("continues if no thread can be created", () => {
     const { announce, judgeAll, running, warnings } = setUp({ program: "no path" });
     announce(MANY_SIGNATURES);
     expect([running(), warnings.length]).toEqual([0, 1]);
@@ -163,7 +163,7 @@ describe("VerifyThreads", () => {
     expect(running()).toBe(0);
   });
 
-  it("starts none where no core is spare", () => {
+  it("starts none if no core is spare", () => {
     const { announce, running } = setUp({ threads: () => 0 });
     announce(MANY_SIGNATURES);
     expect(running()).toBe(0);

@@ -11,7 +11,7 @@ it.each([
   expect(ipGrouping()(text)).toMatchObject({ address, network, group, isCluster: false });
 });
 
-it("lets each address of the cluster's own ranges stand for itself", () => {
+it("treats each cluster address as its own network and group", () => {
   const groupsOf = ipGrouping(["10.244.0.0/16", "fd00::/8"]);
   const own = { address: "10.244.1.2", network: "10.244.1.2", group: "10.244.1.2" };
   expect(groupsOf("10.244.1.2")).toMatchObject({ ...own, isCluster: true });

@@ -59,12 +59,12 @@ describe("two links to one peer", () => {
         false,
       );
       expect(lower).toBe(higher);
-      // What stands is the link that the lower id dialled.
+      // The link dialled by the lower id is kept.
       expect(lower).toBe(first ? "refuse" : "swap");
     },
   );
 
-  it("make way for the new one where the same side dialled again, or the peer was restarted", () => {
+  it("keep the new one if the same side dialled again, or the peer restarted", () => {
     for (const lower of [true, false]) {
       for (const outbound of [true, false]) {
         const again = { outbound, sameSession: true };

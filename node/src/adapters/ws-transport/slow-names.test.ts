@@ -23,7 +23,7 @@ it("links to a peer whose name takes longer than a handshake may", async () => {
   await until(() => dialler.transport.peers().length === 1, "the link");
 });
 
-it("gives up a name that is never resolved, and says that the name is the reason", async () => {
+it("gives up on a name that never resolves, and reports the name as the reason", async () => {
   const dialler = await nodes.node(3, {
     peers: [`${"a".repeat(40)}@dead.example:24100`],
     lookup: () => {},
@@ -34,7 +34,7 @@ it("gives up a name that is never resolved, and says that the name is the reason
   expect(JSON.stringify(logged(dialler, "PEER_UNREACHABLE"))).toContain("no address within 50 ms");
 });
 
-it("keeps places for dials free, whatever names a stranger tells for validators", async () => {
+it("keeps dial slots free, whatever names an untrusted peer advertises for validators", async () => {
   const [stranger, reachable] = [await nodes.listening(), await nodes.node(4)];
   reachable.start();
   const dialler = await nodes.node(5, {

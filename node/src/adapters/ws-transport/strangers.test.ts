@@ -1,5 +1,5 @@
-// Strangers against real transports on loopback addresses: 127.0.0.1 is where the honest nodes are, 127.1.x.y
-// and on are the attackers' networks.
+// Untrusted peers against real transports on loopback addresses: the honest nodes are at 127.0.0.1,
+// and the attackers' networks are 127.1.x.y and up.
 
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -14,7 +14,7 @@ import { openNodeIdentity } from "./handshake/node-identity.ts";
 
 const BANNED = 4008;
 
-describe("strangers", () => {
+describe("untrusted peers", () => {
   const nodes = new WsNodes();
   const closers: (() => void)[] = [];
   afterEach(async () => {
@@ -22,7 +22,7 @@ describe("strangers", () => {
     await nodes.closeAll();
   });
 
-  /** A linked stranger with a fresh key. */
+  /** A linked untrusted peer with a fresh key. */
   const stranger = async (node: WsTestNode, localAddress: string, hello = helloOf()) => {
     const identity = openNodeIdentity(randomBytes(32));
     const peer = await rawPeer(node.transport.port, identity, hello, { localAddress });
@@ -30,7 +30,7 @@ describe("strangers", () => {
     return { ...peer, identity };
   };
 
-  /** A connection that says nothing, once TCP stands. */
+  /** A connection that stays silent once TCP is established. */
   const silent = async (node: WsTestNode, localAddress: string): Promise<Socket> => {
     const socket = connectTcp({ port: node.transport.port, host: "127.0.0.1", localAddress });
     socket.on("error", () => socket.destroy());
@@ -51,7 +51,7 @@ describe("strangers", () => {
     expect(logged(b, "PEER_HANDSHAKE_TIMEOUT")).toBeUndefined();
   });
 
-  it("that hold half-open connections from the validator's own address keep it away neither", async () => {
+  it("that hold half-open connections from a validator's own address do not keep it away", async () => {
     const a = await nodes.listening({ limits: { handshakeTimeoutMs: 60_000 } });
     for (let i = 0; i < 300; i++) await silent(a, "127.0.0.1");
     const b = await nodes.node(2, { peers: [a.address] });
@@ -59,7 +59,7 @@ describe("strangers", () => {
     await until(() => a.transport.peers().length === 1, "linked");
   });
 
-  it("of the network of the validators take no place of a validator, whose key the chain names", async () => {
+  it("in the validators' network take no slot from a validator of the chain", async () => {
     const a = await nodes.listening({ limits: { maxInbound: 8, maxPerNetwork: 1_000 } });
     const validators = await Promise.all(
       [20, 21, 22].map((seed) => nodes.node(seed, { peers: [a.address] })),
@@ -76,7 +76,7 @@ describe("strangers", () => {
     expect(a.transport.peers().length).toBeLessThanOrEqual(3 + 8);
   });
 
-  it("of a crowd make room for an honest newcomer of another network", async () => {
+  it("in a large group are evicted for an honest peer from another network", async () => {
     const a = await nodes.listening({ limits: { maxInbound: 6, maxPerNetwork: 1_000 } });
     for (let i = 0; i < 5; i++) await stranger(a, `127.1.${i}.1`);
     const youngest = await stranger(a, "127.1.5.1");
@@ -143,7 +143,7 @@ describe("strangers", () => {
     await stranger(again, "127.1.0.7");
   });
 
-  it("that lie are banned, and keep their links until then", async () => {
+  it("that are dishonest are banned, and keep their links until then", async () => {
     const a = await nodes.listening();
     const { ws, identity } = await stranger(a, "127.1.0.1");
     const closed = closeCode(ws);
@@ -167,7 +167,7 @@ describe("strangers", () => {
     await until(() => a.transport.peers().length === 0, "b has lost its link");
   });
 
-  it("that tell of invented addresses cause few dials and no warnings, and are banned", async () => {
+  it("that advertise invented addresses cause few dials and no warnings, and are banned", async () => {
     const a = await nodes.listening({
       limits: { toldAtOnce: 128, toldPerSec: 1, strangerDialsAtOnce: 8 },
     });

@@ -97,7 +97,7 @@ describe("ws transport against what the network brings", () => {
     it.each([
       ["the older one dials", 1, 2],
       ["the newer one dials", 2, 1],
-    ])("of versions N and N + 1 links in version N where %s", async (_, dialling, heard) => {
+    ])("of versions N and N + 1 links in version N if %s", async (_, dialling, heard) => {
       const a = await nodes.listening({ protocolVersion: heard, oldestProtocolVersion: 1 });
       const options = { protocolVersion: dialling, oldestProtocolVersion: 1 };
       const b = await nodes.node(2, { ...options, peers: [a.address] });
@@ -171,7 +171,7 @@ describe("ws transport against what the network brings", () => {
       expect(a.events.lines).toEqual([]);
     });
 
-    it("that others told wrongly is no fault of whoever dials it", async () => {
+    it("that was advertised wrongly is not held against the dialler", async () => {
       const a = await nodes.listening();
       const b = await nodes.node(2);
       b.start();
@@ -239,7 +239,7 @@ describe("ws transport against what the network brings", () => {
       expect(logged(b, "PEER_HANDSHAKE_FAILED")?.detail).toContain("more than one certificate");
     });
 
-    it("is proved anew each time: a TLS session is never resumed", async () => {
+    it("is proved again each time: a TLS session is never resumed", async () => {
       const a = await nodes.listening();
       const identity = identityOf(50);
       const first = await rawTls(a.transport.port, identity);
@@ -261,7 +261,7 @@ describe("ws transport against what the network brings", () => {
     });
   });
 
-  describe("a stranger", () => {
+  describe("an untrusted peer", () => {
     it("that speaks no TLS is refused at once", async () => {
       const a = await nodes.listening();
       const socket = connectTcp(a.transport.port, "127.0.0.1");
@@ -317,7 +317,7 @@ describe("ws transport against what the network brings", () => {
       expect(logged(a, "PEER_HANDSHAKE_TIMEOUT")?.detail).toBe(`no hello within ${limitMs} ms`);
     });
 
-    it("gets only a few handshakes at a time, and the places come back", async () => {
+    it("gets only a few handshakes at a time, and the slots are released", async () => {
       const a = await nodes.listening({ limits: { maxPendingPerIp: 2 } });
       const idle = [0, 1].map(() => connectTcp(a.transport.port, "127.0.0.1"));
       await Promise.all(idle.map((socket) => once(socket, "connect")));
@@ -409,7 +409,7 @@ describe("ws transport against what the network brings", () => {
       ws.terminate();
     });
 
-    it("that was restarted takes the place of its dead link", async () => {
+    it("that was restarted replaces its dead link", async () => {
       const a = await nodes.listening();
       const identity = identityOf(50);
       const first = await rawPeer(a.transport.port, identity);
@@ -425,7 +425,7 @@ describe("ws transport against what the network brings", () => {
   });
 
   describe("limits", () => {
-    it("refuse a stranger above maxInbound, while a configured peer has a place besides", async () => {
+    it("refuse an untrusted peer above maxInbound, while a configured peer has a separate slot", async () => {
       const known = identityOf(4);
       // Nobody listens on the port that it is configured with: its link comes in from outside.
       const peers = [`${known.nodeId}@127.0.0.1:1`];
@@ -486,7 +486,7 @@ describe("ws transport against what the network brings", () => {
     await until(() => open().length <= before, `closed: ${before} before, now ${open().join(" ")}`);
   });
 
-  it("names the port, the host and the next step where the port is taken", async () => {
+  it("names the port, the host and the next step if the port is in use", async () => {
     const a = await nodes.node(1);
     const { port } = a.transport;
     const failure = await nodes.node(2, { port }).catch((error: unknown) => error);
@@ -494,7 +494,7 @@ describe("ws transport against what the network brings", () => {
     expect(String(failure)).toContain(`P2P port ${port} on 127.0.0.1`);
   });
 
-  it("names the address where it is none of this machine", async () => {
+  it("names the address if it does not belong to this machine", async () => {
     const failure = await nodes.node(2, { host: "192.0.2.1" }).catch((error: unknown) => error);
     expect(failure).toMatchObject({ code: "P2P_LISTEN_FAILED" });
   });
@@ -513,7 +513,7 @@ describe("ws transport against what the network brings", () => {
     expect(logged(picky, "PEER_BANNED")).toMatchObject({ peer: refused.id, ip: "127.0.0.1" });
   });
 
-  it("does not open where p2p.refuse names itself", async () => {
+  it("does not open if p2p.refuse names the node itself", async () => {
     const { nodeId } = identityOf(70);
     const failure = await nodes.node(70, { refuse: [nodeId] }).catch((error: unknown) => error);
     expect(failure).toMatchObject({ code: "PEER_SELF" });

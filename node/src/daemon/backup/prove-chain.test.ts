@@ -1,4 +1,4 @@
-// Chains of whole nodes in memory, and what somebody may have made of a backup of them.
+// Chains of in-memory nodes, and tampered backups of them.
 
 import { beforeAll, describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
@@ -83,7 +83,7 @@ describe.each([
   });
 });
 
-it("proves nothing where the blocks with the change are dropped", () => {
+it("proves nothing if the blocks with the change are pruned", () => {
   expect(proveChain(backupOf(12), head, network.genesis)).toBe(false);
 });
 

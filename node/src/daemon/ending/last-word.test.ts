@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { leaveLastWord } from "./last-word.ts";
 
-it("writes the code into the kubelet's file, and makes no file where there is none", () => {
+it("writes the code into the kubelet's file, and creates none if it is missing", () => {
   const folder = mkdtempSync(join(tmpdir(), "last-word-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "termination-log");

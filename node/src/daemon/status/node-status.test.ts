@@ -28,7 +28,7 @@ function statusOf(network: DriverNetwork, { node, options, signer, store }: Test
   );
 }
 
-it("says who is ejected, why its key votes no more, and from which height on", () => {
+it("reports who is ejected, why its key no longer votes, and from which height", () => {
   const network = new DriverNetwork();
   network.start();
   network.untilHeight(3);
@@ -67,7 +67,7 @@ it("says who is ejected, why its key votes no more, and from which height on", (
   expect(honest.metrics.value("jailed_validators")).toBe(1);
 });
 
-it("says what is known of the key's signatures", () => {
+it("reports what is known of the key's signatures", () => {
   const network = new DriverNetwork({ fullNodes: 1 });
   network.at(3).wipe();
   network.start();

@@ -3,7 +3,7 @@ import { ledgerWorld } from "../../../test/ledger-fixtures.ts";
 import { type Member, NEVER } from "../../types/validator-state.ts";
 import { whyNoVote } from "./why-no-vote.ts";
 
-it("says why a key has no vote", () => {
+it("explains why a key has no vote", () => {
   const [founder] = ledgerWorld().head.validatorState.members as [Member];
   const say = (change: Partial<Member>) => whyNoVote({ ...founder, ...change }, 50);
   expect(whyNoVote(undefined, 50)).toContain("not in the chain's validator set");

@@ -44,7 +44,7 @@ it("lets a new --trust replace it, unless the chain contradicts that one", () =>
   expect(readdirSync(dataDir)).toEqual([]);
 });
 
-it("holds it against blocks that came in another way, such as by a restore", () => {
+it("checks it against blocks that arrived another way, such as by a restore", () => {
   start({ trust: falseAt(node.height + 1) });
   network.untilHeight(node.height + 1);
   for (const _ of [1, 2]) expect(() => start()).toThrow("sync.trust names");

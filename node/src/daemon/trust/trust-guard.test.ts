@@ -71,7 +71,7 @@ it("is refused by a new node without a trusted block, also at its next start", (
     expect(() => node.start()).toThrow(expect.objectContaining({ code: "TRUST_OLD" }));
 });
 
-it("deceives a new node that is told to go on unprotected", () => {
+it("deceives a new node that is configured to continue unprotected", () => {
   const node = newNode("fork", { oldTrust: true });
   node.start();
   network.untilHeight(10, node);
@@ -87,7 +87,7 @@ it("does not keep a new node with a recent block from the true chain", () => {
   network.untilHeight(honest.height + 3, node);
   expect([node.fatal, warnings(node)]).toEqual([[], []]);
   node.crash();
-  // With blocks it starts after any time, and says what that means.
+  // With blocks it starts after any time, and warns of the risk.
   network.run(3_000);
   node.start();
   expect(warnings(node)).toHaveLength(1);
@@ -127,7 +127,7 @@ it("halts no node that has the true chain", () => {
   expect([honest.fatal, honest.forks]).toEqual([[], []]);
 });
 
-it("is told to operators with the figures of a busy chain", () => {
+it("is documented with the figures of a busy chain", () => {
   const defaults = sampleGenesis(1).parameters;
   const minutesOf = (blocks: number) => Math.floor((blocks * defaults.minBlockMs) / 60_000);
   const page = new URL("../../../../docs/operations/joining-a-network.md", import.meta.url);

@@ -36,7 +36,7 @@ async function ask(facts: NodeFacts, name: string, params: object) {
   return method.result.parse(await method.call(facts, params, context)) as Record<string, unknown>;
 }
 
-it("getvalidators tells who votes, comes, goes and went", async () => {
+it("getvalidators lists active, joining, leaving and former validators", async () => {
   const owner = walletOf(9).address;
   const facts = factsWith(50, [
     {},
@@ -97,7 +97,7 @@ it("getbonds sums up what is locked, for all or for one address", async () => {
   expect((own["bonds"] as object[])[0]).not.toHaveProperty("freeAt");
 });
 
-it("getvalidators and getbonds tell the tier, also after a conviction", async () => {
+it("getvalidators and getbonds report the tier, also after a conviction", async () => {
   const bonds = [0n, 1_000n, 10_000n, 95_000n];
   const facts = factsWith(
     50,

@@ -42,8 +42,8 @@ function openBook(limits: Partial<BookLimits> = {}) {
   return { book, validators, fail, prove, texts };
 }
 
-describe("what others tell", () => {
-  it("fills no more than a sixteenth of the book from one network, whatever it says", () => {
+describe("learned addresses", () => {
+  it("fill at most a sixteenth of the book from one network", () => {
     const told = fc.record({ id: fc.integer({ min: 1, max: 5_000 }), host: fc.ipV4() });
     fc.assert(
       fc.property(fc.array(told, { minLength: 200, maxLength: 2_000 }), (addresses) => {
@@ -53,14 +53,14 @@ describe("what others tell", () => {
         const groups = new Map<string, number>();
         for (const { group } of book.entries()) groups.set(group, (groups.get(group) ?? 0) + 1);
         expect(Math.max(...groups.values())).toBeLessThanOrEqual(16);
-        // An honest teller of another network is still heard.
+        // An honest peer in another network is still heard.
         expect(book.learn(addressOf(9_999, "203.0.113.1"), "203.0.0.0/16")).toBe(true);
       }),
       { numRuns: 30 },
     );
   });
 
-  it("never holds more than it may, and gives up of the loudest source where it is full", () => {
+  it("never exceed the limit, and are evicted from the largest source when the book is full", () => {
     const { book, texts } = openBook({ maxKnown: 100 });
     for (let i = 1; i <= 60; i++) book.learn(addressOf(i), "loud");
     for (let i = 101; i <= 140; i++) book.learn(addressOf(i), "other");
@@ -74,7 +74,7 @@ describe("what others tell", () => {
     expect(book.learn(addressOf(99), "loud")).toBe(false);
   });
 
-  it("makes room within a full share only for what keeps failing", () => {
+  it("are evicted within a full share only if they keep failing", () => {
     const { book, fail } = openBook();
     for (let i = 1; i <= 64; i++) expect(book.learn(addressOf(i), "teller")).toBe(true);
     expect(book.learn(addressOf(65), "teller")).toBe(false);
@@ -83,7 +83,7 @@ describe("what others tell", () => {
     expect(book.get(idOf(4))).toBeUndefined();
   });
 
-  it("is limited in validators by their keys alone", () => {
+  it("of validators are limited only by their keys", () => {
     const { book, validators, texts } = openBook({ maxKnown: 10 });
     for (let i = 1; i <= 200; i++) validators.add(idOf(i));
     for (let i = 1; i <= 200; i++) expect(book.learn(addressOf(i), "teller")).toBe(true);
@@ -91,7 +91,7 @@ describe("what others tell", () => {
     expect(texts()).toHaveLength(210);
   });
 
-  it("replaces no address that works, nor a configured one ever", () => {
+  it("never replace a working or a configured address", () => {
     const { book, fail, texts } = openBook();
     book.configure(addressOf(1));
     book.learn(addressOf(2), "teller");
@@ -102,7 +102,7 @@ describe("what others tell", () => {
     expect(texts()[0]).toBe(addressOf(1).text);
   });
 
-  it("keeps what others say of the same node beside a lie, and goes there when the lie fails", () => {
+  it("are kept beside a false address for the same node, and used when that fails", () => {
     const { book, validators, fail, texts } = openBook();
     validators.add(idOf(1));
     book.learn(addressOf(1, "evil"), "liar");
@@ -113,7 +113,7 @@ describe("what others tell", () => {
     expect(texts()).toEqual([addressOf(1, "right").text]);
   });
 
-  it("follows the peer's own word over its link as soon as the old address fails", () => {
+  it("follow a peer's self-advertised address as soon as the old one fails", () => {
     const { book, fail, texts } = openBook();
     book.learn(addressOf(1, "old"), "teller");
     book.ownWord(addressOf(1, "new"), "group");
@@ -123,7 +123,7 @@ describe("what others tell", () => {
     expect(texts()).toEqual([addressOf(1, "new").text]);
   });
 
-  it("is forgotten where it never worked", () => {
+  it("are forgotten if they never worked", () => {
     const { book, validators, fail, texts } = openBook();
     validators.add(idOf(2));
     for (const number of [1, 2]) book.learn(addressOf(number), "teller");
@@ -134,7 +134,7 @@ describe("what others tell", () => {
     expect(texts()).toEqual([]);
   });
 
-  it("never holds the node's own id", () => {
+  it("never include the node's own id", () => {
     const { book, texts } = openBook();
     book.configure(addressOf(0));
     book.ownWord(addressOf(0), "group");
@@ -165,8 +165,8 @@ describe("tried addresses", () => {
   });
 });
 
-describe("what is told to others", () => {
-  it("is what works: validators first, of strangers a few of each group", () => {
+describe("advertised addresses", () => {
+  it("are those that work: validators first, then a few untrusted peers per group", () => {
     const { book, validators, fail, prove } = openBook();
     validators.add(idOf(1)).add(idOf(2));
     for (const number of [1, 2]) book.ownWord(addressOf(number), "group");
@@ -184,7 +184,7 @@ describe("what is told to others", () => {
     expect(tell(0)).toEqual([1, 10, 11, 12, 13, 41]);
   });
 
-  it("goes round among validators where not all fit", () => {
+  it("rotate among validators if not all fit", () => {
     const { book, validators } = openBook();
     for (let i = 1; i <= 3; i++) validators.add(idOf(i));
     for (let i = 1; i <= 3; i++) book.ownWord(addressOf(i), "group");
@@ -193,15 +193,15 @@ describe("what is told to others", () => {
   });
 });
 
-describe("the rate of telling", () => {
-  it("takes a burst, then what honest nodes tell, for ever", () => {
+describe("the rate of advertisements", () => {
+  it("accepts a burst, then an honest node's rate indefinitely", () => {
     const rate = new ToldRate(16, 256);
     for (let nowMs = 0; nowMs < 3_600_000; nowMs += 5_000) {
       expect(rate.takes("a", 64, nowMs)).toBe(true);
     }
   });
 
-  it("lets nobody tell more than the burst and the rate", () => {
+  it("accepts no more than the burst and the rate", () => {
     const rate = new ToldRate(16, 256);
     let taken = 0;
     for (let i = 0; i < 10_000; i++) if (rate.takes("a", 64, i)) taken += 64;
@@ -239,7 +239,7 @@ describe("the address book on disk", () => {
       saved.close(resolve);
     });
 
-  it("comes back with its groups, its tried addresses, anchors and places", async () => {
+  it("is restored with its groups, tried addresses, anchors and protected peers' addresses", async () => {
     const path = newPath();
     const { book, saved, prove } = openSaved(path);
     book.configure(addressOf(1));
@@ -259,7 +259,7 @@ describe("the address book on disk", () => {
     expect(entries[1]).toMatchObject({ source: "teller", group: "group-3" });
   });
 
-  it("counts as empty where a byte of it was lost, with a warning", async () => {
+  it("counts as empty if a byte was lost, with a warning", async () => {
     const path = newPath();
     const { book, saved } = openSaved(path);
     book.learn(addressOf(1), "teller");

@@ -13,7 +13,7 @@ const addressOf = (number: number, host = "host"): PeerAddress => {
   return parsed.value;
 };
 
-/** A dialler whose dials end as the test says: by default they hang. */
+/** A dialler whose dials the test ends; by default they hang. */
 function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false) {
   const clock = new VirtualClock();
   const validators = new Set<string>();
@@ -93,16 +93,19 @@ describe("dialler", () => {
   it.each([
     { who: "a validator", isValidator: true, links: 20 },
     { who: "a full node", isValidator: false, links: 8 },
-  ])("of $who links with $links of 20 validators, and no stranger", ({ isValidator, links }) => {
-    const { clock, book, validators, linked, answer, dialler } = openDialler({}, isValidator);
-    for (let i = 1; i <= 20; i++) validators.add(idOf(i));
-    for (let i = 1; i <= 30; i++) book.learn(addressOf(i, `host-${i}`), `source ${i}`);
-    answer.set("all", true);
-    dialler.start();
-    clock.runUntil(60_000);
-    expect(linked.size).toBe(links);
-    expect([...linked].filter((id) => !validators.has(id))).toEqual([]);
-  });
+  ])(
+    "of $who links with $links of 20 validators, and no untrusted peer",
+    ({ isValidator, links }) => {
+      const { clock, book, validators, linked, answer, dialler } = openDialler({}, isValidator);
+      for (let i = 1; i <= 20; i++) validators.add(idOf(i));
+      for (let i = 1; i <= 30; i++) book.learn(addressOf(i, `host-${i}`), `source ${i}`);
+      answer.set("all", true);
+      dialler.start();
+      clock.runUntil(60_000);
+      expect(linked.size).toBe(links);
+      expect([...linked].filter((id) => !validators.has(id))).toEqual([]);
+    },
+  );
 
   it("retries a configured peer for ever, from 0.25 s to 10 s with jitter", () => {
     const { clock, book, dials, answer, dialler } = openDialler();
@@ -161,7 +164,7 @@ describe("dialler", () => {
     expect(linked.size).toBe(10);
   });
 
-  it("dials what was lost at once when the first of it is back, and not before its time again", () => {
+  it("redials lost peers at once when the first returns, and then backs off again", () => {
     const { clock, book, dials, linked, answer, dialler, lose } = openDialler();
     const lost = [1, 2, 3, 4, 5, 6].map(idOf);
     for (let i = 1; i <= 7; i++) book.configure(addressOf(i));
@@ -264,7 +267,7 @@ describe("dialler", () => {
     expect(dials).toHaveLength(4);
   });
 
-  it("dials strangers at a bounded rate, however many are told, and validators at once", () => {
+  it("dials untrusted peers at a bounded rate, however many are known, and validators at once", () => {
     const { clock, book, validators, dials, answer, dialler } = openDialler({
       targetPeers: 64,
       maxDialing: 1_000,
@@ -287,7 +290,7 @@ describe("dialler", () => {
     expect([...validators].every((id) => dialled.has(id))).toBe(true);
   });
 
-  it("gives a source that tells much no more dials than one that tells little", () => {
+  it("gives a source of many addresses no more dials than a source of few", () => {
     const { clock, book, dials, answer, dialler } = openDialler({ targetPeers: 64, maxDialing: 1 });
     for (let i = 1; i <= 64; i++) book.learn(addressOf(i, `host-${i}`), "loud");
     for (let i = 101; i <= 104; i++) book.learn(addressOf(i, `host-${i}`), "quiet");
@@ -315,7 +318,7 @@ describe("dialler", () => {
     expect(dials.map(({ id }) => id)).toEqual([idOf(2)]);
   });
 
-  it("dials anchors before other strangers, without a wait", () => {
+  it("dials anchors before other untrusted peers, without delay", () => {
     const { book, dials, dialler } = openDialler({ strangerDialsAtOnce: 0, targetPeers: 4 });
     const about = { source: "teller", group: "g", lastLinkedMs: 5 };
     for (let i = 1; i <= 12; i++) {

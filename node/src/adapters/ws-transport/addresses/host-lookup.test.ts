@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { peerLookups } from "./host-lookup.ts";
 
 describe("host lookup", () => {
-  it("asks for one name at a time, in order, and answers each with its own", async () => {
+  it("resolves one name at a time, in order, and returns each its own result", async () => {
     const asked: { readonly name: string; readonly answer: () => void }[] = [];
     const slow: LookupFunction = (name, _, callback) => {
       asked.push({ name, answer: () => callback(null, `ip of ${name}`, 4) });
@@ -29,7 +29,7 @@ describe("host lookup", () => {
     expect(asked.map(({ name }) => name)).toEqual(["a", "d"]);
   });
 
-  it("lets no configured peer wait for names that others told and that nobody resolves", async () => {
+  it("never makes a configured peer wait for learned names that do not resolve", async () => {
     const never: LookupFunction = (name, _, callback) => {
       if (name === "mine") callback(null, "192.0.2.1", 4);
     };

@@ -15,7 +15,7 @@ describe("peer address", () => {
     ["Node.Example:1", "node.example", 1],
     ["localhost:65535", "localhost", 65535],
     ["[2001:DB8::1]:24000", "2001:db8::1", 24000],
-  ])("takes %s apart, and writes it as it reads it", (text, host, port) => {
+  ])("parses %s, and formats it the same way", (text, host, port) => {
     const parsed = parsePeerAddress(`${id}@${text}`);
     expect(parsed).toMatchObject({ ok: true, value: { id, host, port } });
     const again = parsed.ok ? parsePeerAddress(parsed.value.text) : parsed;

@@ -71,7 +71,7 @@ describe("handshake rate", () => {
 });
 
 describe("pending handshakes", () => {
-  it("never hold more than their places, and always take a newcomer", () => {
+  it("never exceed their slots, and always accept a new connection", () => {
     const arrival = fc.record({
       address: fc.nat(300_000),
       speaks: fc.boolean(),
@@ -105,7 +105,7 @@ describe("pending handshakes", () => {
     expect(honest.socket.isOpen).toBe(true);
   });
 
-  it("keep who speaks before who is silent, from one address too", () => {
+  it("evict silent connections first, also within one address", () => {
     const { connect } = openPending({ maxPendingPerIp: 4 });
     const honest = connect("203.0.113.5");
     honest.speak();
@@ -118,12 +118,12 @@ describe("pending handshakes", () => {
     const crowd = Array.from({ length: 12 }, (_, i) => connect(`127.1.${i}.1`).speak());
     expect(crowd.filter(Boolean)).toHaveLength(5);
     expect(connect("127.2.0.1").speak()).toBe(true);
-    // Pods of one cluster are no crowd.
+    // Pods of one cluster do not form a group.
     const pods = Array.from({ length: 4 }, () => connect("10.1.2.3").speak());
     expect(pods).toEqual([true, true, true, true]);
   });
 
-  it("have places and handshakes for addresses of validators that strangers cannot take", () => {
+  it("reserve slots and handshakes for validators' addresses that untrusted peers cannot take", () => {
     const { connect, expected } = openPending({ maxPendingHandshakes: 16 });
     expected.add("203.0.113.5");
     const begun = Array.from({ length: 400 }, (_, i) => connect(addressOf(i << 16)).speak());
@@ -134,7 +134,7 @@ describe("pending handshakes", () => {
     expect(validator.socket.isOpen).toBe(true);
   });
 
-  it("give one validator's address no more than its share of the reserved places", () => {
+  it("give one validator's address no more than its share of the reserved slots", () => {
     const { pending, connect, expected } = openPending({ maxPendingPerIp: 4 });
     expected.add("203.0.113.5").add("203.0.113.6");
     for (let i = 0; i < 100; i++) connect("203.0.113.5");
@@ -150,7 +150,7 @@ describe("pending handshakes", () => {
     expect(own.every(({ speak }) => speak())).toBe(true);
   });
 
-  it("hear a banned address once a second, and one that an operator banned never", () => {
+  it("admit a banned address once a second, and a manually banned one never", () => {
     const ban = { target: "203.0.113.5", sinceMs: 0, untilMs: 1e9, reason: "" };
     const own = openPending({}, { ...ban, by: "node" });
     const heard = [0, 0, 1_000, 0, 1_000].map((waitMs) => {
@@ -179,7 +179,7 @@ describe("protected peers", () => {
   const key = (number: number) => new Uint8Array(32).fill(number);
   const ip = (text: string) => groupsOf(text);
 
-  it("are the configured ones and the validators of the day", () => {
+  it("are the configured ones and the current validators", () => {
     const peers = new ProtectedPeers(["c".repeat(40)]);
     peers.follow([key(1), key(2)]);
     const [one, two] = [idOfKey(1), idOfKey(2)];
@@ -199,7 +199,7 @@ describe("protected peers", () => {
     expect(peers.isExpected(ip("203.0.113.1"))).toBe(false);
   });
 
-  it("are too few where a validator is linked with less than a quorum, itself counted", () => {
+  it("are too few if a validator is linked to less than a quorum, counting itself", () => {
     const peers = new ProtectedPeers(["c".repeat(40)]);
     peers.follow([1, 2, 3, 4].map(key));
     const [self, second, third] = [1, 2, 3].map(idOfKey) as [string, string, string];
@@ -221,7 +221,7 @@ describe("protected peers", () => {
   });
 });
 
-describe("a place for a stranger", () => {
+describe("a slot for an untrusted peer", () => {
   const place = fc.record({
     group: fc.constantFrom("a", "b", "c", "d"),
     score: fc.constantFrom(0, 0, 0, 10, 30),
@@ -249,7 +249,7 @@ describe("a place for a stranger", () => {
     );
   });
 
-  it("goes from the youngest link of the crowd, so that old links stay", () => {
+  it("is taken from the largest group's youngest link, so that old links stay", () => {
     const crowd = [5, 9, 7].map((connectedAtMs) => ({ group: "a", score: 0, connectedAtMs }));
     const old = { group: "b", score: 0, connectedAtMs: 99 };
     expect(placeToGive([...crowd, old], "c")).toMatchObject({ group: "a", connectedAtMs: 9 });

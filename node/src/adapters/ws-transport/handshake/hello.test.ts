@@ -21,12 +21,12 @@ const verify = (bytes: Uint8Array, changes: { exported?: Uint8Array; key?: Uint8
   );
 
 describe("hello", () => {
-  it("says all that it was given to the peer that it was meant for", () => {
+  it("delivers all its fields to the intended peer", () => {
     expect(verify(frame())).toEqual({ ok: true, value: hello });
     expect(frame().length).toBeLessThan(MAX_HELLO_BYTES);
   });
 
-  it("is refused with any bit turned", () => {
+  it("is refused with any bit flipped", () => {
     const intact = frame();
     for (let bit = 0; bit < intact.length * 8; bit++) {
       const changed = Uint8Array.from(intact);
@@ -54,7 +54,7 @@ describe("hello", () => {
     expect(verify(future)).toMatchObject({ code: "PEER_PROTOCOL_VERSION" });
   });
 
-  it("does not put a stranger's chain id into a log line as it is", () => {
+  it("does not put an untrusted chain id into a log line verbatim", () => {
     const forged = { ...hello, chainId: 'x"\n{"level":"fatal"}' };
     const bytes = encodeHello(forged, exported, (message) => identity.sign(message));
     expect(verify(bytes)).toMatchObject({

@@ -13,7 +13,7 @@ const ip = (text: string): readonly number[] => parseIp(text) ?? [];
 const strikeMs = (bans: BanList, baseMs: number, nowMs: number): number =>
   (bans.strike(idOf(1), baseMs, told(nowMs))?.untilMs ?? 0) - nowMs;
 
-describe("a node's own bans", () => {
+describe("automatic bans", () => {
   it("last four times as long each time, up to a day, and are forgotten a day after their end", () => {
     const bans = new BanList();
     let nowMs = 0;
@@ -27,7 +27,7 @@ describe("a node's own bans", () => {
     expect(strikeMs(bans, 60_000, nowMs + DAY_MS)).toBe(60_000);
   });
 
-  it("do not grow where the driver says how long", () => {
+  it("do not grow if the driver sets the duration", () => {
     const bans = new BanList();
     const exact = { reason: "a wrong signature", grows: false };
     for (const nowMs of [0, 100_000, 200_000]) {
@@ -35,7 +35,7 @@ describe("a node's own bans", () => {
     }
   });
 
-  it("never end sooner by a further strike, and never touch an operator's", () => {
+  it("are never shortened by a repeat, and never replace a manual ban", () => {
     const bans = new BanList();
     bans.strike(idOf(1), 3_600_000, told(0));
     expect(bans.strike(idOf(1), 1, { ...told(10), grows: false })?.untilMs).toBe(3_600_000);
@@ -46,7 +46,7 @@ describe("a node's own bans", () => {
   });
 });
 
-describe("operators' bans", () => {
+describe("manual bans", () => {
   it("take node ids, addresses and ranges, in their one form", () => {
     const bans = new BanList();
     const targets = [idOf(15).toUpperCase(), "10.1.2.3", "10.1.2.3/24", "2001:DB8::1/64"];
@@ -60,7 +60,7 @@ describe("operators' bans", () => {
     expect(bans.ofAddress(ip("10.1.3.1"), 0)).toBeUndefined();
   });
 
-  it("are refused with a code where target or duration is none", () => {
+  it("are refused with a code if the target or duration is invalid", () => {
     const bans = new BanList();
     const set = (target: string, durationMs: number) => bans.set(target, durationMs, told(0));
     for (const target of ["", "host", "abc", "10.0.0.0/33", idOf(1).slice(1)]) {
@@ -90,7 +90,7 @@ describe("operators' bans", () => {
 });
 
 describe("the ban list", () => {
-  it("never holds more than it may, and never drops an operator's ban for another", () => {
+  it("never exceeds its limit, and never evicts a manual ban", () => {
     const strike = fc.record({
       id: fc.nat(3_000),
       byOperator: fc.boolean(),
@@ -114,12 +114,12 @@ describe("the ban list", () => {
     );
   });
 
-  it("refuses an operator's ban where only operators' bans stand", () => {
+  it("refuses a manual ban if it is full of manual bans", () => {
     const bans = new BanList();
     for (let i = 0; i < MAX_BANS; i++) bans.set(idOf(i), 1_000, told(0));
     expect(bans.set(idOf(MAX_BANS), 1_000, told(0))).toMatchObject({ code: "BANS_FULL" });
     expect(bans.strike(idOf(MAX_BANS), 1_000, told(0))).toBeUndefined();
-    // Those that have ended make room.
+    // Expired ones are evicted.
     expect(bans.set(idOf(MAX_BANS), 1_000, told(1_000))).toMatchObject({ ok: true });
   });
 });

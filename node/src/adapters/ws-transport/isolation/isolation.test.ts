@@ -60,7 +60,7 @@ describe("scores", () => {
   });
 });
 
-describe("a stranger", () => {
+describe("an untrusted peer", () => {
   it("loses its link at 50 points and is banned at 100, for longer each time", () => {
     const { isolation, clock } = openIsolation();
     const sentences = [49, 1, 39, 1].map((points) =>
@@ -85,7 +85,7 @@ describe("a stranger", () => {
     }
   });
 
-  it("takes its address along at the third key, its network at the third address", () => {
+  it("gets its address banned at the third key, and its network at the third address", () => {
     const { isolation } = openIsolation();
     for (const number of [1, 2]) isolation.ban(suspect(number), MINUTE_MS, "a lie");
     expect(isolation.refuses(suspect(50))).toBe(false);
@@ -100,7 +100,7 @@ describe("a stranger", () => {
     expect(isolation.refuses(suspect(53, "198.51.101.200"))).toBe(false);
   });
 
-  it("of the cluster's own range never takes its address along", () => {
+  it("in the cluster's range never gets its address banned", () => {
     const { isolation } = openIsolation();
     for (let i = 1; i < 40; i++) isolation.ban(suspect(i, "10.0.0.1"), MINUTE_MS, "a lie");
     expect(isolation.refuses(suspect(50, "10.0.0.1"))).toBe(false);
@@ -108,7 +108,7 @@ describe("a stranger", () => {
   });
 });
 
-describe("a liar", () => {
+describe("a dishonest peer", () => {
   const lie = (isolation: Isolation, number: number, ip: string, points = 25) =>
     isolation.accuse(suspect(number, ip), points, "a lie");
 
@@ -118,7 +118,7 @@ describe("a liar", () => {
     expect(sentences).toEqual(["none", "none", "none", "ban"]);
   });
 
-  it("is banned sooner where its neighbours lied, whatever key and address it has now", () => {
+  it("is banned sooner if its neighbours were dishonest, whatever its key and address", () => {
     const { isolation } = openIsolation();
     const lies = (number: number, ip: string): number => {
       for (let count = 1; ; count++) if (lie(isolation, number, ip) === "ban") return count;
@@ -157,7 +157,7 @@ describe("a liar", () => {
 });
 
 describe("validators and configured peers", () => {
-  it("are never punished for load, whatever it adds up to", () => {
+  it("are never penalized for load, however much", () => {
     fc.assert(
       fc.property(fc.array(fc.nat(10_000), { maxLength: 50 }), (charges) => {
         const { isolation } = openIsolation();
@@ -183,7 +183,7 @@ describe("validators and configured peers", () => {
     }
   });
 
-  it("are taken from an address that strangers got banned, but not from one that an operator banned", () => {
+  it("are accepted from an automatically banned address, but not from a manually banned one", () => {
     const { isolation } = openIsolation();
     for (const number of [1, 2, 3]) isolation.ban(suspect(number), MINUTE_MS, "a lie");
     expect(isolation.refuses(suspect(50))).toBe(true);
@@ -207,7 +207,7 @@ describe("the ban list on disk", () => {
       isolation.close(resolve);
     });
 
-  it("survives a restart, with what it grows by", async () => {
+  it("survives a restart, with its repeat counts", async () => {
     const path = newPath();
     const { isolation, clock } = openIsolation(path);
     isolation.ban(suspect(1), MINUTE_MS, "a lie");
@@ -225,7 +225,7 @@ describe("the ban list on disk", () => {
     await closed(again.isolation);
   });
 
-  it("keeps each ban as long as it was given, where the wall clock is set back", async () => {
+  it("keeps each ban's duration if the wall clock is set back", async () => {
     const path = newPath();
     const { isolation, clock } = openIsolation(path);
     isolation.set(idOf(1), 10 * MINUTE_MS, "mine");
@@ -245,7 +245,7 @@ describe("the ban list on disk", () => {
     ["is of another kind", '{"type":"timecoin/bans/2","bans":[]}'],
     ["holds a ban without a target", '{"type":"timecoin/bans/1","bans":[{"untilMs":1}]}'],
     ["is too large", " ".repeat(1024 * 1024 + 1)],
-  ])("counts as empty where it %s, with a warning, and is written anew", async (_, text) => {
+  ])("counts as empty if it %s, with a warning, and is rewritten", async (_, text) => {
     const path = newPath();
     writeFileSync(path, text);
     const { isolation, warnings } = openIsolation(path);
@@ -258,7 +258,7 @@ describe("the ban list on disk", () => {
     expect(JSON.parse(readFileSync(path, "utf8"))).toMatchObject({ bans: [{ target: idOf(7) }] });
   });
 
-  it("counts as empty where it has no end", async () => {
+  it("counts as empty if it is endless", async () => {
     const path = newPath();
     symlinkSync("/dev/zero", path);
     const { isolation, warnings } = openIsolation(path);
@@ -278,7 +278,7 @@ describe("the ban list on disk", () => {
     expect(isolation.list()).toHaveLength(1);
   });
 
-  it("is not written where nothing was banned", async () => {
+  it("is not written if nothing was banned", async () => {
     const path = newPath();
     const { isolation } = openIsolation(path);
     await closed(isolation);
@@ -286,7 +286,7 @@ describe("the ban list on disk", () => {
   });
 });
 
-it("refuses for ever whom the configuration names", () => {
+it("permanently refuses the peers that the configuration lists", () => {
   const { isolation, clock } = openIsolation();
   isolation.clear();
   clock.advance(1e9);

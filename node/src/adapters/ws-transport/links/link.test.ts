@@ -74,7 +74,7 @@ function openLink(
 
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 
-describe("a stranger's frames", () => {
+describe("an untrusted peer's frames", () => {
   it("are held once they took their share of work, in order, and the socket waits", () => {
     const { clock, ws, handed, charged, receive } = openLink(50);
     for (let i = 0; i < 40; i++) receive(i);
@@ -125,7 +125,7 @@ describe("a stranger's frames", () => {
     expect(handed).toEqual(upTo(40));
   });
 
-  it("that never end have room for 32 MiB together, and whoever ends its own loses nothing", () => {
+  it("that stay incomplete share 32 MiB, and a peer that completes its frames loses nothing", () => {
     const clock = new VirtualClock();
     const shared = {
       clock,
@@ -145,7 +145,7 @@ describe("a stranger's frames", () => {
     expect([honest, validator].map(({ link }) => link.open)).toEqual([true, true]);
   });
 
-  it("take of their sender's share also where they come byte by byte", () => {
+  it("are charged to their sender even if they arrive byte by byte", () => {
     const { clock, ws, receivePart, receive } = openLink(0);
     let pieces = 0;
     for (; clock.monotonicMs() < 10_000; clock.advance(1)) {
@@ -157,7 +157,7 @@ describe("a stranger's frames", () => {
     expect(pieces).toBeGreaterThan(1_000);
   });
 
-  it("end the link where thousands of tiny ones are held", () => {
+  it("end the link if thousands of tiny ones are held", () => {
     const { handed, charged, link, receive } = openLink(500);
     for (let i = 0; i < 2_000; i++) receive(i & 255);
     expect(charged.at(-1)).toBe("a flood of tiny frames");

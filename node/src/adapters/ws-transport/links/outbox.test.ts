@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { FRAGMENT_BYTES, Outbox, WINDOW_BYTES } from "./outbox.ts";
 
-/** A socket that takes fragments when told to. */
+/** A socket that accepts fragments on demand. */
 function openSink() {
   const written: { readonly type: number | undefined; readonly last: boolean; size: number }[] = [];
   const waiting: (() => void)[] = [];
