@@ -1,18 +1,23 @@
-// Each block of commands in the guides is run by a test, or stands here with the reason why it is not. A test
-// or benchmark counts where its text names the page and, in quotes, the heading. e2e/tools/network/guides.ts gives it all blocks below that.
+// Every command block of a guide is run by a test, or is listed here with the reason why not. A test or benchmark
+// counts if its source names the page and, in quotes, the heading. e2e/tools/network/guides.ts reads the blocks for it.
 
 import { globSync, readFileSync } from "node:fs";
-import { basename } from "node:path";
+import { relative } from "node:path";
 import { expect, it } from "vitest";
 
-const SETS_VARIABLES = "it only sets the variables, as the tests do";
+const SETS_VARIABLES = "it only sets variables, as the tests do";
+const PARSED = "scripts/chaos-page.test.ts parses the command line";
 /** By "PAGE: HEADING". */
 const EXEMPT: Readonly<Record<string, string>> = {
   "backup: Backup and restore": SETS_VARIABLES,
   "install: Install": SETS_VARIABLES,
-  "recovery: When a part of a network is lost": SETS_VARIABLES,
-  "validators: By RPC":
-    "e2e/process/admin.test.ts calls the same methods, with the client of time-cli",
+  "recovery: Recovery": SETS_VARIABLES,
+  "validators: By RPC": "e2e/process/admin.test.ts calls the same methods through the client",
+  "quickstart.md: Start on Kubernetes": "the benchmark start.paths runs `npm start`",
+  "chaos/tutorial.md: Run an experiment on a devnet": `${PARSED}; e2e/process/chaos.test.ts runs a shorter experiment`,
+  "chaos/tutorial.md: Run it in a cluster": `${PARSED}; e2e/cluster/chaos.test.ts runs a shorter experiment`,
+  "chaos/faults.md: The load": `${PARSED}; e2e/process/devnet.test.ts runs a shorter load`,
+  "chaos/faults.md: Faults": "it needs Chaos Mesh; e2e/bench/chaos/mesh.ts cleans up the same way",
 };
 
 const read = (path: string): string => readFileSync(path, "utf8");
@@ -22,14 +27,21 @@ const tests = globSync([
   "e2e/bench/clusters/*.ts",
 ]).map(read);
 
-const pages = globSync("docs/{operations,concepts}/*.md");
+const pages = globSync([
+  "docs/{operations,concepts,chaos}/*.md",
+  "docs/{README,quickstart,ci,glossary,limitations}.md",
+]);
+
+/** The name by which tests refer to a page. */
+const nameOf = (path: string): string =>
+  relative("docs", path).replace(/^operations\/(.*)\.md$/, "$1");
 
 const sections = pages.flatMap((path) =>
   read(path)
     .replace(/^# /, "")
     .split(/^## /m)
     .filter((text) => /^ *```(sh|bash|shell|console)$/m.test(text))
-    .map((text) => ({ page: basename(path, ".md"), heading: text.slice(0, text.indexOf("\n")) })),
+    .map((text) => ({ page: nameOf(path), heading: text.slice(0, text.indexOf("\n")) })),
 );
 
 it("knows the language of every block, so that no commands are overlooked", () => {

@@ -1,7 +1,8 @@
-// The pages for operators name only what there is: metrics, error codes, fields of /status, settings, commands.
+// The operations guides name only metrics, error codes, /status fields, settings and commands that exist.
 
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { OperatorMetrics } from "../operator/src/metrics.ts";
 
 const FOLDER = "docs/operations";
 const read = (path: string): string => readFileSync(path, "utf8");
@@ -14,9 +15,22 @@ const REFERENCE = {
   cli: read("docs/reference/cli.md"),
 };
 
+const operatorScrape = await new OperatorMetrics({
+  watchAges: () => new Map(),
+  isLeader: () => true,
+  eventsDropped: () => 0,
+}).text();
+const operatorMetrics: readonly string[] =
+  operatorScrape.match(/(?<=^# TYPE )timecoin_\w+/gm) ?? [];
+
 /** Names in backticks that look like one kind, and the page that lists that kind. */
 const KINDS: readonly (readonly [string, RegExp, (name: string) => boolean])[] = [
-  ["metric", /\btimecoin_[a-z0-9_]+/g, (name) => REFERENCE.metrics.includes(`\`${name}\``)],
+  [
+    "metric",
+    // Prometheus turns the pod label timecoin.dev/network into timecoin_dev_network.
+    /\btimecoin_(?!dev_)[a-z0-9_]+/g,
+    (name) => REFERENCE.metrics.includes(`\`${name}\``) || operatorMetrics.includes(name),
+  ],
   [
     "code",
     /`([A-Z][A-Z0-9]+(?:_[A-Z0-9]+)+)`/g,
@@ -40,7 +54,7 @@ const KINDS: readonly (readonly [string, RegExp, (name: string) => boolean])[] =
   ],
 ];
 
-it.each(pages)("%s names only what there is", (_name, text) => {
+it.each(pages)("%s names only what exists", (_name, text) => {
   const unknown = KINDS.flatMap(([kind, pattern, isKnown]) =>
     [...text.matchAll(pattern)]
       .map((match) => match[1] ?? match[0])
@@ -48,6 +62,11 @@ it.each(pages)("%s names only what there is", (_name, text) => {
       .map((name) => `${kind} ${name}`),
   );
   expect(unknown).toEqual([]);
+});
+
+it("documents every metric of the operator", () => {
+  const rows = read(`${FOLDER}/monitoring.md`).match(/(?<=^\| `)timecoin_operator_\w+/gm);
+  expect(rows?.toSorted()).toEqual(operatorMetrics.toSorted());
 });
 
 it("finds names of every kind", () => {

@@ -65,7 +65,7 @@ describe("a network of four validators", () => {
   }
 
   async function scaleTo(replicas: number): Promise<void> {
-    await follow("More or fewer members", { REPLICAS: String(replicas) });
+    await follow("Change the number of validators", { REPLICAS: String(replicas) });
     await waitFor(`${replicas} validators vote`, SCALED_MS, async () => {
       const statuses = await network().waitForMembers(replicas, SCALED_MS);
       const voting = statuses.filter(({ self }) => self.validator).length;

@@ -9,17 +9,28 @@ import { createInterface } from "node:readline";
 import { readDevnet } from "@timecoin/node/devnet/devnet-files";
 import { devnetPaths, opsUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { blocksOf } from "../tools/network/guides.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { TIMED } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
+
+const TIME_CLI = fromRoot("node/src/time-cli.ts");
 
 describe("the devnet", () => {
   const directory = join(mkdtempSync(join(tmpdir(), "timecoin-devnet-")), "net");
   const lines: string[] = [];
   let devnet: ChildProcess;
 
+  /** A block of the quickstart, in this test's directory and without npm's setup step. */
+  const quickstart = (heading: string): string =>
+    blocksOf("quickstart.md", heading)
+      .join("")
+      .replaceAll("/tmp/timecoin-devnet", directory)
+      .replace("npm run devnet --", `'${process.execPath}' '${TIMED}' devnet`)
+      .replaceAll("npm run -s time-cli --", `'${process.execPath}' '${TIME_CLI}'`);
+
   beforeAll(() => {
-    devnet = spawn(process.execPath, [TIMED, "devnet", "--dir", directory], {
+    devnet = spawn("bash", ["-c", `exec ${quickstart("Start a devnet")}`], {
       stdio: ["ignore", "pipe", "inherit"],
     });
     if (devnet.stdout !== null)
@@ -31,7 +42,7 @@ describe("the devnet", () => {
   });
 
   const timeCli = (...args: string[]) =>
-    spawnSync(process.execPath, [fromRoot("node/src/time-cli.ts"), ...args], {
+    spawnSync(process.execPath, [TIME_CLI, ...args], {
       encoding: "utf8",
       timeout: 60_000,
     });
@@ -62,27 +73,15 @@ describe("the devnet", () => {
     );
   });
 
-  it("takes a payment by time-cli and makes it final", () => {
-    const [from, to] = plan().accounts;
-    const [node] = plan().nodes;
-    if (from === undefined || to === undefined || node === undefined)
-      throw new Error("an empty plan");
-    const url = rpcUrlOf(node);
-    const sent = timeCli(
-      "--rpc-url",
-      url,
-      "--json",
-      "send",
-      "--key",
-      devnetPaths(directory).accountKey(from.name),
-      to.address,
-      "2.5",
-    );
-    // The txid at once, beside the result.
-    expect(JSON.parse(sent.stderr)).toMatchObject({ sent: { isTaken: true } });
-    expect(sent.status).toBe(0);
-    const balance = timeCli("--rpc-url", url, "--json", "get-balance", to.address);
-    expect(JSON.parse(balance.stdout)).toMatchObject({ amount: "1000002.5" });
+  it("makes the payment of the quickstart final", () => {
+    const [url] = plan().nodes.map(rpcUrlOf);
+    const { status, stdout, stderr } = spawnSync("bash", ["-euc", quickstart("Make a payment")], {
+      env: { ...process.env, TIME_RPC_URL: url },
+      encoding: "utf8",
+      timeout: 60_000,
+    });
+    expect(status, stderr).toBe(0);
+    expect(stdout).toContain("1000002.5");
   });
 
   it("takes the payments of time-cli load, and makes them final", () => {

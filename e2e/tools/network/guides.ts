@@ -8,9 +8,15 @@ import { run } from "../run-command.ts";
 import type { KubeAccess } from "./kube-access.ts";
 import { fromRoot } from "./product-images.ts";
 
-/** The blocks of commands below a heading of a guide. Those above its first heading are below its title. */
+/**
+ * The command blocks below a heading of a guide. Those above its first heading belong to its title.
+ * `page` is the name of a page in docs/operations, such as "backup", or a path below docs that ends in `.md`.
+ */
 function blocksBelow(page: string, heading: string): readonly string[] {
-  const guide = readFileSync(fromRoot("docs", "operations", `${page}.md`), "utf8");
+  const guide = readFileSync(
+    fromRoot("docs", page.endsWith(".md") ? page : `operations/${page}.md`),
+    "utf8",
+  );
   const sections = guide.replace(/^# /, "").split(/^## /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? "";
   const found = [...section.matchAll(/^```sh\n(.*?)^```$/gms)];
