@@ -1,6 +1,6 @@
 /**
- * The operator's settings: flags before environment before defaults. Every flag has its variable, so that a Deployment
- * may use either.
+ * The operator's settings. A flag overrides an environment variable, which overrides the default. Every flag has a
+ * variable, so a Deployment can use either.
  */
 import { isIP } from "node:net";
 import { Command, InvalidArgumentError, Option } from "commander";
@@ -19,7 +19,7 @@ export interface OperatorConfig {
   readonly httpPort: number;
   readonly logLevel: "debug" | "info" | "warn" | "error";
   readonly clusterDomain: string;
-  /** Of the operator's own pod, the primary one first. */
+  /** IP addresses of the operator's own pod, the primary one first. */
   readonly podIps: readonly string[];
   readonly workers: number;
   readonly kubeconfig: string | undefined;
@@ -132,7 +132,7 @@ function command(): Command {
     .addOption(option("--context <name>", "context of the kubeconfig", "CONTEXT"));
 }
 
-/** The settings of `argv` (without program names) and the environment. Ends the process on bad ones. */
+/** Parses `argv` (without program names) and the environment. Exits the process on invalid settings. */
 export function parseConfig(
   argv: readonly string[],
   environment: Readonly<Record<string, string | undefined>>,

@@ -10,7 +10,7 @@ export interface HttpSources {
   readonly metrics: { readonly contentType: string; text(): Promise<string> };
 }
 
-/** Listens on all addresses; rejects where the port is taken. */
+/** Listens on all addresses; rejects if the port is in use. */
 export async function startHttpServer(sources: HttpSources): Promise<Server> {
   const server = createServer((request, response) => {
     answer(sources, request, response).catch((error: unknown) => response.destroy(error as Error));

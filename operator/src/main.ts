@@ -1,6 +1,6 @@
 /**
- * The program: settings, signals, exit codes. 0 after an ordered end, 1 where something broke;
- * the kubelet starts it again either way.
+ * The entry point: settings, signals and exit codes. It exits with 0 after a graceful shutdown and with 1 after a
+ * failure; the kubelet restarts it either way.
  */
 
 import { obeySigtermAsFirstProcess } from "@timecoin/node/first-process";
@@ -19,7 +19,7 @@ function onLost(): void {
   startAnew();
 }
 
-/** client-node is loaded only outside of a pod, or where the flags ask for a kubeconfig. */
+/** client-node is loaded only outside of a pod, or if the flags ask for a kubeconfig. */
 async function findEndpoint(): Promise<Endpoint> {
   const { kubeconfig: path, context } = config;
   const ofPod = (path ?? context) === undefined ? podEndpoint(process.env) : undefined;

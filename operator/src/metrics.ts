@@ -1,6 +1,5 @@
 /**
- * The operator's metrics, behind this one file so that the library can be exchanged. A new metric is
- * one line of the table. Figures per network are gauges that go when the network does.
+ * The operator's Prometheus metrics. Only this file knows the library. A network's gauges are removed with the network.
  */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import type { RequestSample } from "./kube/connection/http-caller.ts";

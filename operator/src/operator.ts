@@ -1,7 +1,7 @@
 /**
- * The composition root: builds every part of the operator from its settings and an API server, and runs
- * them. Tests build the same operator on the fake API server. Order of start: caches and the standby's reads, then
- * leadership, then workers. Order of the end: workers, then the Lease, so that the next leader finds nobody at work.
+ * The composition root: builds and runs every part of the operator. Tests build the same operator on the fake API
+ * server. Startup order: caches and the standby's reads, leader election, workers. Shutdown order: workers, then the
+ * Lease, so that the next leader never overlaps with them.
  */
 
 import { randomBytes, randomUUID } from "node:crypto";
@@ -31,7 +31,7 @@ export interface OperatorOptions {
   readonly config: OperatorConfig;
   readonly endpoint: Endpoint;
   readonly logger: Logger;
-  /** Holder of the Lease; of one process only. */
+  /** Holder identity in the Lease; unique to this process. */
   readonly identity?: string;
   /** Ends the process at once: the Lease is lost. */
   readonly onLost: () => void;
@@ -43,7 +43,7 @@ export interface OperatorOptions {
 export interface Operator {
   readonly metrics: OperatorMetrics;
   isReady(): boolean;
-  /** Works until `signal` aborts and everything has ended in order. */
+  /** Runs until `signal` aborts and the shutdown is complete. */
   run(signal: AbortSignal): Promise<void>;
 }
 
@@ -147,7 +147,7 @@ const networkController = (reconcileOptions: ReconcileOptions, shared: Shared): 
     reconcile: networkReconcile(reconcileOptions),
   });
 
-/** Its passes are no reconciles, so the metrics do not count them. */
+/** The standby only reads, so the reconcile metrics do not count it. */
 const standbyController = (
   options: ReconcileOptions,
   { clock, random, logger }: Shared,
@@ -201,7 +201,7 @@ interface Running {
   readonly elector: LeaderElector;
 }
 
-/** Names what the operator's account may not do. It starts all the same: most of it may work. */
+/** Logs the RBAC permissions that the operator lacks. It starts anyway, because most features may work. */
 async function tellMissingRights(
   { config, http, logger }: Running,
   signal: AbortSignal,
@@ -237,7 +237,8 @@ async function run(options: Running, signal: AbortSignal): Promise<void> {
   options.standbyEnd.abort();
   options.collector.forgetOutdated();
   await Promise.all(options.controllers.map((each) => each.run(signal)));
-  // Only workers write to a network. The Lease does not wait for the rest: a silent member holds a round for 5 s.
+  // Only workers write to a network. So the Lease is released without waiting for the collector, which an unresponsive
+  // member can delay by 5 s.
   election.abort();
   await campaign;
   if (campaign !== undefined) options.logger.info("leads no more: the Lease is free");

@@ -1,15 +1,15 @@
 /**
- * Ends this process in the middle of whatever it does, and puts a new one of the same program in its place: same pid,
- * no memory, no connection. The kubelet would let a container that ends wait for minutes where that happens again and
- * again, as it does while the API server is starved.
+ * Replaces this process immediately with a new one of the same program: same pid, no state, no connections. Exiting
+ * instead would trigger the kubelet's crash back-off of minutes if it happens repeatedly, as it does while the API
+ * server is overloaded.
  */
 import { randomUUID } from "node:crypto";
 
 const IDENTITY = "TIMECOIN_OPERATOR_IDENTITY";
 
 /**
- * Under which the process holds its Lease: the instance and a random part. It keeps it when it starts again, so it need
- * not wait until its own Lease has expired.
+ * The holder identity for the Lease: the instance and a random suffix. It survives a restart in place, so the new
+ * process need not wait for its own Lease to expire.
  */
 export function ownIdentity(instance: string): string {
   const before = process.env[IDENTITY] ?? "";

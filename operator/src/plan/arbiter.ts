@@ -1,7 +1,7 @@
 /**
- * The one arbiter: may this member be stopped now? Every planned stop of a running pod passes through here, on
- * responses at most two seconds old. No response means no. Not running is not stopping: a pod that waits for an image,
- * a claim or its next crash may be replaced without asking. So may one that has reached the height of an upgrade.
+ * The arbiter decides whether a member may be stopped now. Every planned stop of a running pod is checked here, against
+ * responses at most two seconds old. A missing response means no. A pod that is not running (it waits for an image or a
+ * claim, or is in a crash loop) needs no check, nor does one that has reached the stop height of an upgrade.
  */
 
 import type { Verdict } from "../api/condition.ts";
@@ -46,7 +46,7 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   const isJoiner = member.name === rule.joiner?.member.name && subject.pod?.ready === true;
   if (!(isVoter(subject) || isJoiner) || runsRetiredKey(subject)) return { allowed: true };
   if (isShared(facts.network)) {
-    // It has never reached the chain, and the change may be what it needs for that.
+    // It has never reached the chain, and the pending change may be what it needs to connect.
     if (validAnswer(facts, subject, FRESH_MS)?.height === 0) return { allowed: true };
     if (facts.chain === undefined)
       return blocked("ProbeUnanswered", "too few members tell who votes");
@@ -72,14 +72,14 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
         );
   }
   if (quorate.status !== "True") return blocked("FinalityDegraded", quorate.message);
-  // A node counts with the usual reserve, so it would object to every smaller one.
+  // The node's own check assumes the default reserve, so it would veto every stop under a smaller one.
   const hasSay = subject.pod?.ready === true && reserveOf(total, reserve) >= reserveOf(total);
   return hasSay && !isJoiner ? nodeAgrees(subject) : { allowed: true };
 }
 
 const MAX_NAMED = 5;
 
-/** Names the validators that do not count beside `subject`, and how to lift a fence. */
+/** Names the validators other than `subject` that are not counted as signing, and says how to lift a fence. */
 function whoIsMissing(facts: Facts, subject: MemberFacts): string {
   const { network, members } = facts;
   const signing = signingMembers(facts, FRESH_MS);
@@ -96,14 +96,16 @@ function whoIsMissing(facts: Facts, subject: MemberFacts): string {
   return `${who}. Lift the fence of ${fenced}: kubectl timecoin fence ${network.name} ${fenced} --lift`;
 }
 
-/** How many validators other than `subject` sign, by responses at most two seconds old. Scaling counts so, too. */
+/** How many validators other than `subject` sign, by responses at most two seconds old. */
 export function freshSignersBeside(facts: Facts, subject: MemberFacts): number {
   const signing = signingMembers(facts, FRESH_MS);
   const here = votersBeside(facts, subject).filter(({ member }) => signing.has(member.name));
   return here.length + (facts.chain?.othersSigningNow ?? 0);
 }
 
-/** A pod that is stopping or has crashed may have given a response just before. So may one that a fault takes down. */
+/**
+ * Excludes pods that are terminating, have crashed or are held down by a fault: their last response may still be fresh.
+ */
 const votersBeside = ({ members, network }: Facts, { member }: MemberFacts) =>
   members
     .filter((other) => isVoter(other) && other.member.name !== member.name && !isGoing(other))
@@ -116,14 +118,14 @@ const isAboutToSign = (facts: Facts, joiner: MemberFacts | undefined) =>
   !isGoing(joiner) &&
   validAnswer(facts, joiner, FRESH_MS) !== undefined;
 
-/** Its stop takes no vote away. With a reserve beside each, two such members would block each other's repair. */
+/** Stopping it loses no vote, so it needs no reserve. Otherwise two silent members would block each other's repair. */
 function isKnownSilent(facts: Facts, health: Health, subject: MemberFacts): boolean {
   const { name } = subject.member;
   if (health.signing.has(name) || signingMembers(facts, FRESH_MS).has(name)) return false;
   return validAnswer(facts, subject, FRESH_MS) !== undefined;
 }
 
-/** The member itself must agree; one that is not ready has nothing to say. */
+/** A ready member must confirm through /safe-to-stop that it can stop. */
 function nodeAgrees({ member, safety }: MemberFacts): Ruling {
   if (safety === undefined || safety.ageMs > FRESH_MS) {
     return blocked("ProbeUnanswered", `${member.name} was not asked, or did not answer, in time`);

@@ -1,7 +1,7 @@
 /**
- * What would be gone permanently if a member's pod stopped now. A claim that someone deleted lives on until its pod
- * ends, and a pod has the last copy of a key or a genesis that was deleted under it. Such a member is left alone by
- * every step of the plan, and its budget lets no drain take it.
+ * Data at risk: what would be lost permanently if a member's pod stopped now. A deleted claim exists until its pod
+ * ends, and a pod may hold the last copy of a deleted key or genesis. The plan never touches such a member, and the
+ * disruption budget protects it from drains.
  */
 import type { Verdict } from "../api/condition.ts";
 import { claimName, genesisName, keysName, workloadName } from "../desired/names.ts";
@@ -19,7 +19,7 @@ export function risksOf(facts: Facts, subject: MemberFacts): readonly string[] {
   const ofNode =
     node?.deleting === true ? [`${nodeText} is being deleted, and a finalizer holds it`] : [];
   const ofNextKey = nextKeyRisk(facts, subject);
-  // A full node can do with a new key, but not with one that is half gone.
+  // A full node can get a new key, but cannot start while its Secret is being deleted.
   if (!isVoter(subject)) return [...ofNode, ...leavingMounts(facts, subject), ...ofNextKey];
   return [
     ...ofNode,
@@ -63,7 +63,7 @@ function genesisRisk({ genesis, network }: Facts): readonly string[] {
 
 export const isAtRisk = (facts: Facts, member: MemberFacts) => risksOf(facts, member).length > 0;
 
-/** Why members are left alone, and where the way to save their data stands; undefined if none is. */
+/** Which members have data at risk, and where to read how to save it; undefined if none has. */
 export function riskVerdict(facts: Facts): Verdict | undefined {
   const subjects = facts.members.filter((member) => isAtRisk(facts, member));
   if (subjects.length === 0) return undefined;

@@ -1,7 +1,7 @@
 /**
- * Which members a drain may take: the figures of the validators' disruption budget (desired/budgets.ts). A member that
- * helps nobody may always go: a validator that serves and has not signed for long, while the others decide blocks. If
- * it counted as one that may not be missed, it would stop every drain and every rollout, its own repair too.
+ * Computes the validators' disruption budget (desired/budgets.ts), that is, which members a drain may evict. An idle
+ * validator (ready, but not signing while the others decide blocks) may always be evicted. Otherwise it would block
+ * every drain and every rollout, including its own repair.
  */
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import { isAtRisk } from "./at-risk.ts";
@@ -24,7 +24,7 @@ const nameOf = ({ member }: MemberFacts): string => member.name;
 export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInput {
   const { needed, signing } = health;
   const rule = stopRuleOf(facts, health, health.reserve);
-  // The last certificates of a chain that stands name validators that may be gone since.
+  // On a halted chain, the last certificates name validators that may have failed since.
   const othersSigning = quorateVerdict(facts, health).status === "True" ? health.othersSigning : 0;
   const validators = facts.members.filter(isVoter);
   const withoutVote = facts.members.filter(
@@ -42,11 +42,11 @@ export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInpu
         (isDeciding && isIdle(facts, health, each)),
     )
     .map(nameOf);
-  // While members start, each counts before it is ready. Else the budget would be written twice for each of them.
+  // During creation, members count before they are ready. Otherwise the budget would be written twice for each of them.
   const isStarting = facts.network.status.conditions?.some(
     ({ type, reason }) => type === "Progressing" && reason === "Creating",
   );
-  // The status has more patience, but a drain cannot be taken back.
+  // Stricter than the status, because an eviction cannot be undone.
   const signs = (each: MemberFacts) =>
     signing.has(nameOf(each)) && (each.answer?.signedAgeMs ?? 0) <= RECENT_MS;
   const readyNotSigning = others.filter(

@@ -1,6 +1,6 @@
 /**
- * What speaks against a new image: a member that fails with it, or a chain that has become slower. The pace is read
- * from a witness, a validator that does not run the image.
+ * Evaluates a new image. It fails if a member fails with it, or if the chain has become slower. The pace of the chain
+ * is read from a witness: a validator that does not run the image.
  */
 
 import { durationMs } from "../api/quantity.ts";
@@ -10,12 +10,12 @@ import { isIdle } from "./failing.ts";
 import { type Health, validAnswer } from "./health.ts";
 import { emptyBlockMsOf } from "./keys/elsewhere.ts";
 
-/** How a member fails whose pod has the new image; undefined if it does not. */
+/** Why a member that runs the new image has failed; undefined if it has not. */
 export function faultOf(facts: Facts, health: Health, subject: MemberFacts): string | undefined {
   const { member, pod, answer } = subject;
   const { upgrade, disruptions = [] } = facts.network.status;
   if (pod === undefined || pod.deleting) return undefined;
-  // A user who promotes an image has seen the restarts so far.
+  // By promoting an image, the user has accepted the restarts so far.
   const isExcused = upgrade?.promoted === true && pod.ready;
   if (pod.halted || (pod.restarts > 0 && !isExcused)) return `${member.name} has crashed`;
   if (isVoter(subject) && isIdle(facts, health, subject) && isLeftOut(facts, health, answer)) {
@@ -29,25 +29,25 @@ export function faultOf(facts: Facts, health: Health, subject: MemberFacts): str
   return isLate ? `${member.name} is not ready after ${allowedMs / 60_000} minutes` : undefined;
 }
 
-/** Half a minute says nothing on a chain with few blocks. */
+/** On a slow chain, 30 s without a signature proves nothing. So this many blocks must have passed as well. */
 const BLOCKS_WITHOUT = 15;
 
-/** A joiner may have served for long before it got its vote. */
+/** Counts from the last join, too: a new validator may have been ready long before it could vote. */
 const isLeftOut = ({ chain }: Facts, { height = 0 }: Health, answer: MemberFacts["answer"]) =>
   answer !== undefined &&
   height - Math.max(answer.firstHeight, chain?.lastJoinHeight ?? 0) >= BLOCKS_WITHOUT;
 
 export interface Period {
-  /** Where the period began that is open now. */
+  /** The reading at the start of the current measurement period. */
   readonly reading: Reading | undefined;
   /** The pace of the period that has just ended. */
   readonly pace?: Pace;
 }
 
-/** The mean of fewer says little. */
+/** The mean of fewer transactions is too noisy. */
 const LEAST_TRANSACTIONS = 20;
 
-/** The period that began with `start`. Another witness, or one that has restarted, begins a new one. */
+/** Advances the measurement period that began with `start`. It starts over if the witness changed or restarted. */
 export function periodOf(
   facts: Facts,
   witness: MemberFacts | undefined,
@@ -78,12 +78,12 @@ function readingOf(facts: Facts, witness: MemberFacts): Reading | undefined {
 const isSlower = (beforeMs: number, nowMs: number) =>
   nowMs >= 1.5 * beforeMs && nowMs >= beforeMs + 25;
 
-/** In what the chain is slower than before; undefined if it is not. */
+/** How the chain is slower than before; undefined if it is not. */
 export function slowdownOf(facts: Facts, before: Pace, now: Pace): string | undefined {
   if (before.finalityMs !== undefined && isSlower(before.finalityMs, now.finalityMs ?? 0)) {
     return `transactions are final after ${now.finalityMs} ms instead of ${before.finalityMs} ms`;
   }
-  // A chain whose load ends has fewer blocks, and is not slower.
+  // When the load ends, blocks come at the empty-block interval. That is not a slowdown.
   const idleMs = emptyBlockMsOf(facts);
   if (!isSlower(Math.max(idleMs, before.intervalMs), now.intervalMs)) return undefined;
   return `a block takes ${now.intervalMs} ms instead of ${before.intervalMs} ms`;

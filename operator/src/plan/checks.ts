@@ -1,7 +1,7 @@
 /**
- * Whether the network may be acted on as its spec says: named checks in a fixed order, the first that
- * fails gives the condition Accepted. A check only reads facts. What a failed check forbids is decided
- * in custody.ts, so that one bad member does not stop the care for the others.
+ * The checks behind the condition Accepted. They run in a fixed order, and the first failure is reported. A check only
+ * reads facts. What a failure forbids is decided member by member in keys/custody.ts, so that one broken member does
+ * not block the others.
  */
 
 import type { Verdict } from "../api/condition.ts";
@@ -132,7 +132,7 @@ function stateThere(facts: Facts): Verdict | undefined {
   );
 }
 
-/** What to do where so many validators have lost their claims. */
+/** The recovery advice for this number of lost claims. */
 function wayBack(facts: Facts, lost: number): string {
   const { total, needed } = healthOf(facts);
   if (lost === total)
@@ -158,7 +158,7 @@ function earlierNetworkGone({ leftovers, network }: Facts): Verdict | undefined 
   return { status: "Unknown", reason: "EarlierNetwork", message };
 }
 
-/** Before a member's first start. Later such an object is data at risk (at-risk.ts). */
+/** Applies only before a member's first start. Afterwards such an object is data at risk (keys/at-risk.ts). */
 function nothingLingers(facts: Facts): Verdict | undefined {
   const { name } = facts.network;
   const isNew = isUnbegun(facts);
@@ -191,7 +191,6 @@ const CHECKS: readonly Check[] = [
   nothingLingers,
 ];
 
-/** The condition Accepted. */
 export function acceptedVerdict(facts: Facts): Verdict {
   for (const check of CHECKS) {
     const verdict = check(facts);

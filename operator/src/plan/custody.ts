@@ -1,10 +1,12 @@
 /**
- * Custody of keys, claims and genesis. Four rules. Keys are made only while no genesis names them (those of validators
- * that join later are made in reconcile/scaling/roster-steps.ts). Every validator's claim is made before the genesis,
- * so once there is a genesis a missing claim is a lost one and no empty one takes its place. A genesis is replaced only
- * for a network that was applied again and finds no claim of a validator and no data of the chain: then nobody holds a
- * vote of the old chain, and a fresh nonce makes sure that the old votes prove nothing in the new one. A sign state is
- * begun only on the claim that the genesis names, and only until it has been seen to be there (docs/adr/0015).
+ * Custody of keys, claims and the genesis (docs/adr/0015).
+ *
+ * 1. Keys are created only while no genesis names them. (Validators that join later get theirs in roster-steps.ts.)
+ * 2. Every validator's claim is created before the genesis. So once there is a genesis, a missing claim is a lost one
+ * and is never replaced by an empty one.
+ * 3. A genesis is replaced only if the network was applied again and finds no validator claim and no chain data. Then
+ * nobody holds a vote of the old chain, and a fresh nonce makes the old votes worthless in the new one.
+ * 4. A sign state is initialized only on the claim that the genesis names, and only until it is known to exist.
  */
 import type { GenesisFacts } from "../desired/context.ts";
 import type { Member } from "../desired/names.ts";
@@ -24,20 +26,20 @@ export type GenesisDecision =
   | { readonly kind: "Keep" }
   | { readonly kind: "Wait"; readonly reason: string }
   | { readonly kind: "Create" }
-  /** The one that was deleted under the data of its chain. */
+  /** Recreate the genesis that was deleted while its chain's data still exists. */
   | { readonly kind: "Restore" }
   /** After fresh reads have shown that no claim and no running pod is left. */
   | { readonly kind: "Replace" };
 
-/** Validators whose claim existed when the genesis was made, and does no longer. */
+/** Validators whose claim existed when the genesis was created, and is gone now. */
 export function lostMembers(facts: Facts): readonly MemberFacts[] {
   if (facts.genesis.state !== "Present" || hasEnded(facts)) return [];
   return facts.members.filter(isVoter).filter(({ claim }) => claim === undefined);
 }
 
 /**
- * Members whose claims hold the data of a chain, where its genesis is missing. A claim on which no sign state
- * was ever begun is an empty one: it waits for a first genesis. Full nodes count where no validator has data.
+ * Members whose claims hold chain data although the genesis is missing. A claim on which no node has run counts as
+ * empty. Full nodes are listed only if no validator has data.
  */
 export function claimsWithoutGenesis(facts: Facts): readonly MemberFacts[] {
   if (facts.genesis.state !== "Missing") return [];
@@ -45,15 +47,16 @@ export function claimsWithoutGenesis(facts: Facts): readonly MemberFacts[] {
   return holders.some(isValidator) ? holders.filter(isValidator) : holders;
 }
 
-/** Whether a genesis existed and is lost: its data is there, or members that ran from it. */
+/** Whether a genesis existed and is lost: chain data exists, or workloads that ran from it. */
 export const hasLostGenesis = (facts: Facts): boolean =>
   claimsWithoutGenesis(facts).length > 0 ||
   orphanedWorkloads(facts).length > 0 ||
   (facts.genesis.state === "Missing" && facts.genesis.claimWithData !== undefined);
 
 /**
- * Whether the claims may be another chain's: this network has never had a genesis, and theirs is lost or does not fit
- * its spec. Such a network is often a mistake that someone deletes again. So it writes, owns and removes no claim.
+ * Whether the claims may belong to another chain: this network has never had a genesis, and theirs is lost or does not
+ * match the spec. Such a network is often created by mistake and deleted again, so it must not write, own or delete any
+ * claim.
  */
 export const mayHaveForeignClaims = (facts: Facts): boolean =>
   facts.network.status.chain?.genesisHash === undefined &&
@@ -82,7 +85,7 @@ export function orphanedWorkloads(facts: Facts): readonly MemberFacts[] {
   return facts.members.filter(isValidator).filter(({ workload }) => workload !== undefined);
 }
 
-/** Members whose keys are to be made. Never a validator's once there is a genesis, or where keys are imported. */
+/** Members that need new keys. Never a validator once there is a genesis, or if keys are imported. */
 export function keysToCreate(facts: Facts): readonly MemberFacts[] {
   return facts.members.filter((member) => {
     if (member.identity.state !== "Missing") return false;
@@ -106,7 +109,6 @@ export function claimsToApply(facts: Facts): readonly MemberFacts[] {
 /** Its key has never had a vote, so an empty claim is the right one. */
 const isJoining = ({ standing }: MemberFacts) => standing === "New" || standing === "Registered";
 
-/** What is to become of the genesis. */
 export function genesisDecision(facts: Facts): GenesisDecision {
   const { genesis } = facts;
   if (genesis.state === "Invalid") return { kind: "Keep" };
@@ -128,8 +130,8 @@ export function genesisDecision(facts: Facts): GenesisDecision {
 }
 
 /**
- * Whether a validator on this claim has never run: the claim is the one that was there before the genesis, and no
- * response of its node was seen yet. Only then may its sign state be begun as a new one.
+ * Whether the validator has never run on this claim: the genesis names the claim, and its node has not responded yet.
+ * Only then may it initialize a new sign state.
  */
 export function isFirstClaim(
   genesis: GenesisFacts,
@@ -140,7 +142,10 @@ export function isFirstClaim(
   return genesis.firstClaims[name] === claim.uid && claim.signsFor !== genesis.hash;
 }
 
-/** Members whose claim holds data of this chain. A validator answers only after it has begun or found its sign state. */
+/**
+ * Members whose unmarked claim now holds data of this chain. A validator responds only after it has initialized or
+ * loaded its sign state.
+ */
 export function claimsToMark(facts: Facts): readonly MemberFacts[] {
   const { genesis } = facts;
   if (genesis.state !== "Present") return [];
@@ -150,9 +155,9 @@ export function claimsToMark(facts: Facts): readonly MemberFacts[] {
 }
 
 /**
- * Whether a network that was applied again finds no claim of a validator, and no other claim with data of its chain. A
- * network that has had such a claim has `status.chain`, and waits for its claims. Example: a single validator has no
- * claim while someone moves its volume.
+ * Whether a network that was applied again finds no validator claim, and no other claim with data of its chain. A
+ * network that has had such a claim has `status.chain`, and waits for its claims instead. Example: a single validator
+ * has no claim while someone moves its volume.
  */
 export function hasEnded({ genesis, members, network }: Facts): boolean {
   if (network.status.chain !== undefined) return false;

@@ -1,6 +1,6 @@
 /**
- * The arbiter's part for experiments: which one holds the network's permit (docs/adr/0041). There is at most one, and
- * it is given only to a network at rest. Like a rollout's permit it is written to the status before any action.
+ * Decides which experiment holds the network's permit (docs/adr/0041). At most one does, and only a network at rest
+ * grants it.
  */
 import { type Change, timesOf } from "@timecoin/node/chaos-changes";
 import {
@@ -27,7 +27,7 @@ import { replacedForDrain } from "./members/drain.ts";
 
 /** For the runner to start, and to read the chain at the end. */
 const OVERHEAD_MS = 300_000;
-/** A member that answers nothing for a minute is ended by its liveness probe. */
+/** The liveness probe restarts a member that does not respond for a minute. */
 const MAX_PAUSE_MS = 45_000;
 
 /** After the last step the members come back, their links are measured, and the load drains. */
@@ -92,13 +92,13 @@ export function experimentRefusal(
 
 export interface ExperimentDecision {
   readonly permit: ExperimentPermit | undefined;
-  /** One waits for nothing but responses that show every validator signing. */
+  /** An experiment is waiting only for fresh responses that show every validator signing. */
   readonly needsFreshAnswers: boolean;
 }
 
 const NONE: ExperimentDecision = { permit: undefined, needsFreshAnswers: false };
 
-/** @param isAtRest blocks are decided, and no member is made, replaced, added or removed. */
+/** @param isAtRest blocks are decided, and no member is being created, replaced, added or removed. */
 export function planExperiment(
   facts: Facts,
   accepted: Verdict,
@@ -117,10 +117,10 @@ export function planExperiment(
   const [next] = open
     .filter(({ status }) => status.startTime === undefined)
     .toSorted((a, b) => a.createdAtMs - b.createdAtMs || a.name.localeCompare(b.name));
-  // The runner can neither hit nor judge validators that are no members.
+  // The runner cannot inject faults into external validators, or observe them.
   if (next?.spec === undefined || !isAtRest || chain?.others !== 0) return NONE;
   const voters = facts.members.filter(isVoter);
-  // The runner would take a validator without a vote for its guest.
+  // The runner would mistake a non-voting validator for the guest that the experiment adds.
   const isExact = voters.length === facts.members.filter(isValidator).length;
   if (timesOf(next.spec.steps, "Join") > 0 && !isExact) return NONE;
   const signing = signingMembers(facts, FRESH_MS);
@@ -153,9 +153,9 @@ function kept(
 ) {
   const holder = open.find(({ uid }) => uid === permit.uid);
   if (holder === undefined || nowMs > Date.parse(permit.deadline)) return undefined;
-  // The verdict would blame the network for delays that it knows nothing of.
+  // The experiment's verdict would blame the network for a latency that the runner does not know about.
   if (latencyOf(network).latency !== permit.latency) return undefined;
-  // The owner's own change would ride on a rollout or a join of the experiment.
+  // The owner's spec change would be applied as part of the experiment's rollout or join.
   if ((permit.generation ?? network.generation) !== network.generation) return undefined;
   const guests = (permit.changes?.guests ?? 0) > 0 ? members.filter(isVoter) : [];
   const mayHit = [...permit.members, ...guests.map(({ member }) => member.name)];
@@ -189,7 +189,7 @@ function changesOf({
 const wantedGuests = ({ network }: Facts): number =>
   network.status.experiment?.changes?.guests ?? 0;
 
-/** The names of the validators that experiments have let join, the oldest first. */
+/** The names of the guests (validators that experiments have added), oldest first. */
 export const guestsOf = ({ genesis }: Facts): readonly string[] =>
   genesis.state === "Present"
     ? genesis.genesis.roster.validators.filter(({ isGuest }) => isGuest).map(({ name }) => name)
@@ -198,7 +198,10 @@ export const guestsOf = ({ genesis }: Facts): readonly string[] =>
 /** The next validator that is added is one that an experiment has asked for. */
 export const lacksGuest = (facts: Facts): boolean => guestsOf(facts).length < wantedGuests(facts);
 
-/** The validators that the chain is to have: those of the spec, and the guests that are wanted. Other guests leave, and so do those that a drain replaces. */
+/**
+ * The validators that the chain should have: those of the spec plus the requested guests. Other guests leave, and so do
+ * validators that a drain replaces.
+ */
 export function wantedValidators(facts: Facts): TimeCoinNetwork["spec"]["validators"] {
   const { validators } = facts.network.spec;
   const names = [...guestsOf(facts).slice(wantedGuests(facts)), ...replacedForDrain(facts)];
@@ -221,11 +224,11 @@ export function experimentInTheWay(
   return name === undefined ? undefined : `it waits for the verdict of experiment ${name}`;
 }
 
-/** The members that must have no pod now, by the permit as it is written. */
+/** The members that must have no pod now, according to the permit in the status. */
 export const heldDown = ({ status }: Pick<TimeCoinNetwork, "status">): readonly string[] =>
   status.experiment?.down.map(({ member }) => member) ?? [];
 
-/** An experiment has the whole disruption budget. Only those that it holds down or restarts may be evicted. */
+/** An experiment takes the whole disruption budget: only the members that it holds down or restarts may be evicted. */
 export function budgetUnder(
   permit: ExperimentPermit | undefined,
   budget: ValidatorBudgetInput,

@@ -1,6 +1,6 @@
 /**
- * What the plan decides from. Absence is a fact: a member that did not respond has no response, and the plan says what
- * follows from that. Ages are in milliseconds at the time `now` that the facts carry.
+ * The input of the plan. Absence is a fact too: a member that did not respond has no `response`. Ages are in
+ * milliseconds, relative to `nowMs`.
  */
 
 import type { TimeCoinChaos } from "../api/chaos.ts";
@@ -12,7 +12,7 @@ import type { TimeCoinTask } from "../api/task/task.ts";
 import type { GenesisFacts, Identity } from "../desired/context.ts";
 import type { Member } from "../desired/names.ts";
 
-/** A key Secret: there, absent, there but unusable, or not readable just now. */
+/** A key Secret: present, missing, unusable, or not read. */
 export type IdentityFacts =
   | {
       readonly state: "Present";
@@ -28,12 +28,12 @@ export type IdentityFacts =
 export interface ClaimFacts {
   readonly uid: string;
   readonly deleting: boolean;
-  /** Hash of the genesis of the data on it, a validator's sign state included; "" before its node has run. */
+  /** Genesis hash of the data on the claim, including a validator's sign state; "" before its node has run. */
   readonly signsFor: string;
 }
 
 export interface WorkloadFacts {
-  /** The intent as last applied; "" where someone changed the StatefulSet since. */
+  /** The intent hash as last applied; "" if someone changed the StatefulSet since. */
   readonly intent: string;
   /** The StatefulSet controller has seen the latest spec: a new pod will be made from it. */
   readonly observed: boolean;
@@ -45,30 +45,33 @@ export interface PodFacts {
   readonly name: string;
   readonly uid: string;
   readonly ready: boolean;
-  /** When it became ready or unready last, by the kubelet's clock; undefined if it never was either. */
+  /** When its readiness last changed, by the kubelet's clock; undefined if it was never reported. */
   readonly readyTurnedAtMs: number | undefined;
   readonly deleting: boolean;
-  /** The node's container runs. A pod that waits for an image, a claim or its next crash does not. */
+  /** The node's container is running. False while the pod waits for an image or a claim, or is in a crash back-off. */
   readonly running: boolean;
-  /** "" where it or the template that it was made from was edited, or where it crashes and predates its key or genesis, or lacks a block to trust. */
+  /**
+   * "" if the pod must be replaced regardless of its hash: it or its template was edited, it crashes and predates its
+   * key or genesis, or it lacks a trusted block.
+   */
   readonly templateHash: string;
   readonly nodeName: string;
   /** Why it waits, e.g. ImagePullBackOff; "" while it runs. */
   readonly waiting: string;
-  /** What the scheduler says of each node, while none takes it; else "". */
+  /** The scheduler's message while the pod is unschedulable; otherwise "". */
   readonly noNode: string;
-  /** It ended permanently, with exit code 71 (a fork, or a state that is not the network's), and waits for a person. */
+  /** It exited with code 71 (a fork, or a diverged state) and needs manual intervention. */
   readonly halted: boolean;
   readonly image: string;
-  /** Its node signs and takes no block above this height. */
+  /** Its node neither signs nor accepts blocks above this height. */
   readonly stopHeight?: number;
   /** The number of the validator key that it was started with; absent for the first. */
   readonly keyNumber?: number;
-  /** The key that it holds beside that one. An older operator did not label the pod with its hash. */
+  /** The next key, held during a rotation. An older operator did not label the pod with its hash. */
   readonly nextKey?: { readonly number: number; readonly keyHash: string | undefined };
-  /** How often the node's container has ended and was started again; 0 if it last ended to ask what to trust. */
+  /** How often the node's container has restarted; 0 if it last exited because it lacks a trusted block. */
   readonly restarts: number;
-  /** The last end of that container, where it was a crash. `cause`: the node's error code, OOMKilled, or "exit code N". */
+  /** The container's last exit, if it was a crash. `cause`: the node's error code, OOMKilled, or "exit code N". */
   readonly crash?: { readonly cause: string; readonly atMs: number };
   readonly createdAtMs: number;
 }
@@ -78,9 +81,9 @@ export interface CheckFacts {
   readonly name: string;
   readonly uid: string;
   readonly hasPassed: boolean;
-  /** In the words of the kubelet or of the image; "" while it may still pass. */
+  /** The message of the kubelet or of the image; "" while the check may still pass. */
   readonly failure: string;
-  /** What the runtime has resolved: `REPOSITORY@sha256:…`, or an id that holds on this worker only. */
+  /** What the runtime has resolved: `REPOSITORY@sha256:…`, or an id that is valid only on this worker. */
   readonly imageID?: string;
 }
 
@@ -92,7 +95,6 @@ export interface WorkerFacts extends Omit<CheckFacts, "failure"> {
   readonly isOnClaim: boolean;
   readonly createdAtMs: number;
   readonly deleting: boolean;
-  /** It has ended, and not well. */
   readonly hasFailed: boolean;
   /** What it has reported, or what it waits for; "" while it runs. */
   readonly words: string;
@@ -104,9 +106,9 @@ export interface FinalityFacts {
   readonly waitedMs: number;
 }
 
-/** A node's answer to /status, as far as the plan looks at it. */
+/** The parts of a node's /status response that the plan uses. */
 export interface AnswerFacts {
-  /** Since the question was sent. */
+  /** Time since the request was sent. */
   readonly ageMs: number;
   readonly genesisHash: string;
   readonly height: number;
@@ -117,43 +119,43 @@ export interface AnswerFacts {
   readonly isCatchingUp?: boolean | undefined;
   /** Height that it signed last; undefined if it never did. */
   readonly lastSignedHeight: number | undefined;
-  /** Since a response showed that it signed one of the last heights; undefined if none did. */
+  /** Time since a response last showed a recent signature; undefined if none did. */
   readonly signedAgeMs: number | undefined;
   /** It does not know what its key has signed, and waits for blocks before it signs. */
   readonly isStateLost: boolean;
   /** The chain's height when this pod first responded. A signature up to it may be of an earlier pod. */
   readonly firstHeight: number;
-  /** For how long its answers have shown no peer; undefined while it has one. */
+  /** How long its responses have shown no peer; undefined while it has one. */
   readonly aloneMs?: number | undefined;
-  /** Only the witness of an upgrade is asked for it. */
+  /** Read only from the witness of an upgrade. */
   readonly finality?: FinalityFacts | undefined;
 }
 
-/** A node's answer to /safe-to-stop. */
+/** A node's response to /safe-to-stop. */
 export interface SafetyFacts {
   readonly ageMs: number;
   readonly safe: boolean;
   readonly reason: string;
 }
 
-/** Where a validator stands on the chain. */
+/** A validator's membership state on the chain. */
 export type Standing =
-  /** Nobody has told yet, or it has no such thing: a full node. */
+  /** Not reported yet, or the member is a full node. */
   | "Unknown"
   /** The chain does not know its key. */
   | "New"
   | "Registered"
   | "Voting"
-  /** It votes for the last blocks. */
+  /** Its exit is decided, and it votes for its last blocks. */
   | "Leaving"
   | "Left"
   /** Evidence has ejected it. */
   | "Ejected";
 
-/** What the chain says of all its validators, as more than a third of the members have it. */
+/** The chain's validator set, as more than a third of the members report it. */
 export interface ChainFacts {
   readonly height: number;
-  /** Validators that vote and are no members here. */
+  /** The number of external validators that vote. */
   readonly others: number;
   /** How many of them sign, by responses younger than RECENT_MS. */
   readonly othersSigning: number;
@@ -172,7 +174,7 @@ export interface ChainFacts {
 export interface MemberFacts {
   readonly member: Member;
   readonly standing: Standing;
-  /** The chain has the roster's key, and no successor of it. Undefined while nobody has told. */
+  /** The chain has the roster's key, and no successor of it. Undefined while unknown. */
   readonly isKeyCurrent?: boolean | undefined;
   readonly identity: IdentityFacts;
   /** The Secret of its next key. It is read only while the pod or the task's permit has that key. */
@@ -189,7 +191,7 @@ export interface MemberFacts {
     | undefined;
 }
 
-/** The genesis ConfigMap: absent, there, or there and unusable. */
+/** The genesis ConfigMap: missing, present, or unusable. */
 export type GenesisState =
   | {
       readonly state: "Missing";
@@ -207,7 +209,7 @@ export type GenesisState =
     }
   | { readonly state: "Invalid"; readonly uid: string; readonly reason: string };
 
-/** Whose the key is that a validator's next pod would have (docs/adr/0052). */
+/** Who holds the key that a validator's next pod would mount (docs/adr/0052). */
 export interface ReservationFacts {
   readonly key: ChainKey;
   /** Inherited: it is reserved for this member of an earlier network of the same name. */
@@ -225,8 +227,8 @@ export interface Cordon {
   readonly member: string;
   readonly worker: string;
   /**
-   * Move: its volume can follow its pod. Replace: it cannot. Stay: the operator leaves it where it is. Stuck: it is a
-   * newcomer, and its volume keeps it from every other worker.
+   * Move: its volume can follow its pod. Replace: it cannot. Stay: the operator leaves it on the worker. Stuck: it is a
+   * newcomer whose volume binds it to that worker.
    */
   readonly way: "Move" | "Replace" | "Stay" | "Stuck";
   readonly isDeleted?: true;
@@ -237,15 +239,15 @@ export interface Facts {
   readonly network: TimeCoinNetwork;
   readonly genesis: GenesisState;
   readonly chain: ChainFacts | undefined;
-  /** What the API server said against the objects that are to be made next; undefined for nothing. */
+  /** Why the API server refused the dry run of the next objects; undefined if it did not. */
   readonly refusal: string | undefined;
-  /** Why the genesis that spec.chain.genesis.from names cannot be taken. */
+  /** Why the genesis that spec.chain.genesis.from names cannot be used. */
   readonly sourceFault?: string | undefined;
   /** The members that the network should have, validators first. */
   readonly members: readonly MemberFacts[];
-  /** By member name, of validators that could run now. The plugin does not know them. */
+  /** By member name, for validators that could run now. Absent in the plugin and the task controller. */
   readonly reservations?: ReadonlyMap<string, ReservationFacts>;
-  /** The plugin and the tasks do not know them. */
+  /** Absent in the plugin and the task controller. */
   readonly cordons?: readonly Cordon[];
   /** Why the cordons are not known. */
   readonly cordonFault?: string;
@@ -254,37 +256,37 @@ export interface Facts {
   readonly leftovers: readonly string[];
   /** The experiments on this network that have no verdict yet. */
   readonly experiments: readonly TimeCoinChaos[];
-  /** The tasks on this network that are not over, and the pods of all its tasks. */
+  /** The unfinished tasks on this network. `workers` has the pods of all its tasks. */
   readonly tasks: readonly TimeCoinTask[];
   readonly workers: readonly WorkerFacts[];
 }
 
-/** Responses older than this decide nothing about a disruption. */
+/** The maximum age of a response that may justify a disruption. */
 export const FRESH_MS = 2_000;
-/** Three rounds of questions to a network at rest. */
+/** Three probe rounds of a network at rest. */
 export const RECENT_MS = 15_000;
-/** What was seen counts for so long: one that misses a question or two has not failed. */
+/** How long a response stays valid. A member that misses a probe or two has not failed. */
 export const STALE_MS = 60_000;
-/** A validator counts as signing while it signed one of so many last heights. */
+/** A validator counts as signing if it signed one of this many latest heights. */
 export const SIGNING_WINDOW = 3;
 
 export const isValidator = ({ member }: MemberFacts) => member.role === "Validator";
 
 const WITH_VOTE: ReadonlySet<Standing> = new Set(["Unknown", "Voting", "Leaving"]);
 
-/** Whether its vote counts. While nobody has told, that of every validator does: so none is missed. */
+/** Whether its vote counts. While the validator set is unknown, every validator is assumed to vote. */
 export const isVoter = (subject: MemberFacts) =>
   isValidator(subject) && WITH_VOTE.has(subject.standing);
 
-/** Its fence has taken effect: the pod that it has is the one that never starts. */
+/** Its fence has taken effect: its pod is the gated one that never starts. */
 export const isStopped = ({ network }: Facts, { member, pod, wanted }: MemberFacts) =>
   isFenced(network.spec, member) && pod !== undefined && pod.templateHash === wanted?.templateHash;
 
-/** This pod will never sign again, so its stop takes no vote away (docs/adr/0055). */
+/** This pod will never sign again, so stopping it loses no vote (docs/adr/0055). */
 export const hasStoppedAtHeight = ({ pod, answer }: MemberFacts) =>
   pod?.stopHeight !== undefined && answer !== undefined && answer.height >= pod.stopHeight;
 
-/** The chain has a key that this pod lacks. So its stop takes no vote away, and its next start brings one back. */
+/** The chain expects a key that this pod lacks. So stopping it loses no vote, and restarting it restores one. */
 export function runsRetiredKey({ member, pod, isKeyCurrent }: MemberFacts): boolean {
   if (pod === undefined) return false;
   const [wanted, own] = [member.keyNumber ?? 1, pod.keyNumber ?? 1];
@@ -293,6 +295,6 @@ export function runsRetiredKey({ member, pod, isKeyCurrent }: MemberFacts): bool
   return own < wanted || isKeyCurrent === true;
 }
 
-/** Whether the pod that it has now has signed. A node also reports the signatures of its earlier pod. */
+/** Whether the current pod has signed. A node also reports the signatures of its previous pod. */
 export const hasSignedAnew = ({ answer }: MemberFacts) =>
   answer !== undefined && (answer.lastSignedHeight ?? 0) > answer.firstHeight;

@@ -1,6 +1,6 @@
 /**
- * Members that do not do their work, and since when. A restart takes seconds, so a member that is back soon is not
- * reported. The network is not Ready beside one of these.
+ * Finds failing members, which make the network not Ready. A restart takes seconds, so a member is reported only after
+ * a grace period.
  */
 
 import { FAST_VALIDATORS } from "@timecoin/node/genesis";
@@ -23,7 +23,7 @@ const PATIENCE_MS = 30_000;
 /** What a pod waits for while an image is pulled or a volume is attached. */
 const PREPARING: ReadonlySet<string> = new Set(["ContainerCreating", "PodInitializing"]);
 
-/** The chain does not count on these; what they wait for is reported by Progressing. */
+/** The chain does not depend on these members. Progressing reports what they wait for. */
 const COMING_OR_GOING: ReadonlySet<Standing> = new Set(["New", "Registered", "Leaving", "Left"]);
 
 /** One sentence for each member that fails. */
@@ -38,12 +38,12 @@ export function failures(facts: Facts, health: Health, among = facts.members): r
     .map((member) => whatFails(facts, member));
 }
 
-/** Once a failure is reported, a new pod or container gets no new half minute: it must do its work first. */
+/** Once a failure is reported, a new pod or container gets no new grace period: it must work first. */
 function failsStill(facts: Facts, health: Health, subject: MemberFacts): boolean {
   const isTold = facts.network.status.conditions?.some(({ reason }) => reason === "MemberFailing");
   if (isTold !== true || isStopped(facts, subject) || COMING_OR_GOING.has(subject.standing))
     return false;
-  // A large network tells of a failure for two more minutes. Each turn of a rollout would begin them again.
+  // A large network reports a failure for two more minutes. Each step of a rollout would restart that time.
   const hasTurn = facts.network.status.disruptions?.some(
     ({ member }) => member === subject.member.name,
   );
@@ -52,13 +52,13 @@ function failsStill(facts: Facts, health: Health, subject: MemberFacts): boolean
   return wasDown === true && Number.isFinite(failingSinceMs(facts, health, subject));
 }
 
-/** A container that crashes again and again runs in between. */
+/** From this many restarts on it is a crash loop, even if the container is running at the moment. */
 const LOOP_RESTARTS = 2;
 
 /** As long as a rollout gives a member for its image and its volume. */
 const PREPARING_MS = 600_000;
 
-/** A newcomer may take long to catch up. It fails where its pod cannot run. */
+/** A newcomer may take long to catch up, so it fails only if its pod cannot run. */
 function cannotJoin(facts: Facts, health: Health, subject: MemberFacts): boolean {
   const { standing, pod } = subject;
   if (standing !== "New" && standing !== "Registered") return false;
@@ -77,7 +77,7 @@ export function isFailing(facts: Facts, health: Health, subject: MemberFacts): b
   return facts.nowMs - failingSinceMs(facts, health, subject) >= PATIENCE_MS;
 }
 
-/** It serves, and signs where it has a vote. */
+/** It is ready and, if it has a vote, signs. */
 export const takesPart = ({ signing }: Health, subject: MemberFacts): boolean =>
   subject.pod?.ready === true && (!isVoter(subject) || signing.has(subject.member.name));
 
@@ -94,7 +94,7 @@ export function isIdle(facts: Facts, health: Health, subject: MemberFacts): bool
   return facts.nowMs - failingSinceMs(facts, health, subject) >= PATIENCE_MS;
 }
 
-/** Since when it fails; the future where it does not, or where that is not known. */
+/** Since when the member has been failing; Infinity if it is not, or if that is unknown. */
 function failingSinceMs(facts: Facts, { signing }: Health, subject: MemberFacts): number {
   const { nowMs } = facts;
   const { member, pod, node } = subject;
@@ -104,18 +104,18 @@ function failingSinceMs(facts: Facts, { signing }: Health, subject: MemberFacts)
     const isIdle = isValidator(subject) && hasAnswered && !signing.has(member.name);
     return isIdle ? (pod.readyTurnedAtMs ?? nowMs) : Number.POSITIVE_INFINITY;
   }
-  // The pod that is there knows it best. Of one that is gone or about to go, the TimeCoinNode does.
+  // Prefer the pod's own timestamp. If the pod is gone or terminating, use that of the TimeCoinNode.
   const turnedAtMs = pod?.deleting === false ? pod.readyTurnedAtMs : undefined;
   const told = node?.status.conditions?.find(({ type }) => type === "Ready");
   const toldAtMs = told?.status === "False" ? Date.parse(told.lastTransitionTime) : nowMs;
   return turnedAtMs ?? toldAtMs;
 }
 
-/** Whether its pod will not run by itself: it has no node, no image, or it crashes. */
+/** Whether its pod will not start without help: it is unschedulable, lacks its image, or crashes. */
 export const isStuck = ({ pod }: MemberFacts): boolean =>
   pod?.deleting === false && !pod.running && pod.waiting !== "" && !PREPARING.has(pod.waiting);
 
-/** A container that crashes again and again may even be ready in between, but not for so long. */
+/** A container in a crash loop may be ready between crashes, but not for this long. */
 const RECOVERED_MS = 60_000;
 
 /** Whether its container is down after a crash, or has only just started after one of several. */
@@ -130,7 +130,7 @@ export function whatFails(facts: Facts, subject: MemberFacts): string {
   if (isHeldByTask(facts.network, name))
     return `${name} is stopped for task ${facts.network.status.task?.name}`;
   const additions = subject.workload?.additions;
-  // Its pod would go with the StatefulSet, and with the pod the data that is at risk.
+  // Do not advise deleting the StatefulSet if that would delete a pod with data at risk.
   if (additions === undefined || isAtRisk(facts, subject)) return symptomOf(facts, subject);
   return `${symptomOf(facts, subject)}, and ${additions} in the pod template of its StatefulSet. If that is the cause, delete the StatefulSet: the operator makes it again`;
 }

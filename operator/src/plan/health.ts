@@ -1,6 +1,7 @@
 /**
- * How the chain is: who signs, whether blocks are decided, whether a fault is tolerated. Judged from the members' own
- * responses; a report of fresh blocks counts once so many members make it that one of them must be honest.
+ * The health of the chain: who signs, whether blocks are decided, and whether a fault is tolerated. It is derived from
+ * the members' own responses. A report of fresh blocks counts once so many members make it that one of them must be
+ * honest.
  */
 
 import type { Verdict } from "../api/condition.ts";
@@ -18,25 +19,25 @@ import { emptyBlockMsOf, isShared, othersOf } from "./keys/elsewhere.ts";
 import { quorumOf, reserveOf, toleratedFaults } from "./quorum.ts";
 
 export interface Health {
-  /** Validators of the chain, also those that are no members here. */
+  /** Validators of the chain, including external ones. */
   readonly total: number;
   readonly needed: number;
   readonly reserve: number;
   /** Names of the validators that were seen to sign within the last STALE_MS. */
   readonly signing: ReadonlySet<string>;
-  /** Validators that sign and are no members here. */
+  /** External validators that sign. */
   readonly othersSigning: number;
   /** Members that vote and have responded. */
   readonly answered: number;
-  /** Highest height that a member reported; undefined while none answers. */
+  /** Highest height that a member reported; undefined while none responds. */
   readonly height: number | undefined;
 }
 
-/** The chain that responses must be about. The status knows it still where the genesis is lost. */
+/** The genesis hash that responses must have. If the genesis is lost, the status still has it. */
 const chainHash = ({ genesis, network }: Facts): string | undefined =>
   genesis.state === "Present" ? genesis.genesis.hash : network.status.chain?.genesisHash;
 
-/** The response, where it is young enough and about this very chain. */
+/** The response, if it is recent enough and about this chain. */
 export function validAnswer(facts: Facts, { answer }: MemberFacts, maxAgeMs: number) {
   if (answer === undefined || answer.ageMs > maxAgeMs) return undefined;
   return answer.genesisHash === chainHash(facts) ? answer : undefined;
@@ -61,10 +62,13 @@ function highestHeight(facts: Facts, maxAgeMs: number): number | undefined {
 
 const nameOf = ({ member }: MemberFacts): string => member.name;
 
-/** A pod that is not ready and has not responded for so long counts no more. Ready tells of it after as long. */
+/**
+ * An unready pod that has not responded for this long no longer counts as signing. Ready reports it after the same
+ * time.
+ */
 const SILENT_UNREADY_MS = 30_000;
 
-/** The member's last response, while it still says whether the member signs. */
+/** The member's last response, if it is recent enough to show whether the member signs. */
 export const signingAnswer = (facts: Facts, member: MemberFacts) =>
   validAnswer(facts, member, member.pod?.ready === false ? SILENT_UNREADY_MS : STALE_MS);
 
@@ -90,7 +94,7 @@ export function healthOf(facts: Facts): Health {
   };
 }
 
-/** All who sign, members or not. */
+/** The number of signing validators, including external ones. */
 export const signersOf = ({ signing, othersSigning }: Health): number =>
   signing.size + othersSigning;
 
@@ -108,14 +112,14 @@ export function quorumFigures(health: Health, quorate: Verdict): QuorumFigures {
   return { signing: count, margin: count - needed };
 }
 
-/** How much longer than usual a chain that decided blocks may take for one before that is reported. */
+/** How long a block may be overdue before Quorate changes from True. */
 const PATIENCE_MS = 30_000;
 
 /**
- * The condition Quorate as it is reported: with patience, where it was True. The arbiter takes `quorateVerdict`, which
- * has none. A standstill stays told while so many answer that the rest is no quorum. Example: of 50 validators, 34 must
- * answer before it is reported, and it becomes Unknown where fewer than 17 do. So members that respond now and then
- * turn nothing.
+ * The condition Quorate as it is reported: with a grace period if it was True. The arbiter uses `quorateState`, which
+ * has none. A reported halt stays while the unresponsive validators alone are no quorum. Example: of 50 validators, 34
+ * must respond before a halt is reported, and it becomes Unknown if fewer than 17 do. So members that respond
+ * intermittently do not make it flap.
  */
 export function toldQuorate(facts: Facts, health: Health): Verdict {
   const before = facts.network.status.conditions?.find(({ type }) => type === "Quorate");
@@ -133,7 +137,7 @@ export function toldQuorate(facts: Facts, health: Health): Verdict {
 /** How long a healthy chain may take for a block. */
 export const blockLimitMs = (facts: Facts): number => 2 * emptyBlockMsOf(facts) + 3_000;
 
-/** Whether blocks are decided. `patienceMs`: how much longer than usual one may take. */
+/** Whether blocks are decided. `graceMs`: how long a block may be overdue. */
 export function quorateVerdict(facts: Facts, health: Health, patienceMs = 0): Verdict {
   const { answered, needed, total } = health;
   const notYet = notStarted(facts, health);
@@ -144,7 +148,7 @@ export function quorateVerdict(facts: Facts, health: Health, patienceMs = 0): Ve
     const message = `blocks are decided; ${shareOf(needed, total, "validator", ["is", "are"])} needed for that`;
     return { status: "True", reason: "CommitsFresh", message };
   }
-  // Nobody here can ask validators that are no members.
+  // External validators cannot be probed.
   if (ageMs === undefined && isShared(facts.network)) {
     const late = facts.members.find((each) => validAnswer(facts, each, STALE_MS)?.isCatchingUp);
     const message =
@@ -161,9 +165,12 @@ export function quorateVerdict(facts: Facts, health: Health, patienceMs = 0): Ve
   return { status: "False", reason: "NoRecentCommit", message };
 }
 
-/** Whether the chain has decided nothing for a while. Members that are ready and do not respond may well decide. */
+/**
+ * Whether the chain has decided nothing for a while. Members that are ready but unresponsive may still be deciding
+ * blocks.
+ */
 export function standsStill(facts: Facts, health: Health): boolean {
-  // The status of a large network tells of a standstill for a minute, however short it was.
+  // The status of a large network reports even a short halt for a minute, so check the responses first.
   if (quorateVerdict(facts, health, PATIENCE_MS).status === "True") return false;
   const told = facts.network.status.conditions?.find(({ type }) => type === "Quorate");
   if (told === undefined || told.status === "True") return false;
@@ -181,7 +188,7 @@ function notStarted(facts: Facts, { height }: Health): Verdict | undefined {
   return no(`no block was decided yet${whyPodsWait(facts)}${whoWaits(facts)}${whereToLook(facts)}`);
 }
 
-/** The members cannot tell a chain that stands from one that they do not reach. */
+/** The members cannot distinguish a halted chain from one that they cannot reach. */
 const whereToLook = ({ network }: Facts): string =>
   isShared(network)
     ? "; or the members have not caught up with the external validators: check spec.externalPeers"
@@ -193,7 +200,7 @@ const lostStates = (facts: Facts) =>
     .filter(isVoter)
     .filter((member) => validAnswer(facts, member, STALE_MS)?.isStateLost === true);
 
-/** Says so where a chain without blocks has validators that wait for blocks, and what ends it. */
+/** If validators with a lost sign state wait for blocks, names them and the remedy. */
 function whoWaits(facts: Facts): string {
   const lost = lostStates(facts);
   if (lost.length === 0) return "";
@@ -208,7 +215,7 @@ function whoWaits(facts: Facts): string {
   return `${wait}, and the other ${rest} cannot make any: put back the claims that hold their sign states, or run a TimeCoinTask RecoverQuorum, or end this chain by deleting the network and then its claims`;
 }
 
-/** What keeps the pods of validators from running, where one says so. */
+/** Why validator pods are not running, if one of them gives a reason. */
 function whyPodsWait(facts: Facts): string {
   const waiting = facts.members.filter(isVoter).filter(({ pod }) => (pod?.waiting ?? "") !== "");
   const [first] = waiting;
@@ -216,7 +223,10 @@ function whyPodsWait(facts: Facts): string {
   return `; ${counted(waiting.length, "pod waits", "pods wait")}, ${first.pod.name} for ${first.pod.waiting}`;
 }
 
-/** The commit age that f + 1 validators report or better: one of them is honest. Of a shared chain every member that has caught up is a witness. */
+/**
+ * The commit age that f + 1 validators report or beat, so that one of them is honest. On a shared chain, every member
+ * that has caught up counts.
+ */
 function credibleCommitAgeMs(facts: Facts): number | undefined {
   const witnesses = isShared(facts.network) ? facts.members : facts.members.filter(isVoter);
   const ages = witnesses
@@ -230,7 +240,7 @@ function credibleCommitAgeMs(facts: Facts): number | undefined {
   return ages[toleratedFaults(witnesses.length)];
 }
 
-/** The height that f + 1 validators report or more: one of them is honest. Undefined while fewer respond. */
+/** The height that f + 1 validators have reached, so that one of them is honest. Undefined while fewer respond. */
 export function credibleHeight(facts: Facts): number | undefined {
   const validators = facts.members.filter(isVoter);
   const heights = validators.flatMap(
@@ -239,7 +249,6 @@ export function credibleHeight(facts: Facts): number | undefined {
   return heights.toSorted((a, b) => b - a)[toleratedFaults(validators.length)];
 }
 
-/** The condition FaultTolerant. */
 export function faultTolerantVerdict(facts: Facts, health: Health, quorate: Verdict): Verdict {
   const { total, needed, reserve } = health;
   if (quorate.reason === "NotStarted") {

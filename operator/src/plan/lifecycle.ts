@@ -1,4 +1,4 @@
-/** What a pause, a suspension and the start after it leave of a decision (docs/adr/0044). */
+/** How a pause, a suspension and the restart after it restrict a decision (docs/adr/0044). */
 
 import type { Verdict } from "../api/condition.ts";
 import { durationMs } from "../api/quantity.ts";
@@ -35,12 +35,12 @@ export const expiryMsOf = ({ createdAtMs, spec: { ttl } }: Facts["network"]) =>
   ttl === undefined ? undefined : createdAtMs + durationMs(ttl);
 
 const REST_MS = 10_000;
-/** After this, a member that is still not back has failed, and upgrades go on. */
+/** After this time, a member that is still not back counts as failing, and upgrades continue. */
 const RESUME_MS = 300_000;
 
 const NO_STEP = { evict: undefined, scale: undefined, needsFreshAnswers: false };
 
-/** A period that was interrupted says nothing about a canary. */
+/** Keeps the upgrade as it is, but drops the open measurement: an interrupted period says nothing about a canary. */
 export function frozenUpgrade({ network: { status } }: Facts): UpgradeDecision {
   return { status: status.upgrade && { ...status.upgrade, reading: undefined } };
 }
@@ -101,7 +101,7 @@ function suspended(facts: Facts, decision: Decision): Decision {
     ...NO_STEP,
     upgrade,
     applyWorkloads: risk === undefined ? pending : [],
-    // A suspension that is called off at once must not lose a member that is still away.
+    // Keep the permit, in case the suspension is cancelled while its member is still down.
     disruptions: pods > 0 ? (network.status.disruptions ?? []) : [],
     verdicts: { ...decision.verdicts, ...nothingWaits, ...told },
     requeueAfterMs: REST_MS,

@@ -1,6 +1,6 @@
 /**
- * Who the members are, and where each validator stands on the chain. Before there is a genesis the spec says who
- * they are; afterwards the roster does (docs/adr/0038). Full nodes follow the spec or their TimeCoinGroup.
+ * Who the members are, and each validator's state on the chain. Before there is a genesis the spec defines the
+ * validators; afterwards the roster does (docs/adr/0038). Full nodes follow the spec or their TimeCoinGroup.
  */
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { VALIDATOR_GROUP } from "../api/network-spec.ts";
@@ -47,7 +47,7 @@ export interface ValidatorList {
   readonly members: readonly ListedValidator[];
 }
 
-/** Where the validator with this key stands. */
+/** The state of the validator with this key. */
 export function standingOf(
   { height, members }: ValidatorList,
   publicKey: string,
@@ -55,7 +55,7 @@ export function standingOf(
 ): Standing {
   const listed = members.find((each) => [each.publicKey, each.formerKey].includes(publicKey));
   if (listed === undefined) {
-    // The chain forgets who left long ago.
+    // The chain drops validators from its list long after they have left.
     return genesis.validators.some((each) => each.publicKey === publicKey) ? "Left" : "New";
   }
   const { from, until, convictedAt } = listed;

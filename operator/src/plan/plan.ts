@@ -1,7 +1,6 @@
 /**
- * Facts in, decision out. The decision says everything that reconcile/ may do in this reconcile and what the conditions
- * say; nothing else is done. Deciding again on the result of a finished decision changes nothing: network.test.ts in
- * reconcile/ looks at every write.
+ * The plan step: a pure function from facts to a decision. A reconcile does nothing that the decision does not list,
+ * and planning again on the result of a finished decision changes nothing.
  */
 
 import type { Verdict } from "../api/condition.ts";
@@ -90,12 +89,14 @@ export interface Decision {
   readonly requeueAfterMs: number;
 }
 
-/** At rest the status is looked at so often; a change of any object comes at once anyway. */
+/** Requeue interval at rest. A change of any object triggers a reconcile at once. */
 const REST_MS = 10_000;
 const BUSY_MS = 1_000;
-/** A reconcile costs time for each member. So a large network that is busy is looked at less often. */
+/** A reconcile costs time for each member, so a large busy network is requeued less often. */
 const BUSY_MS_PER_MEMBER = 50;
-/** Nothing is made for a spec that is refused. A corrected one comes at once, and a fixed quota is seen by then. */
+/**
+ * Requeue interval for a refused spec. It only serves to notice a raised quota: a corrected spec triggers a reconcile.
+ */
 const HELD_MS = 30_000;
 
 export function plan(facts: Facts): Decision {
@@ -112,7 +113,7 @@ function planRunning(all: Facts): Decision {
   const judged = { health, quorate: quorateVerdict(all, health) };
   const scaling = planScaling(all, judged);
   const scale = accepted.status === "True" ? scaling.step : undefined;
-  // Nothing is made any more for a member that is being removed.
+  // Nothing more is created for a member that is being removed.
   const facts = scale?.kind === "Remove" ? without(all, scale.member) : all;
   const upgrade = withOwnImages(facts, upgradeOf(facts, judged));
   const rollout =
@@ -121,7 +122,7 @@ function planRunning(all: Facts): Decision {
       : withheld(facts, fault);
   const ofMembers = progressingVerdict(facts, rollout.disruptions, scaling);
   const progressing = fault ?? withScaling(withUpgrade(ofMembers, upgrade, rollout), scaling);
-  // No watch tells of a new Secret, and each look costs a request for every key that is missing.
+  // Secrets are not watched, and each reconcile costs a request for every missing key.
   const awaitsKeys = accepted.reason === "KeyMissing" && isUnbegun(facts);
   const isBusy = !awaitsKeys && (progressing.status === "True" || quorate.status !== "True");
   const restMs = isBusy ? Math.max(BUSY_MS, BUSY_MS_PER_MEMBER * all.members.length) : REST_MS;
@@ -176,8 +177,8 @@ const without = (facts: Facts, name: string): Facts => ({
 });
 
 /**
- * While the set of validators is about to change, no permit is given to stop one. A change that was refused may
- * wait for a person, and nothing waits for that.
+ * No rollout permit is granted while the validator set is about to change. The exception is a refused change, which may
+ * wait for the user indefinitely.
  */
 function rolloutBeside(
   facts: Facts,
@@ -217,7 +218,7 @@ export function refusedBy(decision: Decision, words: string): Decision {
   return { ...decision, verdicts: { ...verdicts, Accepted: refused, Ready: refused } };
 }
 
-/** A workload that would be refused is not written, and no member is stopped for it. */
+/** For a spec with a fault: no workload is written, and no member is stopped. */
 const withheld = ({ network }: Facts, { reason, message }: Verdict): RolloutDecision => ({
   update: [],
   evict: undefined,
@@ -229,8 +230,8 @@ const withheld = ({ network }: Facts, { reason, message }: Verdict): RolloutDeci
 const namesOf = (members: readonly MemberFacts[]) => members.map(({ member }) => member.name);
 
 /**
- * A workload is created once its claim and its TimeCoinNode are there. A workload that someone deleted under its pod is
- * made again and takes the pod back.
+ * A workload is created once its claim and its TimeCoinNode exist. If someone deleted it and orphaned its pod, the new
+ * one adopts that pod.
  */
 function mayStart({ workload, wanted, claim, node }: MemberFacts): boolean {
   if (workload !== undefined || wanted === undefined) return false;
@@ -245,7 +246,7 @@ function progressingVerdict(
 ): Verdict {
   const before = facts.network.status.conditions?.find(({ type }) => type === "Progressing");
   const isNew = before === undefined || ["Creating", "NotApplicable"].includes(before.reason);
-  // Once all were ready, one that fails later is a matter of health, not of creation.
+  // Once all members have been ready, a later failure is a matter of health, not of creation.
   const missing = facts.members.filter(
     (each) =>
       (isVoter(each) || each.member.role === "FullNode") &&
@@ -310,21 +311,21 @@ function upgradeBesideExperiment(facts: Facts): UpgradeDecision {
   return { ...frozen, progress: { status: "True", reason: "RollingOut", message } };
 }
 
-/** Beside an upgrade that is held or rolled back other changes go on, and they are reported. */
+/** While an upgrade is held or rolled back, other changes continue and are reported instead. */
 function withUpgrade(
   other: Verdict,
   { progress }: UpgradeDecision,
   { blocked }: RolloutDecision,
 ): Verdict {
   if (progress === undefined) return other;
-  // The height comes nearer while a restart waits.
+  // The chain approaches the stop height while a restart waits, so report both.
   if (progress.reason === "AwaitingHeight" && blocked.status === "True")
     return { ...progress, message: `${progress.message}; ${blocked.message}` };
   const givesWay = progress.reason === "Held" || progress.reason === "RolledBack";
   return givesWay && other.status === "True" ? other : progress;
 }
 
-/** Validators may join or leave beside another change. */
+/** Validators may join or leave during another change. */
 const withScaling = (other: Verdict, { progress }: ScalingDecision): Verdict =>
   progress === undefined || other.status !== "True" || other.reason === "Scaling"
     ? other

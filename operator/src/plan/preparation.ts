@@ -14,7 +14,7 @@ export interface Preparation {
   readonly failure: string | undefined;
 }
 
-/** With `stop`, one more pod asks the old image. */
+/** With `stop`, one more pod checks that the old image supports a stop height. */
 export function preparationOf(facts: Facts, stop?: Check["stop"]): Preparation {
   const { network } = facts;
   const checks = new Map(network.spec.upgrade.prepare ? checksOf(facts) : []);
@@ -39,7 +39,7 @@ export function preparationOf(facts: Facts, stop?: Check["stop"]): Preparation {
 
 interface Resolved {
   readonly worker: string;
-  /** "" where the digest is an id of the runtime. */
+  /** "" if the digest is an id of the container runtime. */
   readonly repository: string;
   readonly digest: string;
 }
@@ -47,7 +47,7 @@ interface Resolved {
 /** Runtimes add the default registry to a short name. */
 const shortName = (repository: string) => repository.replace(/^(docker\.io\/)?(library\/)?/, "");
 
-/** What the checks of the spec's tag have resolved, as far as they have passed. A digest in the spec leaves no doubt. */
+/** The digests that the passed checks resolved for the spec's tag. Empty if the spec names a digest. */
 function resolvedBy(facts: Facts, checks: ReadonlyMap<string, Check>): readonly Resolved[] {
   if (facts.network.spec.image.digest !== undefined) return [];
   return facts.checks.flatMap(({ name, hasPassed, imageID = "" }) => {
@@ -59,7 +59,7 @@ function resolvedBy(facts: Facts, checks: ReadonlyMap<string, Check>): readonly 
   });
 }
 
-/** One image has another digest in each repository, so only those of one repository are compared. */
+/** An image has a different digest in each repository, so only digests of one repository are compared. */
 function disagreementOf(facts: Facts, checks: ReadonlyMap<string, Check>): string | undefined {
   const all = resolvedBy(facts, checks);
   for (const one of all) {
@@ -72,7 +72,7 @@ function disagreementOf(facts: Facts, checks: ReadonlyMap<string, Check>): strin
   return undefined;
 }
 
-/** The digest that every check has resolved, where any worker can pull it. An image that was loaded by hand has none. */
+/** The digest that every check has resolved, if any worker can pull it. An image that was loaded by hand has none. */
 function digestOf(facts: Facts): string | undefined {
   const checks = checksOf(facts);
   const repository = shortName(facts.network.spec.image.repository);
@@ -84,8 +84,8 @@ function digestOf(facts: Facts): string | undefined {
 }
 
 /**
- * `status.pinnedImages` beside the next `status.upgrade`. An image gets its pin before any member has it, and keeps
- * it while it is named or a member runs it. So a pin never restarts a member.
+ * The next `status.pinnedImages`. An image is pinned before any member has it, and stays pinned while it is named or a
+ * member runs it. So a pin never restarts a member.
  */
 export function pinnedImagesOf(facts: Facts, next: UpgradeStatus | undefined): string[] {
   const { network } = facts;
@@ -105,7 +105,7 @@ const imagesIn = (upgrade: UpgradeStatus | undefined): readonly string[] =>
     ? []
     : [upgrade.stable, ...(upgrade.assigned ?? []).map(({ image }) => image)];
 
-/** By name. A worker without a ready member may be gone, and nothing waits for it. */
+/** By pod name. A worker without a ready member may be gone, so it gets no check. */
 function checksOf({ network, members }: Facts): ReadonlyMap<string, Check> {
   const known = members.filter(({ wanted }) => wanted !== undefined);
   const placed = known.flatMap(({ member, pod }) =>

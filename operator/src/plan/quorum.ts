@@ -1,6 +1,6 @@
 /**
- * Quorum arithmetic: one validator, one vote. A decision needs more than two thirds, so n validators
- * tolerate f faults. Reserve is how many further faults a planned disruption must leave room for.
+ * Quorum arithmetic: one validator, one vote. A decision needs more than two thirds, so n validators tolerate f faults.
+ * The reserve is how many further faults the chain must tolerate during a planned disruption.
  */
 
 /** Votes that decide a block. */
@@ -10,7 +10,7 @@ export const quorumOf = (validators: number) => Math.floor((2 * validators) / 3)
 export const toleratedFaults = (validators: number) =>
   Math.max(0, Math.floor((validators - 1) / 3));
 
-/** As much of the wanted reserve as there is beside the one that is stopped: below seven validators none. */
+/** The wanted reserve, capped at what is possible while one validator is stopped. Below seven validators it is 0. */
 export const reserveOf = (validators: number, wanted = 1) =>
   Math.max(0, Math.min(wanted, validators - 1 - quorumOf(validators)));
 

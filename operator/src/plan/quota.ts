@@ -1,7 +1,7 @@
 /**
- * Whether a ResourceQuota has room for all that a new network still lacks. A dry run sees one object at a time.
- * Sidecars and the defaults of a LimitRange are not counted, so the API server may still refuse later. Amounts are in
- * thousandths, so that sums of CPU are exact.
+ * Whether the ResourceQuotas have capacity for everything that a new network still lacks. A dry run cannot show that,
+ * because it sees one object at a time. Sidecars and LimitRange defaults are not counted, so the API server may still
+ * refuse later. Amounts are in thousandths, so that sums of CPU are exact.
  */
 import { quantityValue } from "../api/quantity.ts";
 import { templateOf } from "../desired/member-template.ts";
@@ -24,7 +24,7 @@ const countOf = (plural: string, count = 1): Need[] => [
   [`count/${plural}`, String(count)],
 ];
 
-/** What is there already is part of what a quota has used. */
+/** Existing objects are skipped: the quota already counts them as used. */
 function needsOf({ network }: Facts, subject: MemberFacts): readonly Need[] {
   const { resources, storage } = templateOf(network.spec, subject.member);
   const { requests, limits } = resources;
@@ -53,7 +53,7 @@ function needsOf({ network }: Facts, subject: MemberFacts): readonly Need[] {
 }
 
 /**
- * The first quota that is too small, with its figures; undefined if all have room. `secrets`: how many are to be made.
+ * The first quota that is too small, with its figures; undefined if all suffice. `secrets`: how many are to be created.
  */
 export function quotaFault(
   facts: Facts,

@@ -1,8 +1,7 @@
 /**
- * Rolling changes: which member's workload may be written, which pod may be evicted. At most one permit is open at a
- * time; it is written to the network's status before the action, and the next leader goes on from it. A permit closes
- * when its member runs the current spec and takes part again. One step a call, no memory: called again with what came
- * of the step, it gives the next.
+ * Rolling updates: which workload may be written, and which pod may be evicted. At most one permit is open at a time.
+ * It is written to the status before the eviction, so the next leader continues from it. It closes when its member runs
+ * the current spec and takes part again. Each call returns one step and keeps no state.
  */
 
 import type { Verdict } from "../api/condition.ts";
@@ -62,7 +61,7 @@ export const patchPending = ({ workload, wanted }: MemberFacts) =>
 const podOutdated = ({ pod, wanted }: MemberFacts) =>
   pod !== undefined && wanted !== undefined && pod.templateHash !== wanted.templateHash;
 
-/** Members that do not run the current spec. What changes no pod is written at once (freeSteps). */
+/** Members whose pod does not run the current spec. A change that affects no pod is written at once (freeSteps). */
 export const outdatedMembers = (facts: Facts) => facts.members.filter(podOutdated);
 
 /** The outdated members that will get a new pod. One that is replaced for a drain leaves with the pod that it has. */
@@ -70,8 +69,7 @@ export const membersToUpdate = (facts: Facts) =>
   outdatedMembers(facts).filter((each) => !isKeptForDrain(facts, each));
 
 /**
- * The next step of the rollout. The members in `waiting` get no permit. That data is at risk is said before any
- * other reason to wait.
+ * The next step of the rollout. The members in `waiting` get no permit. DataAtRisk precedes every other reason to wait.
  */
 export function planRollout(
   facts: Facts,
@@ -100,7 +98,7 @@ function nextStep(facts: Facts, quorate: Verdict, waiting: readonly string[]): R
   return withoutPermit(facts, { candidates, quorate, base });
 }
 
-/** It works, and its next pod would find no node. */
+/** It is ready, and a new pod would be unschedulable. */
 const mustKeepPod = (facts: Facts, subject: MemberFacts): boolean =>
   subject.pod?.ready === true && replacedForDrain(facts).includes(subject.member.name);
 
@@ -108,8 +106,8 @@ const candidatesOf = (facts: Facts) =>
   rolloutOrder(facts).filter((each) => !mustKeepPod(facts, each));
 
 /**
- * Steps that stop nobody: writing a workload whose pod already runs its template or runs nothing, and
- * replacing a pod that does not run or has stopped at a height. One eviction a call.
+ * Steps that need no permit: writing a workload whose pod is current or not running, and replacing a pod that is not
+ * running or has stopped at a height. At most one eviction for each call.
  */
 function freeSteps(facts: Facts): Pick<RolloutDecision, "update" | "evict"> {
   const untouched = facts.members.filter((member) => !isAtRisk(facts, member));
@@ -126,7 +124,7 @@ function freeSteps(facts: Facts): Pick<RolloutDecision, "update" | "evict"> {
   };
 }
 
-/** The workload is as wanted and its controller knows: a new pod will be a current one. */
+/** The StatefulSet is up to date and its controller has observed that, so a new pod will be current. */
 const isWritten = (member: MemberFacts) =>
   !patchPending(member) && member.workload?.observed === true;
 
@@ -160,7 +158,7 @@ function withPermit(facts: Facts, step: Step & { readonly permit: Disruption }):
 export const STARTING: ReadonlySet<string> = new Set(["", "ContainerCreating", "PodInitializing"]);
 
 function whyNotBack(facts: Facts, permit: Disruption, pod: MemberFacts["pod"]): Verdict {
-  // The pod that is going has ended with "Completed", which is no fault.
+  // A terminating pod shows "Completed", which is not a fault.
   const waiting = pod?.deleting === false ? pod.waiting : "";
   const rest = "; no other member is touched before";
   if (!STARTING.has(waiting)) {
@@ -177,7 +175,7 @@ function evictNow(facts: Facts, step: Step & { readonly subject: MemberFacts }):
     return { ...base, blocked: waits("ControllerBehind", message) };
   }
   if (subject.pod?.running !== true) return { ...base, evict: evictionOf(subject) };
-  // The arbiter or the budget may wait for the very member that needs the change to come back.
+  // Replace a stuck pod first: the arbiter or the budget may be waiting for that member.
   if (base.evict !== undefined) return base;
   if (givesWay(facts, subject, quorate))
     return { ...base, disruptions: [], needsFreshAnswers: true };
@@ -186,7 +184,7 @@ function evictNow(facts: Facts, step: Step & { readonly subject: MemberFacts }):
   return { ...base, evict: evictionOf(subject), needsFreshAnswers: true };
 }
 
-/** Whether a member that helps nobody could be replaced instead. */
+/** Whether the permit should go to a member that does not take part instead. */
 function givesWay(facts: Facts, subject: MemberFacts, quorate: Verdict): boolean {
   const health = healthOf(facts);
   const [first] = candidatesOf(facts);
@@ -194,7 +192,7 @@ function givesWay(facts: Facts, subject: MemberFacts, quorate: Verdict): boolean
   return mayStop(facts, first, quorate).allowed;
 }
 
-/** A member that is ready and does not respond may sign. */
+/** A member that is ready but unresponsive may be signing. */
 const helps = (health: Health, subject: MemberFacts) =>
   subject.answer === undefined ? subject.pod?.ready === true : takesPart(health, subject);
 
@@ -233,7 +231,7 @@ function withoutPermit(
   };
 }
 
-/** The running members that need a permit: those that help nobody first, then full nodes, then validators. */
+/** The running members that need a permit: first those that do not take part, then full nodes, then validators. */
 export function rolloutOrder(facts: Facts): readonly MemberFacts[] {
   const health = healthOf(facts);
   const rank = (each: MemberFacts) => (helps(health, each) ? 2 : 0) + (isValidator(each) ? 1 : 0);

@@ -1,7 +1,6 @@
 /**
- * How the chain gets the number of validators that the spec asks for: the next step, or what it waits for. It follows
- * from the members and from where the chain says that each of them stands, so the next reconcile goes on from whatever
- * came of the last one (docs/adr/0038).
+ * Scales the validator set towards the spec: returns the next step, or what it waits for. The step follows from the
+ * members and their states on the chain alone, so a reconcile can continue wherever the last one ended (docs/adr/0038).
  */
 
 import type { Verdict } from "../api/condition.ts";
@@ -22,20 +21,20 @@ import { neededBeside, quorumOf } from "./quorum.ts";
 export type RequestKind = "Register" | "Begin" | "Exit";
 
 export type ScaleStep =
-  /** Take the next number: a key, and a place among the members of this group. */
+  /** Create the key of the next validator number, and add it to this group. */
   | { readonly kind: "Add"; readonly group: string; readonly isGuest?: true }
   | { readonly kind: RequestKind; readonly member: string }
-  /** It has no vote any more, or never had one: remove what it has. */
+  /** Delete the objects of a validator that has no vote. */
   | { readonly kind: "Remove"; readonly member: string };
 
 export interface ScalingDecision {
   readonly step: ScaleStep | undefined;
-  /** What goes on, for people; undefined if the chain has the validators of the spec. */
+  /** A message about the progress; undefined if the chain has the validators of the spec. */
   readonly progress: string | undefined;
   readonly refused: Verdict;
-  /** The set is about to change or changes: no member is stopped on purpose meanwhile. */
+  /** The set is changing or about to change, so no member may be stopped. */
   readonly isSetChanging: boolean;
-  /** The next step changes the set, and is judged by responses younger than FRESH_MS. */
+  /** The next step changes the set, and needs responses younger than FRESH_MS. */
   readonly needsFreshAnswers: boolean;
 }
 
@@ -69,7 +68,7 @@ const waits = (text: string, reason?: Verdict["reason"]): Plan => ({
 
 export interface ScalingInput {
   readonly health: Health;
-  /** Without patience, as the arbiter takes it. */
+  /** Without a grace period, as the arbiter uses it. */
   readonly quorate: Verdict;
 }
 
@@ -81,7 +80,7 @@ const votersText = (voting: number, wanted: number): string =>
 /** A message up to the end of `votersText`. */
 const UP_TO_STEP = /^.*? validators? votes?(, and the spec asks for \d+)?; /;
 
-/** A verdict that ends with the progress of scaling, with `wait` in the place of the step. Any other stays. */
+/** If the message ends with the progress of scaling, replaces its step with `wait`. */
 export function withWait(verdict: Verdict, wait: Verdict): Verdict {
   const [count] = UP_TO_STEP.exec(verdict.message) ?? [];
   return count === undefined ? verdict : { ...verdict, message: `${count}${wait.message}` };
@@ -112,7 +111,7 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
   };
 }
 
-/** A network keeps one validator, through which it sees the chain. So the next one comes before the last one goes. */
+/** The operator sees the chain through its validators, so the next one is added before the last one is removed. */
 function keepingOne(validators: readonly MemberFacts[], gap: Gap, next: Plan): Plan {
   const [last, ...more] = validators;
   if (next.step?.kind !== "Remove" || last === undefined || more.length > 0) return next;
@@ -176,7 +175,10 @@ function nextPlan(
 
 const isClosed = ({ surplus, short }: Gap) => surplus.length === 0 && short === undefined;
 
-/** One that is replaced leaves after the other has joined. Not so where it gives no vote: a larger set may need it. */
+/**
+ * A replaced validator normally leaves after its replacement has joined. One that does not vote or sign leaves first,
+ * because it would raise the quorum of the larger set.
+ */
 function goesAtOnce({ chain }: Facts, { standing, member }: MemberFacts, health: Health): boolean {
   if (LEAVES_FIRST.includes(standing)) return true;
   return !health.signing.has(member.name) && health.total > (chain?.minValidators ?? 0);
@@ -209,7 +211,8 @@ function join(facts: Facts, newcomer: MemberFacts, input: ScalingInput): Plan {
   if (standing === "New") {
     return { step: { kind: "Register", member: name }, text: `${name} is registered` };
   }
-  // Such a key sits out its first blocks. In a very large set it may never have the links to prove that it is new.
+  // A key with a lost sign state skips its first blocks. In a very large set it may never have enough peers to prove
+  // that it is new.
   const canSpareTwo = signersOf(input.health) > quorumOf(input.health.total + 1);
   if (newcomer.answer?.isStateLost === true && !canSpareTwo)
     return waits(
@@ -230,7 +233,7 @@ interface SetChange {
   readonly change: Plan;
 }
 
-/** The change, or why the set may not change now. Fresh responses are asked for once nothing else stands against it. */
+/** The change, or why the set may not change now. Fresh responses are requested only once nothing else blocks it. */
 function changeOfSet(
   facts: Facts,
   { health, quorate }: ScalingInput,
@@ -239,7 +242,7 @@ function changeOfSet(
   const { chain } = facts;
   const others = signersOf(health) - Number(health.signing.has(subject.member.name));
   if (quorate.status !== "True") return waits(quorate.message, "FinalityDegraded");
-  // Sets below four can spare nobody: there all others must sign.
+  // A set below four has no spare validator, so all others must sign.
   const needed = Math.min(neededBeside(total, wantedReserve(facts)), Math.max(1, total - 1));
   if (others < needed) {
     const text = `a set of ${total} needs ${counted(needed, "other that signs", "others that sign")}, and ${counted(others, "does", "do")}`;

@@ -1,8 +1,7 @@
 /**
- * Whether a network can be begun as its spec says, looked at before anything is made for it. What the
- * chain would refuse says the node's own code; what the API server would refuse, it has said itself in a
- * dry run (reconcile/validation/spec-trial.ts). While a check fails nothing exists yet, so the spec may be corrected
- * in place (docs/adr/0029).
+ * Validates the spec before anything is created for it. The node's own code checks the genesis, and a dry run
+ * (dry-run.ts) shows what the API server would refuse. While a check fails for a new network nothing exists yet, so the
+ * spec may be corrected in place (docs/adr/0029).
  */
 import { checkGenesisPlan } from "@timecoin/node/genesis";
 import type { Verdict } from "../api/condition.ts";
@@ -15,11 +14,11 @@ import { lacksGroup, missingGroupFault } from "./groups/shares.ts";
 import { externalsFault } from "./keys/elsewhere.ts";
 import { quantityFault } from "./quantity-checks.ts";
 
-/** Nothing of this network runs or ran: it has no genesis, and nothing is there of a lost one. */
+/** The network has no genesis, and no trace of a lost one. */
 export const isUnbegun = (facts: Facts): boolean =>
   facts.genesis.state === "Missing" && !hasLostGenesis(facts);
 
-/** A full node that the spec has just asked for. Nothing is made for it while the spec is refused. */
+/** A full node that was just added to the spec. Nothing is created for it while the spec is refused. */
 export const isUnmade = ({ member, claim, workload }: MemberFacts): boolean =>
   member.role === "FullNode" && claim === undefined && workload === undefined;
 
@@ -31,7 +30,7 @@ export function membersToWrite({ members, network, refusal }: Facts): readonly M
     .filter(({ member }) => !lacksGroup(network.spec.validators, member));
 }
 
-/** Whether the status says already that nothing can be begun with this very spec. */
+/** Whether the status already says that this generation of a new network is refused. */
 export function isToldRefused({ generation, status }: Facts["network"]): boolean {
   const accepted = status.conditions?.find(({ type }) => type === "Accepted");
   return (
@@ -47,7 +46,7 @@ const refused = (reason: Verdict["reason"], message: string): Verdict => ({
   message,
 });
 
-/** What stands in the genesis file, and where the spec says it. */
+/** Field names in the genesis file, and their counterparts in the spec. */
 const FIELDS: readonly (readonly [string, string])[] = [
   ["parameters.emptyBlockIntervalMs", "emptyBlockInterval"],
   ["minBlockMs", "blockInterval"],

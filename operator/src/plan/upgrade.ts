@@ -1,6 +1,6 @@
 /**
- * Which members are to run a new image (docs/adr/0043). It stops nobody: it writes `status.upgrade`, the workloads
- * follow from that in the next reconcile, and rollout.ts replaces the pods. One step a call.
+ * Decides which members should run a new image (docs/adr/0043), one step for each call. This only decides
+ * `status.upgrade`. The next reconcile builds the workloads from it, and permits/rollout.ts replaces the pods.
  */
 
 import type { Verdict } from "../api/condition.ts";
@@ -66,7 +66,10 @@ export function planUpgrade(facts: Facts, health: Health, quorate: Verdict): Upg
   return before.stage === "Rolling" ? rolling(scene) : goesOn(scene, "it was promoted");
 }
 
-/** Those with an abandoned image, then those that help nobody, then validators: only they bear on finality. */
+/**
+ * First members with an abandoned image, then those that do not take part, then the rest. Validators precede full
+ * nodes, because only they affect finality.
+ */
 export function upgradeOrder(facts: Facts, health: Health): readonly MemberFacts[] {
   const { network } = facts;
   const rank = (each: MemberFacts) =>
@@ -80,7 +83,7 @@ export function upgradeOrder(facts: Facts, health: Health): readonly MemberFacts
     .toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** It may wait for a node for long, and starts with the image that is stable by then. */
+/** It may stay unschedulable for long, and starts with the image that is stable by then. */
 const isUnplacedNewcomer = (subject: MemberFacts) =>
   (subject.standing === "New" || subject.standing === "Registered") && lacksNode(subject);
 
@@ -91,11 +94,11 @@ function hasAbandonedImage(network: Facts["network"], subject: MemberFacts): boo
   return !isCurrent(subject) && subject.pod?.image !== stable;
 }
 
-/** The state as the spec leaves it: another image begins again, and a promotion takes back one verdict. */
+/** Applies the spec to the state: a different image starts over, and a promotion overrides one failure. */
 function stateFor({ network }: Facts, before: UpgradeStatus, target: string): Scene["state"] {
   const { stable, assigned = [], baseline, failure } = before;
   const promoted = isPromoted(network.spec);
-  // Beside an abandoned image the chain may be slow already.
+  // Keep the baseline: an abandoned image may already have slowed the chain.
   const kept = { stable, target, assigned, promoted, ...(assigned.length > 0 ? { baseline } : {}) };
   if (before.target !== target) return { ...kept, stage: "Preparing" };
   const isOverruled = promoted && before.promoted !== true && failure !== undefined;
@@ -124,7 +127,7 @@ function rolling(scene: Scene): UpgradeDecision {
   }
   const failure = failureOf(scene);
   if (failure !== undefined) return failed(scene, failure);
-  // Where no voter gets the image, the pace of the chain says nothing of it, and full nodes are the canaries.
+  // If no voter gets the image, the pace of the chain says nothing about it, and full nodes are the canaries.
   const reachesVoters = [...given, ...rest].some(isVoter);
   const canaries = reachesVoters ? given.filter(isVoter).length : given.length;
   const mayGive = !isHeld || canaries < canary;
@@ -153,7 +156,7 @@ function rolling(scene: Scene): UpgradeDecision {
   return rests(state, "Held", message);
 }
 
-/** No validator can be spared, or the chain stands and the image is not to blame. */
+/** No validator can be spared, or the chain is halted for a reason other than the image. */
 function cannotJudge(scene: Scene): boolean {
   const { facts, health } = scene;
   if (!canEverStopOne(health.total) || facts.network.spec.suspend) return true;
@@ -196,7 +199,7 @@ function measuring(scene: Scene, canaries: number): UpgradeDecision {
   if (baseline === undefined) return measured({ baseline: pace });
   const slowdown = slowdownOf(facts, baseline, pace);
   if (slowdown === undefined) return measured({ canariesPassed: canaries, slowPeriods: 0 });
-  // A fix is not to blame for the image that it replaces.
+  // The slowdown may come from an abandoned image that is still running. Replace that first.
   const suspect = rest.find((each) => hasAbandonedImage(facts.network, each));
   if (suspect !== undefined) return gives(scene, suspect);
   const slowPeriods = (state.slowPeriods ?? 0) + 1;
@@ -207,7 +210,8 @@ function gives(scene: Scene, subject: MemberFacts): UpgradeDecision {
   const { state } = scene;
   const name = nameOf(subject);
   const before = state.assigned?.find(({ image }) => image === state.target)?.members ?? [];
-  // The last to get an image may have been fenced before it proved it. It must not start with it beside the next.
+  // The last member to get an image may have been fenced before it proved it. Unassign it, so that two unproven members
+  // never start together.
   const skipped = (state.assigned ?? [])
     .flatMap(({ members }) => members.slice(-1))
     .filter((last) => isFenced(scene.facts.network.spec, { name: last }));
@@ -276,7 +280,7 @@ const goesOn = (
   waiting: waitingOf(scene),
 });
 
-/** Nothing goes on until a person decides. */
+/** The upgrade waits for the user. */
 const rests = (
   status: UpgradeStatus,
   reason: Verdict["reason"],

@@ -1,7 +1,7 @@
 /**
- * Every status is written here. A field stays while any manager has it. So each former name of the operator gives up
- * its fields after the write, by an apply of nothing (docs/adr/0028). What anybody else has added is removed: it would
- * pass for the operator's word. Only their conditions stay.
+ * Every status is written here. A field stays as long as any manager owns it, so after the write each former field
+ * manager of the operator releases its fields with an empty apply (docs/adr/0028). Fields that others added are
+ * removed, because readers would trust them as the operator's. Only their conditions stay.
  */
 import { isJsonObject } from "../kube/errors.ts";
 import type { KubeHttp } from "../kube/http.ts";
@@ -11,7 +11,10 @@ import { wholeStatus } from "./failures/old-crd.ts";
 
 const AS_OWNER = { fieldManager: STATUS_MANAGER, force: true };
 
-/** Stores nothing. @throws OldCrd where the CRD lacks a field of this status. */
+/**
+ * A dry run.
+ * @throws OldCrd if the CRD lacks a field of this status.
+ */
 export async function tryStatus(
   http: Pick<KubeHttp, "tryApplyStatus">,
   kind: ResourceKind,
@@ -20,7 +23,7 @@ export async function tryStatus(
   await wholeStatus(intent, http.tryApplyStatus(kind, intent, AS_OWNER));
 }
 
-/** @throws OldCrd where the CRD lacks a field of this status. */
+/** @throws OldCrd if the CRD lacks a field of this status. */
 export async function applyStatus(
   http: Pick<KubeHttp, "applyStatus" | "mergePatchStatus">,
   kind: ResourceKind,
@@ -28,7 +31,7 @@ export async function applyStatus(
 ): Promise<void> {
   let live = await wholeStatus(intent, http.applyStatus(kind, intent, AS_OWNER));
   for (const fieldManager of formerManagersOf(live, "status")) {
-    // The version guards a permit that another operator has written since.
+    // The resourceVersion protects a permit that another operator has written since.
     const metadata = { ...intent.metadata, resourceVersion: live.metadata.resourceVersion ?? "" };
     const nothing = { apiVersion: intent.apiVersion, kind: intent.kind, metadata };
     live = await http.applyStatus(kind, nothing, { fieldManager });

@@ -1,8 +1,8 @@
 /**
- * Server-side apply of whole intents under one field manager, and only if there is need: the intent changed (its hash
- * stands on the object), or someone else changed what was applied (drift.ts). An object that is not this network's is
- * never taken over: a name that is taken is an error for the user. An object that is being deleted is not written to:
- * it is made again once it is gone, where the plan says so. A finalizer that holds it for a minute is reported.
+ * Server-side apply of whole manifests under one field manager, and only if needed: the intent hash on the object
+ * differs, or someone else changed an applied field (observe/drift.ts). An object of another owner is never taken over;
+ * the name conflict is reported. A terminating object is not written: it is recreated once it is gone, and a finalizer
+ * that holds it for a minute is reported.
  */
 
 import { z } from "zod";
@@ -50,7 +50,7 @@ export interface Work {
   readonly refusals: Refusals;
 }
 
-/** Writes what the network has once. False if something was refused that the stop of a member relies on. */
+/** Applies the objects that all members share. False if one was refused that a safe stop relies on. */
 export async function applyShared(
   options: ReconcileOptions,
   gathered: Gathered,
@@ -92,7 +92,7 @@ export async function applyMembers(
       if (decision.applyClaims.includes(member.name))
         await applyClaim(apply, claim, live.claims.get(claim.metadata.name));
     } catch (error) {
-      // No pod is started on what is someone else's.
+      // No pod may start on objects of another owner.
       if (error instanceof TerminalError) unwritten.add(member.name);
       throw error;
     }
@@ -114,7 +114,7 @@ export async function applyMembers(
   return unwritten;
 }
 
-/** A claim that may not grow still gets its labels and its mark: they guard its data. */
+/** A claim that cannot be expanded still gets its labels and its genesis annotation, which protect its data. */
 async function applyClaim(
   apply: (manifest: Manifest) => Promise<void>,
   claim: Manifest,
@@ -134,7 +134,7 @@ function whyApplied(live: KubeObject | undefined, hasDrifted: boolean): string {
   return hasDrifted ? "somebody changed it" : "its intent changed";
 }
 
-/** Makes or changes one object of the network, where there is need. */
+/** Creates or updates one object of the network, if needed. */
 export async function applyOne(
   options: ReconcileOptions,
   network: NetworkObject,
@@ -145,9 +145,9 @@ export async function applyOne(
   const { name = "", namespace = "", uid = "" } = network.metadata;
   const known = childOf(reflectors[kind], { name, namespace }, manifest.metadata.name);
   const what = `apply ${kind} ${namespace}/${manifest.metadata.name}`;
-  // A refused object that someone deletes is made again at once.
+  // The UID is part of the intent, so a refused object that someone deletes is recreated without backoff.
   const act = { what, intent: `${intentOf(manifest)}/${known?.metadata.uid}` };
-  // What may not be made now is not looked for either.
+  // During the backoff, skip the read as well.
   if (known === undefined) attempts.refuseIfPaused(act);
   const live = known ?? (await refuseStranger(http, manifest));
   if (live?.metadata.deletionTimestamp !== undefined) return refuseHeld(options, live);
@@ -206,7 +206,7 @@ function tellLoss(
 const isCurrent = (live: KubeObject, manifest: Manifest): boolean =>
   intentOf(live) === intentOf(manifest) && !hasFieldsToTake(live);
 
-/** A field stays while any manager has it. An apply of nothing gives up all that a former name has. */
+/** A field stays as long as any manager owns it. An empty apply releases all fields of a former manager. */
 async function retireManagers(
   http: Pick<KubeHttp, "apply">,
   { apiVersion, kind, metadata: { name, namespace } }: Manifest,
@@ -225,9 +225,8 @@ const isInvalid = (error: unknown): boolean =>
   error instanceof KubeError && error.code === "Invalid";
 
 /**
- * The object that the stores do not hold: it may be newer than they are, or have lost the label by which they
- * know it. A stranger's object of this name is refused, because an apply would merge into it, and often
- * without any conflict.
+ * Reads an object that the stores lack: it may be newer than they are, or have lost its label. An object of this name
+ * that is not the network's is refused, because an apply would merge into it, often without a conflict.
  */
 export async function refuseStranger(
   http: Pick<KubeHttp, "get">,
@@ -249,7 +248,10 @@ function asGrown(manifest: Manifest, live: KubeObject): Manifest {
   return sizeBytesOf(live) <= sizeBytesOf(manifest) ? manifest : withSizeOf(live, manifest);
 }
 
-/** The plan does not see a claim that has lost its labels. The apply that puts them back must not take its mark away. */
+/**
+ * The plan does not see a claim that has lost its labels. The apply that restores them must keep its genesis
+ * annotation.
+ */
 function withMarkOf(live: KubeObject, claim: Manifest): Manifest {
   const mark = live.metadata.annotations?.[SIGNS_FOR_ANNOTATION];
   if (mark === undefined) return claim;

@@ -1,6 +1,6 @@
 /**
- * Makes the check pods that the plan asks for, and removes all others. They are removed by eviction: the operator
- * has no right to delete a pod, so that none of a member can go past its budget.
+ * Creates the pods that check a new image, and removes those that are no longer needed. They are evicted, because the
+ * operator has no permission to delete pods: that would bypass the members' disruption budgets.
  */
 import { checkName, checkPod } from "../desired/check-pod.ts";
 import { TerminalError } from "../kube/controller/controller.ts";

@@ -1,7 +1,7 @@
 /**
- * Stops a pod for a rollout. The plan has ruled on it; here the pod is read afresh, and so is all that its next one
- * needs: what was deleted meanwhile would go with the pod. The UID binds the action to that very pod, and the eviction
- * API lets the disruption budgets have the last word.
+ * Evicts a pod for a rollout. The pod, and everything that its successor needs, is read again first: an object deleted
+ * since the plan would be lost with the pod. The UID binds the eviction to that pod, and the eviction API enforces the
+ * disruption budgets.
  */
 import { claimName, genesisName, keysName, podName } from "../desired/names.ts";
 import { isBudgetRefusal, isConflict, isNotFound } from "../kube/errors.ts";
@@ -14,10 +14,7 @@ import { podFactsOf } from "./gather/read.ts";
 import type { NetworkObject, ReconcileOptions } from "./options.ts";
 import { readIfThere } from "./read-if-there.ts";
 
-/**
- * How long the actions of a reconcile may take before it stops a pod or changes the set. Another validator may have
- * failed meanwhile.
- */
+/** How old a decision may be when it stops a pod or changes the set. Another validator may have failed since. */
 const RULING_MS = 10_000;
 
 export async function evictAsDecided(
@@ -35,7 +32,7 @@ export async function evictAsDecided(
   const name = podName(network, evict.member);
   const refused = `eviction of ${evict.podUID}`;
   const budgetWords = `a disruption budget does not let ${evict.member} go now; tried again later`;
-  // A budget lags behind every rollout for some seconds. One that keeps refusing is asked every half minute.
+  // A budget lags behind every rollout for some seconds. If it keeps refusing, retry only every 30 s.
   if (options.streaks.lasts(refused) && !options.pace.isDue(refused)) {
     work.refusals.noteBudget(budgetWords);
     return;
@@ -43,7 +40,7 @@ export async function evictAsDecided(
   const pod = await readIfThere(options.http, { kind: KINDS.Pod, namespace, name });
   const believed = gathered.facts.members.find(({ member }) => member.name === evict.member)?.pod;
   if (pod?.metadata.uid !== evict.podUID) return;
-  // A pod that was to be replaced because it does not run, and meanwhile does, needs a ruling first.
+  // The pod has started since the plan saw it, so stopping it now needs the arbiter.
   if (believed?.running === false && podFactsOf(pod).running) return;
   if (!(await wouldComeBack(options, gathered, evict.member))) return;
   if (believed?.running === true) refuseOldRuling(options, gathered, name);
@@ -81,7 +78,7 @@ export function refuseOldRuling(
   throw new Error(`the API server is so slow that the ruling on ${subject} is too old to act on`);
 }
 
-/** Whether claim, key and genesis are there to stay. Where not, the next reconcile says so (plan/at-risk.ts). */
+/** Whether claim, key and genesis exist and are not being deleted. If not, the next reconcile reports DataAtRisk. */
 export async function wouldComeBack(
   options: ReconcileOptions,
   { facts }: Gathered,

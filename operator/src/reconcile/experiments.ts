@@ -1,6 +1,6 @@
 /**
- * What a network's pass does for experiments (docs/adr/0041): it keeps their Secret, and evicts the pods of the
- * members that the permit holds down. The run itself is the affair of chaos/.
+ * The network controller's part in experiments (docs/adr/0041): it maintains their Secret, and evicts the members that
+ * the permit holds down. controllers/chaos runs the experiment itself.
  */
 import { addressOf } from "@timecoin/node/address";
 import { type HeldDown, RUNNER_FILES } from "@timecoin/node/chaos-runner";
@@ -44,7 +44,7 @@ async function secretOf(options: ReconcileOptions, gathered: Gathered): Promise<
   return made;
 }
 
-/** No pod starts without the token. So the Secret is looked for while one waits, and made again where it is gone. */
+/** No pod starts without the admin token. So while a pod waits, the Secret is checked, and recreated if it is gone. */
 export async function keepChaosSecret(
   options: ReconcileOptions,
   gathered: Gathered,
@@ -104,7 +104,7 @@ async function evictFor(
   const { network, members } = gathered.facts;
   const pod = members.find((each) => each.member.name === member)?.pod;
   if (pod === undefined || pod.deleting) return;
-  // It ends the reconcile: the StatefulSet must keep its replica, too.
+  // Throwing ends the reconcile, so the StatefulSet keeps its replica too.
   if (!(await wouldComeBack(options, gathered, member)))
     throw new Error(`the claim, key or genesis of ${member} is being deleted, so its pod stays`);
   const ref = { namespace: network.namespace, name: pod.name };
@@ -123,7 +123,10 @@ async function evictFor(
   options.journal.did("evicted a pod", { network: gathered.key, member, reason });
 }
 
-/** No workload is applied while the spec is refused, unreadable or paused. Members that were held down get their replica back all the same. */
+/**
+ * Scales the members that an experiment held down back up. Needed while the spec is refused, unreadable or paused,
+ * because no workload is applied then.
+ */
 export async function letGo(
   { http, reflectors }: ReconcileOptions,
   network: NetworkHead,

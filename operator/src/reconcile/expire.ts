@@ -1,4 +1,6 @@
-/** Deletes a network whose ttl is over: the very version that was looked at, so that a ttl that was raised wins. */
+/**
+ * Deletes a network whose ttl has expired. The resourceVersion is a precondition, so a ttl that was just raised wins.
+ */
 import { isNotFound } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import { isVoter } from "../plan/facts.ts";

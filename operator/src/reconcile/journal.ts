@@ -1,7 +1,4 @@
-/**
- * The log of actions: one line for everything that the operator did or found, with network, member and reason. Whatever
- * is worth an Event is worth a line, so the recorder that reconciles use writes both.
- */
+/** Logs one line for every action of the operator, with network, member and reason. Every Event is logged too. */
 import type { Logger } from "pino";
 import { MEMBER_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
 import type { EventInput } from "../kube/events.ts";
@@ -23,12 +20,12 @@ export class Journal {
     this.#logger = logger;
   }
 
-  /** `what` is a few words in the past tense, the same for every act of its kind. */
+  /** `what` is a short phrase in the past tense, the same for every action of its kind. */
   did(what: string, act: Act): void {
     this.#logger.info(act, what);
   }
 
-  /** `events`, with a line for each. */
+  /** Wraps `events`, so that each Event is also logged. */
   alsoLogging(events: { record(event: EventInput): void }): { record(event: EventInput): void } {
     return {
       record: (event) => {

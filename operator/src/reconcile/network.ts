@@ -1,7 +1,6 @@
 /**
- * One reconcile over one network: gather, plan, act, report. Everything a reconcile does follows from what it read, so
- * it may be ended at any line and the next one goes on from what is there. Another reconcile over an unchanged world
- * writes nothing.
+ * One reconcile of a network: observe, build, plan, act, report. Everything it does follows from what it read, so it
+ * may be interrupted at any line and the next one continues. A reconcile of an unchanged cluster writes nothing.
  */
 
 import { type NetworkHead, parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
@@ -36,7 +35,6 @@ import { writeNetworkStatus, writeNodeStatuses, writeUnjudged } from "./report.t
 import { keepGroupObjects } from "./scaling/group-objects.ts";
 import { takeScaleStep } from "./scaling/scale.ts";
 
-/** The reconcile function of the controller. */
 export function networkReconcile(options: ReconcileOptions): Reconcile {
   return async (key) => {
     const object = options.reflectors.TimeCoinNetwork.store.get(key);
@@ -92,7 +90,7 @@ async function reconcileNetwork(
   return { requeueAfterMs: decision.requeueAfterMs };
 }
 
-/** The owners first: they say what goes with the network. */
+/** Owner references are updated first, because they decide what is deleted with the network. */
 async function hasExpired(
   options: ReconcileOptions,
   gathered: Gathered,
@@ -137,12 +135,12 @@ async function judgeBy(options: ReconcileOptions, seen: Gathered): Promise<Judge
   return { gathered, decision: plan(gathered.facts) };
 }
 
-/** The actions in their order. A refusal holds up those that depend on it, and any other failure ends them. */
+/** The actions in their order. A refusal skips those that depend on it; any other failure ends them all. */
 async function act(options: ReconcileOptions, gathered: Gathered, work: Work): Promise<void> {
   const { decision, object, refusals } = work;
   const { key, facts } = gathered;
   const { uid, generation, spec } = facts.network;
-  // What was refused for one state of the genesis is tried at once in another.
+  // A change of the genesis decision resets the backoff.
   const intent = `${uid}/${generation}/${decision.genesis.kind}`;
   const attempt = (what: string, step: () => Promise<void>) =>
     refusals.isDone(options.attempts.run({ what: `${what} of network ${key}`, intent }, step));
@@ -160,7 +158,7 @@ async function act(options: ReconcileOptions, gathered: Gathered, work: Work): P
   const hasToken = await attempt("make the admin token", () => keepChaosSecret(options, gathered));
   const mayStop = (await applyShared(options, gathered, work)) && hasToken;
   if (mayStop) await refusals.isDone(takeDown(options, gathered, work));
-  // A member that was not taken down keeps its replica. Its eviction may have failed, and anybody may write a status.
+  // A member that was not taken down keeps its replica: its eviction may have failed, and anyone may write a status.
   const applyWorkloads = decision.applyWorkloads.filter(
     (name) => !heldDown(facts.network).includes(name),
   );
@@ -181,13 +179,13 @@ async function act(options: ReconcileOptions, gathered: Gathered, work: Work): P
   );
 }
 
-/** Someone who has paid to an empty treasury does not wait longer than this. */
+/** The longest backoff after someone has funded an empty treasury. */
 const PAY_MS = 20_000;
 
 const scaleText = ({ scale }: Decision): string =>
   scale === undefined || scale.kind === "Add" ? "add a validator" : `${scale.kind} ${scale.member}`;
 
-/** A genesis is made only from a spec that can change no more: the status has said so (status/). */
+/** A genesis is created only once `status.chain` exists, which makes spec.chain immutable. */
 const isChainFixed = ({ facts }: Gathered, { genesis }: Decision): boolean =>
   genesis.kind !== "Create" || facts.network.status.chain !== undefined;
 

@@ -1,4 +1,4 @@
-/** What a reconcile works with: built once by the composition root, or in a test on the fake API server. */
+/** The dependencies of all controllers: built once by the composition root, or by a test on the fake API server. */
 import type { Logger } from "pino";
 import type { Clock } from "../kube/clock.ts";
 import type { EventInput } from "../kube/events.ts";
@@ -47,9 +47,9 @@ export interface ReconcileOptions extends GivenOptions, GatherOptions {
 }
 
 export interface ReconcileClocks {
-  /** By which refused acts are tried again. */
+  /** Paces the retries of refused actions. */
   readonly pauses: Clock;
-  /** By which identities are read again, and repairs follow each other. */
+  /** Paces key reads and drift repairs. */
   readonly memory: Clock;
 }
 
@@ -77,5 +77,5 @@ export function reconcileOptionsOf(
   };
 }
 
-/** The network as the API server sent it: what Events are about. */
+/** The network as the API server sent it; the subject of Events. */
 export type NetworkObject = KubeObject;

@@ -1,9 +1,11 @@
 /**
- * A member that comes back and a probe that is late hold up every rollout and every change of the validators for some
- * seconds. That something waits is reported once it has done so for a minute without a step. What needs a person is
- * reported at once. In a large network under load one member after the other fails for a moment. So it becomes Ready
- * again only after two minutes in which none has failed. When Ready, Quorate or FaultTolerant of a large network ceases
- * to be True, none of them turns True for a minute. Bound: the networks that are served.
+ * Delays transitions of conditions, so that they do not flap. Bound: the networks that are served.
+ *
+ * - Every rollout and scaling waits some seconds for a restarting member or a late probe. Such a wait is reported after
+ * one minute without progress. A wait that needs the user is reported at once.
+ * - In a large network under load, members fail briefly one after another. It becomes Ready again only after two
+ * minutes without a failure.
+ * - When Ready, Quorate or FaultTolerant of a large network stops being True, none of them turns True for a minute.
  */
 import { FAST_VALIDATORS } from "@timecoin/node/genesis";
 import type { Verdict } from "../api/condition.ts";
@@ -50,7 +52,7 @@ export class Patience {
 
   readonly #told = new Map<string, Told>();
 
-  /** The decision as it is reported at `nowMs` (monotonic). */
+  /** The assessment as it is to be reported at `nowMs` (monotonic). */
   told(network: string, decision: Decision, nowMs: number): Decision {
     const told = PATIENT.map((type) => {
       const verdict = decision.verdicts[type];

@@ -1,9 +1,11 @@
 /**
- * Removes what the spec no longer asks for. Of full nodes: StatefulSet, TimeCoinNode, and by
- * policy the claim once its pod is gone; key Secrets stay, so that a group that returns is the same nodes. Of
- * validators only the TimeCoinNode of one that is no member any more: the rest goes step by step (scale.ts), and a
- * TimeCoinNode without need is made again. Of the network: its Ingress, budgets
- * that have nobody to keep, and the TimeCoinGroup of a group that is gone.
+ * Deletes what the spec no longer asks for.
+ *
+ * - Full nodes: the StatefulSet, the TimeCoinNode and, by policy, the claim once its pod is gone. Key Secrets stay, so
+ * a group that returns has the same identities.
+ * - Validators: only the TimeCoinNode of a former member, which is harmless to recreate. membership/scale.ts removes
+ * the rest step by step.
+ * - The network: its Ingress, budgets without members, and the TimeCoinGroup of a removed group.
  */
 import { MEMBER_LABEL, ROLE_LABEL } from "../desired/labels.ts";
 import {
@@ -83,7 +85,7 @@ function isLeftOver(
 
 function mayGo({ facts, live }: Gathered, kind: WatchedKind, child: KubeObject): boolean {
   if (kind !== "PersistentVolumeClaim") return true;
-  // While the genesis or claims of validators are lacking, that of a full node may be the last copy of the chain.
+  // While the genesis or validator claims are missing, a full node's claim may be the last copy of the chain.
   if (facts.genesis.state !== "Present" || lostMembers(facts).length > 0) return false;
   const { network } = facts;
   if (network.spec.template.storage.deletionPolicy !== "Delete") return false;
@@ -91,7 +93,7 @@ function mayGo({ facts, live }: Gathered, kind: WatchedKind, child: KubeObject):
   return !live.pods.has(podName(network.name, member));
 }
 
-/** Deletes the very version that was looked at: a change in between is a conflict, not a deletion. */
+/** Deletes only the version that was read: a concurrent change causes a conflict instead. */
 async function remove(
   { http, events, losses }: ReconcileOptions,
   kind: WatchedKind,

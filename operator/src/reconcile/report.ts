@@ -1,6 +1,6 @@
 /**
- * Writes statuses where they are due, and Events where a condition turned. The network's status is
- * guarded by the resourceVersion that the decision was made on: a permit is granted on no other state.
+ * The report step: writes the statuses that are due, and records Events for transitions. The network's status is
+ * written with the resourceVersion that the decision was based on, so a permit is never granted on stale state.
  */
 import type { Condition, Verdict } from "../api/condition.ts";
 import { type ConditionType, UPGRADE_FAULTS } from "../api/conditions.ts";
@@ -38,7 +38,7 @@ export async function writeNetworkStatus(
   if (!networkStatusIsDue(network.status, next, nowMs)) return;
   const subject = { network, object: work.object };
   try {
-    // A write that is stored in part would end the wait.
+    // Dry run first: a partly stored write would clear CrdOutdated.
     if (awaitsCrd(network))
       await tryStatus(options.http, KINDS.TimeCoinNetwork, intentOf(network, next));
     await putStatus(options, subject, next);
@@ -55,7 +55,7 @@ interface Subject {
   readonly object: NetworkObject;
 }
 
-/** Says that the network could not be judged, and why. */
+/** Reports why the network's state could not be determined. */
 export async function writeUnjudged(
   options: ReconcileOptions,
   subject: Subject,
@@ -95,7 +95,7 @@ async function putStatus(
   });
 }
 
-/** What a canary is judged by. */
+/** Records the measurement that a canary is evaluated by. */
 function announcePace(
   { events }: ReconcileOptions,
   object: NetworkObject,
@@ -172,7 +172,7 @@ export async function writeNodeStatuses(
   });
 }
 
-/** Conditions whose change is worth an Event, and the status of each that is bad news. */
+/** Conditions whose change gets an Event, each with the status that makes it a warning. */
 const ANNOUNCED: Readonly<Partial<Record<ConditionType, Condition["status"]>>> = {
   Accepted: "False",
   Quorate: "False",
@@ -193,7 +193,7 @@ function announce(
     const bad = isFault ? condition.status : ANNOUNCED[condition.type as ConditionType];
     const before = previous.find(({ type }) => type === condition.type);
     if (bad === undefined || before?.reason === condition.reason) continue;
-    // A new network is not Quorate yet and nobody wonders; that it is refused, someone must know.
+    // Of a new network's first conditions, only a refusal deserves an Event.
     if (before === undefined && (condition.status !== bad || condition.type !== "Accepted")) {
       continue;
     }

@@ -1,7 +1,7 @@
 /**
- * The reconcile of an operator that waits for the Lease. It derives the public keys, and it lets the collector ask the
- * members. So its first reconcile as the leader is fast. It writes nothing and judges nothing. As the leader it checks
- * how old each key and answer is. Source: docs/adr/0047-a-standby-that-reads.md.
+ * The reconcile of an operator that waits for the Lease. It only warms the caches of public keys, workloads and
+ * responses, so that its first reconcile as the leader is fast. The leader checks the age of each key and response
+ * (docs/adr/0047-a-standby-that-reads.md).
  */
 import { parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
 import type { Reconcile } from "../kube/controller/controller.ts";

@@ -1,7 +1,7 @@
 /**
- * What the operator watches: networks, experiments, tasks, reservations of keys, cordoned nodes, and of every other
- * kind only what carries its label. NetworkPolicies are watched whoever made them (gather/namespace-facts.ts). Secrets
- * are not among them: a watch would need the right to list every Secret.
+ * The operator's caches: networks, experiments, tasks, key reservations, cordoned nodes, all NetworkPolicies
+ * (namespace-facts.ts), and other kinds only if they carry its label. Secrets are not watched, because that would need
+ * permission to list every Secret.
  */
 
 import type { Logger } from "pino";
@@ -91,7 +91,7 @@ export function makeReflectors(input: ReflectorInput): Reflectors {
   return Object.fromEntries(entries) as Record<WatchedKind, Reflector>;
 }
 
-/** The caches that no reconcile can do without. That of nodes only tells of cordons. */
+/** The caches that every reconcile needs. The Node cache is optional: it only shows cordons. */
 export const neededCaches = (reflectors: Reflectors): readonly Reflector[] =>
   Object.values(reflectors).filter((each) => each !== reflectors.Node);
 

@@ -12,7 +12,7 @@ import { type Decision, outdatedText } from "../plan/plan.ts";
 import { outdatedMembers } from "../plan/rollout.ts";
 import { isUnbegun } from "../plan/spec-checks.ts";
 
-/** The other reasons of ScaleRefused pass by themselves, or are a manual step that the spec asks for. */
+/** The other reasons of ScaleRefused resolve by themselves, or are a manual step that the spec asks for. */
 const SCALE_FAULTS: ReadonlySet<Reason> = new Set([
   "BelowMinimum",
   "BelowReserve",
@@ -32,7 +32,7 @@ export function networkKstatus(facts: Facts, decision: Decision): Kstatus {
 
 type Cause = Omit<Verdict, "status">;
 
-/** Ready is not asked: in a large network it keeps the reason of an earlier spec for a minute. */
+/** Ready is not used: in a large network it keeps the reason of an earlier spec for a minute. */
 function faultOf(facts: Facts, { verdicts, upgrade: { progress } }: Decision): Cause | undefined {
   const { Accepted, ScaleRefused } = verdicts;
   // A secret store may deliver the imported keys after the network was created.

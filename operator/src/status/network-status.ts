@@ -1,6 +1,6 @@
 /**
- * The status of a network from facts and decision: only what was observed. Called on every reconcile; the rule of when
- * it is worth a write is in worth-writing.ts.
+ * Builds the status of a network in every reconcile, from observations only. worth-writing.ts decides when it is
+ * written.
  */
 
 import { conditionOf, type Verdict } from "../api/condition.ts";
@@ -77,8 +77,8 @@ export function networkStatus(facts: Facts, decision: Decision): NetworkStatus {
 }
 
 /**
- * If the facts could not be read. `observedAt` does not move, because the rest of the status is as old as that.
- * `observedGeneration` does: kstatus looks at Stalled only then.
+ * The status if the network could not be observed. `observedAt` stays, because the rest of the status is that old.
+ * `observedGeneration` advances, because kstatus ignores Stalled otherwise.
  */
 export function unjudgedStatus(
   { status, generation }: NetworkHead,
@@ -111,8 +111,8 @@ const worksUpdated = (facts: Facts, { health }: Decision, subject: MemberFacts) 
   isUpdated(facts, subject) && takesPart(health, subject);
 
 /**
- * The CRD lets spec.chain be corrected until this is written. So it is there before the genesis is, and
- * it stays where the genesis is lost.
+ * The CRD makes spec.chain immutable once `status.chain` exists. So it is written before the genesis is created, and
+ * stays if the genesis is lost.
  */
 function chainStatus(facts: Facts, { health, genesis }: Decision): Pick<NetworkStatus, "chain"> {
   const before = facts.network.status.chain;

@@ -18,7 +18,7 @@ import { type Health, signingAnswer } from "../plan/health.ts";
 import { noPeersText } from "../plan/members/no-peers.ts";
 import type { Decision } from "../plan/plan.ts";
 
-/** Reason of a member that waits for a person. */
+/** The reason of a member that needs manual intervention. */
 export const HALTED = "Halted";
 
 export function nodeStatus(facts: Facts, subject: MemberFacts, decision: Decision): NodeStatus {
@@ -49,15 +49,15 @@ export function nodeStatus(facts: Facts, subject: MemberFacts, decision: Decisio
 }
 
 /**
- * A member can be level with a chain that does not work. A slow chain is not named: that could cost a write for each
- * member every minute. So the message of a ready member claims nothing about the chain.
+ * A ready member may be level with a halted chain, so its message says so. A slow chain is not mentioned, because that
+ * could cost a write for each member every minute.
  */
 function chainTrouble({ verdicts: { Quorate } }: Decision): string | undefined {
   if (Quorate.reason === "NotStarted") return "the chain has not started";
   return Quorate.reason === "NoRecentCommit" ? "the chain is halted" : undefined;
 }
 
-/** Where it does not run because the spec says so. */
+/** The state of a member that the spec has stopped. */
 function stoppedVerdict(facts: Facts, subject: MemberFacts): Verdict | undefined {
   if (isStopped(facts, subject)) {
     return { status: "False", reason: "Fenced", message: "spec.validators.members has stopped it" };
@@ -94,7 +94,7 @@ function readyVerdict(facts: Facts, subject: MemberFacts): Verdict {
   return { status: "False", reason: "NotReady", message: `pod ${pod.name} is not ready` };
 }
 
-/** A running pod that misses a probe or two of the kubelet is not reported as a turn. */
+/** A running pod that misses a readiness probe or two is still reported as ready. */
 function wasReadyJustNow({ nowMs }: Facts, { pod, node }: MemberFacts): boolean {
   const before = node?.status.conditions?.find(({ type }) => type === "Ready");
   const isSame = before?.status === "True" && node?.status.podUID === pod?.uid;

@@ -1,7 +1,7 @@
 /**
- * The columns DOING and DETAIL of `kubectl get tcn`. Progressing says Complete whenever the operator has nothing to
- * change, and programs wait for that. People read it as "all is well". So DOING says Complete only if all is well, and
- * otherwise names the trouble, which also takes the place of the good news in the message.
+ * The columns DOING and DETAIL of `kubectl get tcn`. Progressing is Complete whenever the operator has nothing to
+ * change, and programs wait for that. But people read it as "all is well". So DOING shows Complete only if nothing is
+ * wrong. Otherwise it names the problem, which also replaces the success text in the message.
  */
 import type { Verdict } from "../api/condition.ts";
 import type { Kstatus } from "../api/kstatus.ts";
@@ -23,7 +23,7 @@ export const SLOW = "Slow";
 
 const MEMBER_DOWN = "MemberDown";
 
-/** A scaling goes on beside these. A task or a suspension takes its place. */
+/** Scaling continues during these changes, but not during a task or a suspension. */
 const BESIDE_SCALING: ReadonlySet<string> = new Set([
   "Creating",
   "Preparing",

@@ -1,9 +1,8 @@
 /**
- * When a status is worth a write. What programs wait for is, at once: a condition that turns, a permit, the
- * generation that was seen, the number of validators. Other counts, messages and the height move all the time; they are written once a
- * minute at rest, and every five seconds while something is in progress and people watch, or less often while a large
- * network starts. The write once a
- * minute is also the heartbeat: `observedAt` tells a status that nobody keeps from one that does not change.
+ * Decides when a status is written. What programs wait for is written at once: a transition, a permit, the observed
+ * generation, the number of validators. Other counts, messages and the height change constantly. They are written once
+ * a minute at rest, and every five seconds during a change (less often while a large network starts). The write once a
+ * minute is also a heartbeat: `observedAt` distinguishes an unchanged status from an abandoned one.
  */
 
 import type { NetworkStatus } from "../api/network-status.ts";
@@ -41,10 +40,9 @@ export const nodeStatusIsDue = (previous: NodeStatus, next: NodeStatus): boolean
   !sameJson(previous, next);
 
 /**
- * Those of the due statuses of members that one reconcile writes. Each write takes a turn of the client, and the next
- * ruling waits for the reconcile. So a network that is not Ready writes four in a reconcile. A Ready one writes all,
- * before it says so. The time chooses where the four begin, so members that change all the time keep no other one
- * waiting.
+ * The due member statuses that this reconcile writes. Writes are rate-limited and delay the next decision, so a network
+ * that is not Ready writes only four. A Ready one writes all, before it reports Ready. The clock picks the starting
+ * point, so that members which change constantly cannot starve the others.
  */
 export function writtenNow<T>(
   due: readonly T[],
@@ -57,8 +55,9 @@ export function writtenNow<T>(
 }
 
 /**
- * Whether the first status of a member that starts can wait. It is written once the member works or fails, once the
- * network is Ready or refused, or once its start has lasted. No status says nothing, so it hides no failure.
+ * Whether the first status of a starting member can be deferred. It is written once the member works or fails, the
+ * network is Ready or refused, or the start has taken too long. An absent status claims nothing, so it hides no
+ * failure.
  */
 export function firstStatusWaits(facts: Facts, subject: MemberFacts, decision: Decision): boolean {
   const { Accepted, Ready, Quorate } = decision.verdicts;
@@ -98,7 +97,8 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
     type,
     status,
     reason,
-    // The message about the spec: what its author waits for while correcting it. And which pods must not be deleted.
+    // Two messages are urgent: that about the spec, which its author waits for, and the list of pods that must not be
+    // deleted.
     message: type === "Accepted" || reason === "DataAtRisk" ? message : "",
   })),
 });

@@ -1,6 +1,6 @@
 /**
- * How the validators differ from the spec: who leaves next, why it must stay, and which change of the set may be on its
- * way to the chain.
+ * How the validators differ from the spec: who leaves next, why it may have to stay, and which join or exit may be in
+ * flight.
  */
 
 import type { Verdict } from "../../api/condition.ts";
@@ -11,18 +11,21 @@ import type { Health } from "../health.ts";
 import { neededBeside, reserveOf } from "../quorum.ts";
 import { excessOf, isToLeave } from "./shares.ts";
 
-/** What the validators have too much or too little of, as the spec sees it. */
+/** The validators' surplus and shortage relative to the spec. */
 export interface Gap {
   /** Those that are to leave, and those of groups beyond their share. The first leaves next. */
   readonly surplus: readonly MemberFacts[];
-  /** The group that lacks most; undefined if none lacks any. */
+  /** The group with the largest shortage; undefined if there is none. */
   readonly short: string | undefined;
 }
 
-/** Those without a vote that they could lose leave first. */
+/** Validators without a vote leave first, in this order. */
 export const LEAVES_FIRST: readonly Standing[] = ["Ejected", "New", "Registered"];
 
-/** Then the silent ones. Among equals, those that the spec names; then the highest number of the fullest group. */
+/**
+ * After LEAVES_FIRST, validators that do not sign leave first. Ties go to those that the spec marks Leave, then to the
+ * highest index in the fullest group.
+ */
 export function gapOf(facts: Facts, validators: readonly MemberFacts[], { signing }: Health): Gap {
   const spec = wantedValidators(facts);
   const excess = excessOf(
@@ -43,7 +46,7 @@ export function gapOf(facts: Facts, validators: readonly MemberFacts[], { signin
   return { surplus, short: emptiest?.[0] };
 }
 
-/** Why the set may not become smaller by this voting member, with the next step; undefined if it may. */
+/** Why this voting member may not leave, with the next step; undefined if it may. */
 export function whyItStays(
   facts: Facts,
   { member }: MemberFacts,
@@ -63,17 +66,20 @@ export function whyItStays(
   const { reserve = 0 } = disruption;
   const kept = reserveOf(total - 1, reserve);
   const voters = facts.members.filter(isVoter).length;
-  // A silent one that is replaced leaves before its successor joins. A guest was never there to stay.
+  // Not a scale-down: a silent validator that leaves before its replacement joins, or a guest of an experiment.
   const isScaleDown = voters > validators.replicas && !guestsOf(facts).includes(member.name);
   if (!isScaleDown || kept === reserveOf(total, reserve)) return undefined;
   const message = `disruption.reserve is ${reserve}, and ${counted(total - 1, "validator")} can keep a reserve of only ${kept}. Set validators.replicas to ${voters} or more, or disruption.reserve to ${kept}`;
   return { reason: "BelowReserve", message };
 }
 
-/** While blocks are decided, a request is in one long before this, or it is lost. */
+/** While blocks are decided, a request is committed well within this time, or it is lost. */
 const REQUEST_MS = 10_000;
 
-/** No request is sent while a rollout or a task has a permit. So none is on its way once blocks have followed that permit. */
+/**
+ * Whether a join or exit may be in flight. None is sent while a rollout or a task has a permit, so none is in flight
+ * once blocks have followed that permit.
+ */
 function mayHaveSent({ network: { spec, status }, tasks, members, nowMs }: Facts): boolean {
   const times = [status.disruptions?.[0]?.since, ...tasks.map((task) => task.status.startTime)];
   const blockAgesMs = members.map(({ answer }) =>
@@ -85,16 +91,16 @@ function mayHaveSent({ network: { spec, status }, tasks, members, nowMs }: Facts
 }
 
 export interface StopRule {
-  /** The registered member whose `ready` may be on its way. It counts like a validator. */
+  /** The registered member whose `ready` request may be in flight. It counts as a validator. */
   readonly joiner: MemberFacts | undefined;
-  /** How many must sign beside the one that is stopped, the joiner among them. */
+  /** How many others must sign while one is stopped, including the joiner. */
   readonly needed: number;
 }
 
 /**
- * What a stop must leave, so that quorum and reserve hold before and after a join or an exit that may be on its way.
- * That is one more than the smaller set needs. Example: 7 validators without a reserve need 5, and so do 6. While one
- * of the 7 leaves, 6 must sign.
+ * How many validators must keep signing during a stop, so that quorum and reserve hold both before and after a join or
+ * exit in flight. That is one more than the smaller set needs. Example: without a reserve, 7 validators need 5, and so
+ * do 6. While one of the 7 leaves, 6 must sign.
  */
 export function stopRuleOf(facts: Facts, health: Health, reserve?: number): StopRule {
   const validators = facts.members.filter(isValidator);

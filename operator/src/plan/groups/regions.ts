@@ -19,7 +19,7 @@ export function latencyFault(spec: NetworkSpec): string | undefined {
   return "it must have no regions, because spec.validators.groups says where the validators stand";
 }
 
-/** The region with most voters, where they are more than may fail. */
+/** The region with the most voters, if it has more than may fail. */
 export function crowdedRegion({ network, members }: Facts, tolerated: number) {
   const { spec } = network;
   const voters = members.filter(isVoter);

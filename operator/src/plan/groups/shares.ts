@@ -1,6 +1,6 @@
 /**
- * How many validators each group is to have, and who is too many (docs/adr/0054). A spec without groups has the one
- * group `val`.
+ * How many validators each group should have, and how many it has too many (docs/adr/0054). A spec without groups has
+ * the single group `val`.
  */
 
 import { placeByWeight } from "@timecoin/node/regions";
@@ -53,7 +53,7 @@ export function excessOf(
   );
 }
 
-/** A validator whose group the spec does not have: nobody knows what its pod and its claim should be. */
+/** A validator whose group is missing from the spec, so that its pod and claim cannot be built. */
 export const lacksGroup = ({ groups = [] }: Validators, { role, group }: Member): boolean =>
   role === "Validator" && group !== VALIDATOR_GROUP && groups.every(({ name }) => name !== group);
 

@@ -1,7 +1,7 @@
 /**
- * An upgrade at a height (docs/adr/0055): the image is checked, the members are set to stop after that height, and each
- * gets the new image once it is there. It stops nobody: it writes `status.upgrade`, the workloads follow from that in
- * the next reconcile, and rollout.ts replaces the pods.
+ * An upgrade at a height (docs/adr/0055): the image is checked, the members are configured to stop after that height,
+ * and each gets the new image once it is there. This only decides `status.upgrade`. The next reconcile builds the
+ * workloads from it, and permits/rollout.ts replaces the pods.
  */
 
 import type { Verdict } from "../../api/condition.ts";
@@ -25,16 +25,16 @@ interface Scene extends Judged {
   readonly target: string;
   /** The last height of the old image. */
   readonly stopHeight: number;
-  /** Of the chain; undefined while too few validators respond. */
+  /** The chain's height; undefined while too few validators respond. */
   readonly height: number | undefined;
   readonly members: readonly MemberFacts[];
 }
 
 type Switched = NonNullable<ReturnType<typeof switchedIn>>;
 
-/** A member that is ready and has not got the last block is waited for so long. */
+/** How long to wait for a ready member that lacks the last block. */
 const LAST_BLOCK_MS = 30_000;
-/** A new image that has decided no block so long after its last start has failed. */
+/** A new image has failed if no block is decided this long after its last pod started. */
 const FIRST_BLOCK_MS = 300_000;
 
 const nameOf = ({ member }: MemberFacts) => member.name;
@@ -75,7 +75,7 @@ const calledOff = (stable: string): UpgradeDecision => ({
   ),
 });
 
-/** One image has several names. Two digests tell for sure; else the tags must. */
+/** An image can have several names. Compare the digests if both have one, and otherwise the tags. */
 function mayBeSame({ network }: Facts, one: string, other: string): boolean {
   const [tag, digest] = pinned(network, one).split("@");
   const [otherTag, otherDigest] = pinned(network, other).split("@");
@@ -84,11 +84,11 @@ function mayBeSame({ network }: Facts, one: string, other: string): boolean {
     : digest === otherDigest;
 }
 
-/** Some members have been given `image`. Another one in the spec reaches them only if the chain stands. */
+/** Some members already have `image`. They get a different one from the spec only if the chain is halted. */
 function afterSwitch(scene: Scene, { image, members: names }: Switched): UpgradeDecision {
   const { facts, health, before, target, stopHeight, members } = scene;
   const { spec, status } = facts.network;
-  // To keep an image from the members, the word of one is enough.
+  // One member's report is enough here, because it can only withhold an image.
   const highest = Math.max(health.height ?? 0, status.chain?.height ?? 0);
   const isPassed = before.wasDeciding === true || highest > stopHeight;
   const mayPass =
@@ -104,7 +104,7 @@ function afterSwitch(scene: Scene, { image, members: names }: Switched): Upgrade
   return { status: goesOn.status, progress: rests("ImageWithheld", message) };
 }
 
-/** Undefined once the image has passed its checks. `kept`: what stays of the status meanwhile. */
+/** Undefined once the image has passed its checks. `kept`: the part of the status to keep until then. */
 function preparing(scene: Scene, kept: UpgradeStatus, isHeld = false): UpgradeDecision | undefined {
   const { facts, health, target, stopHeight, members } = scene;
   const isSet = kept.stopHeight !== undefined;
@@ -125,7 +125,7 @@ function preparing(scene: Scene, kept: UpgradeStatus, isHeld = false): UpgradeDe
   return isHeld ? waits(rests("Held", held)) : undefined;
 }
 
-/** A pod that does not run is replaced before it does. */
+/** A pod that is not running counts as set: it is replaced before it runs. */
 export const isSetToStop = ({ pod }: MemberFacts, stopHeight: number): boolean =>
   pod?.running !== true || pod.stopHeight === stopHeight;
 
@@ -137,7 +137,7 @@ function setText({ members, stopHeight, height }: Scene): string {
 
 const NO_HEIGHT = "too few validators answer to tell the height of the chain";
 
-/** No member has the new image yet. A stop that is set stays, also for an image that is held or not checked yet. */
+/** No member has the new image yet. A configured stop height stays, even if the image is held or not checked yet. */
 function approaching(scene: Scene): UpgradeDecision {
   const { facts, before, target, stopHeight, height, members } = scene;
   const { stable } = before;
@@ -205,7 +205,7 @@ function awaited(behind: MemberFacts | undefined, away: MemberFacts | undefined,
   return away === undefined ? `for block ${height + 1}` : `until ${nameOf(away)} is ready`;
 }
 
-/** Why no block comes; undefined while one still may. */
+/** Why the new image decides no blocks; undefined while it still may. */
 function failureOf({ nowMs }: Facts, started: readonly MemberFacts[]): string | undefined {
   const crashed = started.find(({ pod }) => pod?.halted === true || (pod?.restarts ?? 0) > 0);
   if (crashed !== undefined) return `${nameOf(crashed)} has crashed`;

@@ -1,7 +1,7 @@
 /**
- * A spec with `atHeight`, and no `status.upgrade`: the status is lost, or the network was applied again. Then the
- * workloads are built with the spec's image, which may be the wrong one for the height of the chain. So none is written
- * until the pods have shown how far the upgrade has come (docs/adr/0055).
+ * Handles a spec with `atHeight` but no `status.upgrade`: the status was lost, or the network was applied again. The
+ * workloads would be built with the spec's image, which may be wrong for the chain's height. So none is written until
+ * the pods have shown how far the upgrade has come (docs/adr/0055).
  */
 import type { Verdict } from "../../api/condition.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
@@ -11,12 +11,12 @@ import type { Decision } from "../plan.ts";
 import { isCurrent } from "../upgrade.ts";
 
 interface Found {
-  /** Undefined if nothing shows it. */
+  /** The reconstructed status; undefined if there are no pods to derive it from. */
   readonly status: UpgradeStatus | undefined;
   readonly progress: Verdict;
 }
 
-/** Undefined if the status is there, or where the spec's image is the right one for all. */
+/** Undefined if the status exists, or if the spec's image is right for all members. */
 export function lostUpgrade({ network: { spec, status }, members }: Facts): Found | undefined {
   const { atHeight } = spec.upgrade;
   if (atHeight === undefined || status.upgrade !== undefined) return undefined;
@@ -45,7 +45,7 @@ export function lostUpgrade({ network: { spec, status }, members }: Facts): Foun
   };
 }
 
-/** What that leaves of a decision. A suspension still stops the members. */
+/** Withholds all workload changes while the status is lost. A suspension still stops the members. */
 export function withLostUpgrade(facts: Facts, decision: Decision): Decision {
   const upgrade = lostUpgrade(facts);
   if (upgrade === undefined) return decision;

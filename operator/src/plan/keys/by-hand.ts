@@ -15,7 +15,10 @@ const STATES = {
   Exit: "is to leave. To take its place away for good",
 } as const;
 
-/** What ScaleRefused says instead of the step; undefined if the operator takes the step itself. */
+/**
+ * With `membership.mode: Manual` the operator sends no validator request. Returns the one that the user must send;
+ * undefined if the operator takes the step itself.
+ */
 export function leftToAPerson(facts: Facts, step: ScaleStep | undefined): Verdict | undefined {
   if (facts.network.spec.validators.membership.mode !== "Manual") return undefined;
   if (step === undefined || step.kind === "Add" || step.kind === "Remove") return undefined;

@@ -1,6 +1,6 @@
 /**
- * A chain that has validators outside of the network. They count for every quorum, and nothing is ever done to them
- * (docs/adr/0053).
+ * External validators: those of the chain that are not members of this network. They count towards every quorum, and
+ * the operator never acts on them (docs/adr/0053).
  */
 import { addressOf } from "@timecoin/node/address";
 import { fromHex } from "@timecoin/node/codec/hex";
@@ -17,7 +17,7 @@ export function isShared({ spec }: Pick<Facts["network"], "spec">): boolean {
   return from !== undefined || (create.externalValidators ?? []).length > 0;
 }
 
-/** How many validators vote and are no members. By the genesis, until the chain has told. */
+/** How many external validators vote. Taken from the genesis until the validator list has been read. */
 export function othersOf({ chain, genesis, network }: Facts): number {
   if (chain !== undefined) return chain.others;
   if (!isShared(network)) return 0;
@@ -33,8 +33,8 @@ export function emptyBlockMsOf({ genesis, network }: Facts): number {
 }
 
 /**
- * The external validators as a new genesis has them. The bond of one that names no owner belongs to the address that
- * gets its rewards anyway. Only Bronze ones of a Devnet then have no bond.
+ * The external validators' entries in a new genesis. Without an `owner`, the bond belongs to the address that gets the
+ * rewards. Only Bronze validators of a Devnet then have no bond.
  */
 export function externalsOf({ spec }: Pick<Facts["network"], "spec">): GenesisFile["validators"] {
   const { profile, genesis } = spec.chain;
@@ -59,7 +59,7 @@ export function externalsFault({ network, members }: Facts): string | undefined 
   return parsed.ok ? undefined : parsed.reason.replaceAll("validators[", "externalValidators[");
 }
 
-/** The check of Accepted: a genesis from elsewhere does not say who the members are, so its copy must. */
+/** A check of Accepted: an imported genesis does not say which validators are members, so its ConfigMap must. */
 export function membersKnown({ genesis, network }: Facts): Verdict | undefined {
   if (genesis.state !== "Present" || genesis.genesis.roster.validators.length > 0) return undefined;
   const message = `ConfigMap ${genesisName(network.name)} does not say which validators are members here. Delete the network, this ConfigMap and the claims, and apply the network again. The members then take the chain from their peers`;

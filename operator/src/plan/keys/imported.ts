@@ -1,4 +1,4 @@
-/** Keys of validators that a person brings, and the operator never makes (docs/adr/0053). */
+/** Validator keys that the user imports, and the operator never creates (docs/adr/0053). */
 import type { Verdict } from "../../api/condition.ts";
 import type { GenesisFacts, Identity } from "../../desired/context.ts";
 import { keysName } from "../../desired/names.ts";

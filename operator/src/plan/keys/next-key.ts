@@ -3,9 +3,7 @@ import { keysName, withNextKey } from "../../desired/names.ts";
 import type { Facts, IdentityFacts, MemberFacts } from "../facts.ts";
 import { healthOf, quorateVerdict } from "../health.ts";
 
-/**
- * Why no pod should start with this Secret, and the chain must not hear of its key. Undefined if nothing is against it.
- */
+/** Why this Secret must not be mounted, nor its key sent to the chain; undefined if it is usable. */
 export function nextKeyFault(
   { network }: Facts,
   { member, identity }: MemberFacts,
@@ -20,7 +18,7 @@ export function nextKeyFault(
   return isOther ? `${text} has another node key` : undefined;
 }
 
-/** One sentence where the pod may have the last copy of a next key that votes, or may yet vote. */
+/** One sentence if the pod may have the last copy of a next key that votes, or may yet vote. */
 export function nextKeyRisk(facts: Facts, subject: MemberFacts): readonly string[] {
   const { member, pod, nextIdentity } = subject;
   const next = withNextKey(member);

@@ -1,6 +1,6 @@
 /**
- * One key in one place: a validator gets no pod before its key is reserved for it. No pod is ever stopped for a
- * reservation (docs/adr/0052).
+ * A validator gets no pod before its key is reserved for it, so a key never runs twice. No pod is ever stopped because
+ * of a reservation (docs/adr/0052).
  */
 
 import type { Verdict } from "../../api/condition.ts";

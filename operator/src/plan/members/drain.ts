@@ -1,7 +1,7 @@
 /**
- * Validators on cordoned workers (docs/adr/0059). It stops nobody itself. With `onDrain: Replace` a validator whose
- * volume can follow it counts as outdated, so rollout.ts moves it. One whose volume cannot counts as one that is to
- * leave, so scaling.ts lets another join first. With `Wait` it only says why a drain waits.
+ * Handles validators on cordoned workers (docs/adr/0059), without stopping any itself. With `onDrain: Replace`, a
+ * validator whose volume can move counts as outdated, so the rollout moves it. One whose volume cannot move is marked
+ * to leave, so scaling first adds a replacement. With `Wait`, this only explains why a drain waits.
  */
 import type { Verdict } from "../../api/condition.ts";
 import { minAvailableOf, outsideOfBudget } from "../../desired/budgets.ts";
@@ -22,21 +22,24 @@ export const replacedForDrain = (facts: Facts): readonly string[] => namesWith(f
 
 export const lacksNode = ({ pod }: MemberFacts) => pod?.waiting === "Unschedulable";
 
-/** It does not run the current spec, and keeps its pod: the next one would find no node. */
+/** It is outdated but keeps its pod, because a new pod would be unschedulable. */
 export const isKeptForDrain = (facts: Facts, { member, pod, wanted }: MemberFacts): boolean =>
   pod?.ready === true &&
   pod.templateHash !== wanted?.templateHash &&
   replacedForDrain(facts).includes(member.name);
 
-/** A validator too many may be one that replaces another, and nothing tells which. */
+/** While cordons are unknown, a surplus validator may be the replacement of another. */
 export const mayHideReplacement = (facts: Facts): boolean =>
   isReplacing(facts) && facts.cordonFault !== undefined;
 
-/** The validators whose pods go to another worker. An experiment would take such a pod for a change of the spec. */
+/**
+ * The validators whose pods move to another worker. None during an experiment, which would mistake the move for a spec
+ * change.
+ */
 export const movedForDrain = (facts: Facts): readonly string[] =>
   facts.network.status.experiment === undefined ? namesWith(facts, "Move") : [];
 
-/** The facts in which the pods that must move are outdated. */
+/** Marks the pods that must move as outdated. */
 export function withMovesDue(facts: Facts): Facts {
   const due = movedForDrain(facts);
   if (due.length === 0) return facts;
@@ -72,8 +75,8 @@ export function withDrain(facts: Facts, decision: Decision): Decision {
 }
 
 /**
- * `kubectl drain` evicts in the same second in which it cordons. So the budget is closed beforehand, and lets only the
- * pod go that the operator evicts in this reconcile.
+ * `kubectl drain` evicts immediately after it cordons. So the budget is closed in advance, and admits only the eviction
+ * that the operator makes in this reconcile.
  */
 function withBudgetHeld(decision: Decision): Decision {
   const { budget, evict } = decision;
@@ -116,7 +119,7 @@ function whyNotReplaced(facts: Facts, decision: Decision): string | undefined {
   );
 }
 
-/** Too few validators sign for a replacement: who does not, and what brings its vote back. */
+/** If too few validators sign for a replacement: which one does not, and how to restore its vote. */
 function whichVoteLacks(facts: Facts, { verdicts, health }: Decision): string | undefined {
   if (verdicts.ScaleRefused.reason !== "QuorumReserve") return undefined;
   const replaced = (facts.cordons ?? []).filter(({ way }) => way === "Replace");

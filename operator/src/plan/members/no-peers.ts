@@ -1,13 +1,13 @@
 /**
- * Members that run and have no link to any peer. Such a pod is ready, because it knows of no block that it lacks. The
- * count of links is in the /status of every version of the node.
+ * Finds running members without any peer connection. Such a pod is ready, because it knows of no block that it lacks.
+ * Every version of the node reports its peer count in /status.
  */
 import { named } from "../../api/wording.ts";
 import { type Facts, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validAnswer } from "../health.ts";
 import { isShared } from "../keys/elsewhere.ts";
 
-/** A member that starts has its first link within seconds, even if DNS has cached its peers' absence. */
+/** A starting member connects within seconds, even if DNS has cached its peers' absence. */
 const ALONE_MS = 30_000;
 
 export function hasNoPeers(facts: Facts, subject: MemberFacts): boolean {
@@ -19,7 +19,7 @@ export function hasNoPeers(facts: Facts, subject: MemberFacts): boolean {
     return false;
   const couldHaveOne =
     isShared(network) || members.some((each) => each !== subject && each.pod?.running === true);
-  // A new operator does not know for how long, and must not take the report back.
+  // A restarted operator does not know how long this has lasted, and must not retract the report.
   const isReported =
     node?.status.podUID === pod.uid &&
     node.status.conditions?.some(({ reason }) => reason === "NoPeers") === true;

@@ -1,7 +1,6 @@
 /**
- * The arbiter's part for tasks: which one holds the network's permit, and which of its members may have no pod
- * (docs/adr/0050). There is one permit at most. It is written to the status in one reconcile and acted on in a later
- * one.
+ * Decides which task holds the network's permit, and which of its members must have no pod (docs/adr/0050). At most one
+ * task does. The permit is written to the status in one reconcile, and acted on in a later one.
  */
 import type { Verdict } from "../../api/condition.ts";
 import { isFenced } from "../../api/lifecycle-spec.ts";
@@ -19,30 +18,30 @@ import type { Decision } from "../plan.ts";
 import { NOT_BLOCKED, outdatedMembers, patchPending } from "../rollout.ts";
 import { progressOf } from "./task-progress.ts";
 
-/** The transaction of a deleted rotation may be on its way. The validator keeps both keys for so long. */
+/** The transaction of a deleted rotation task may still be in flight. The validator keeps both keys for this long. */
 const ROTATION_MS = 30_000;
 const BUSY_MS = 1_000;
 
-/** What the conditions of the network say, or are about to. */
+/** The two conditions that decide whether a task may start. */
 type Told = Readonly<
   Record<"Accepted" | "Progressing", Omit<Verdict, "reason"> & { reason: string }>
 >;
 
-/** What a task leaves of a decision. */
+/** Grants or keeps a task's permit, and withdraws the actions that would interfere with it. */
 export function withTask(facts: Facts, decision: Decision): Decision {
   const { network } = facts;
   if (network.spec.paused) return { ...decision, task: network.status.task };
   const due = facts.tasks.filter(isDue);
   const open = network.status.task;
   const task = open === undefined ? adopted(facts, due, decision) : kept(facts, due, open);
-  // No member starts beside a worker, also if the network was applied again and has no permit yet.
+  // No member starts while a worker pod uses its claim, even if the network was applied again and has no permit yet.
   const worked = facts.tasks.flatMap((each) => workedOn(facts, each));
   const free = decision.applyWorkloads.filter((name) => !worked.includes(name));
   if (open === undefined && task === undefined)
     return due.length === 0
       ? decision
       : { ...decision, applyWorkloads: free, needsFreshAnswers: true };
-  // A StatefulSet loses its replica only if the permit has said so, and the arbiter says so again.
+  // A StatefulSet is scaled to zero only if the stored permit says so and the arbiter still agrees.
   const written = open?.held ?? [];
   const holder = due.find(({ uid }) => uid === task?.uid);
   const goesDown = facts.members
@@ -69,7 +68,7 @@ export function withTask(facts: Facts, decision: Decision): Decision {
 function verdictsUnder(facts: Facts, task: TaskPermit | undefined, { verdicts }: Decision) {
   const message = task === undefined ? "a task ends" : progressOf(facts, task);
   const Progressing: Verdict = { status: "True", reason: "RunningTask", message };
-  // The task replaces the pods of its own members, so no change waits for them. What it leaves is replaced next.
+  // The task restarts its own members, so their updates are not reported as blocked.
   const own = (task ?? facts.network.status.task)?.members;
   const isOwn =
     verdicts.DisruptionBlocked.reason === "TaskRunning" &&
@@ -88,7 +87,7 @@ const workedOn = ({ workers }: Facts, { uid, status }: TimeCoinTask): readonly s
     ? (status.plan?.members ?? [])
     : [];
 
-/** One that has begun comes first: its network was applied again, or has lost its status. */
+/** A task that has already started comes first: its network was applied again, or has lost its status. */
 function adopted(facts: Facts, due: readonly TimeCoinTask[], decision: Decision) {
   if (decision.experiment !== undefined) return undefined;
   const next = due
@@ -147,7 +146,7 @@ function ending({ nowMs, members }: Facts, open: TaskPermit): TaskPermit | undef
   return nowMs < Date.parse(endsAt) ? { ...open, held: [], endsAt } : undefined;
 }
 
-/** Its StatefulSet has lost its replica already. */
+/** Its StatefulSet is already scaled to zero. */
 export const isGoingDown = ({ network }: Facts, subject: MemberFacts): boolean =>
   isHeldByTask(network, subject.member.name) && !patchPending(subject);
 
@@ -169,7 +168,7 @@ export function whyNotAdopted(facts: Facts, task: TimeCoinTask, told: Told): str
   const { action } = task.spec;
   const isDown = subjects.every(({ pod }) => pod?.ready !== true);
   if (action === "RotateKey" && isDown) return `${task.spec.member} must be ready first`;
-  // A rollout or a join may wait for the very member that the task mends.
+  // A rollout or a join may be waiting for the very member that the task repairs.
   const mends =
     action === "RecoverQuorum" || (action === "Restore" && (isDown || isStanding(facts)));
   if (Progressing.status === "True" && !mends)
@@ -197,11 +196,11 @@ export function whyNotStop(
   const losesData = spec.action === "Restore" && claim !== undefined && !isEmpty && !keepsOldChain;
   if (losesData && quorate.status !== "True")
     return `the data of ${member.name} is deleted only while blocks are decided, because else it may have the only copy of a block: ${quorate.message}. A new Restore without newClaim sets the old chain aside instead`;
-  // A pod that is down for a moment would come back. A backup keeps it down, so that is ruled on like a stop.
+  // A pod that is down for a moment would come back. A backup keeps it down, so that is checked like a stop.
   if (!isRunning && (spec.action !== "Snapshot" || isMeantDown(facts, subject))) return undefined;
   if (network.spec.suspend) return `${member.name} is being suspended`;
   if (keepsOldChain && isStanding(facts)) return undefined;
-  // While the chain stands, a validator without its sign state signs nothing. So its stop takes no vote away.
+  // On a halted chain, a validator without its sign state cannot sign. So stopping it loses no vote.
   const isLost = validAnswer(facts, subject, FRESH_MS)?.isStateLost === true;
   if (isLost && quorate.status !== "True") return undefined;
   const ruling = mayStop(facts, subject, quorate);
@@ -214,6 +213,6 @@ export function whyNotStop(
 export const isMeantDown = ({ network: { spec } }: Facts, { member }: MemberFacts): boolean =>
   spec.suspend || isFenced(spec, member);
 
-/** The members answer, and say that no block is decided. A short pause does not count. */
+/** The members respond, and report that no block is decided. A short pause does not count. */
 export const isStanding = (facts: Facts): boolean =>
   toldQuorate(facts, healthOf(facts)).status === "False";

@@ -17,7 +17,7 @@ export function progressOf(facts: Facts, permit: TaskPermit): string {
   return [`task ${name} ${told}`, ...rpcWarnings(facts, held)].join(". ");
 }
 
-/** A permit outlasts its task for a pod of that task, or for a change of a key. */
+/** A permit outlives its task while a worker pod exists, or a key change may be in flight. */
 function whyKept({ workers }: Facts, { uid, members, endsAt }: TaskPermit): string {
   const worker = workers.find(({ task }) => task === uid);
   return worker === undefined
@@ -25,7 +25,7 @@ function whyKept({ workers }: Facts, { uid, members, endsAt }: TaskPermit): stri
     : `The network waits until its pod ${worker.name} is gone`;
 }
 
-/** One sentence where no member is left for the RPC Service while these are stopped; else none. */
+/** A warning if stopping these members leaves the RPC Service without endpoints. */
 export function rpcWarnings({ network, members }: Facts, stopped: readonly string[]): string[] {
   const servers = members.filter((each) => !isValidator(each)).map(({ member }) => member.name);
   const isDown = servers.length > 0 && servers.every((name) => stopped.includes(name));

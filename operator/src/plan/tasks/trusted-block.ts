@@ -1,6 +1,6 @@
 /**
- * What more than a third of the validators say of the chain, so that one of them is honest. The network's status keeps
- * it: for members without blocks, and against a recovery that would lose a block (docs/adr/0051).
+ * The height and block that more than a third of the validators report, so that one of them is honest. The status
+ * stores both: members without blocks trust that block, and a recovery must not lose that height (docs/adr/0051).
  */
 import type { NetworkStatus } from "../../api/network-status.ts";
 import { isRestoredBySnapshot } from "../../api/task/task-permit.ts";
@@ -13,7 +13,7 @@ import { toleratedFaults } from "../quorum.ts";
 
 type Proven = Pick<NonNullable<NetworkStatus["chain"]>, "decidedHeight" | "trustedBlock">;
 
-/** What the responses do not show now stays as the status has it. */
+/** Values that the responses do not prove now are kept from the status. */
 export function provenOf(facts: Facts): Proven {
   const { genesis, network } = facts;
   const isSame =

@@ -1,6 +1,6 @@
 /**
- * The things that are created once and never applied over: keys and genesis. Each step reads the API server itself
- * before it acts, because a cache may be behind and these actions cannot be taken back.
+ * Creates the objects that are never updated: keys and the genesis. Each step first reads from the API server, because
+ * a cache may be stale and these actions cannot be undone.
  */
 
 import { toHex } from "@timecoin/node/codec/hex";
@@ -37,7 +37,6 @@ import { newestKeys, rosterTextOf } from "./rotated-keys.ts";
 
 const PARALLEL = 8;
 
-/** Makes the keys that the decision names. */
 export async function createKeys(
   options: ReconcileOptions,
   gathered: Gathered,
@@ -62,7 +61,7 @@ async function genesisExists({ http }: ReconcileOptions, { facts }: Gathered): P
   return (await readIfThere(http, ref)) !== undefined;
 }
 
-/** Makes, restores or replaces the genesis where the decision says so. */
+/** Creates, restores or replaces the genesis as decided. */
 export async function settleGenesis(
   options: ReconcileOptions,
   gathered: Gathered,
@@ -205,9 +204,9 @@ async function removeGenesis(
   }
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(network.name) };
   await ignoreMissing(options.http.delete(ref, { uid: genesis.genesis.uid }));
-  // Else an old claim that someone restores would bring it back.
+  // Otherwise a restored old claim would bring it back.
   options.genesisReader.forget(network);
-  // A chain that lives elsewhere has not ended. Its genesis is copied again, for the members of this spec.
+  // An external chain has not ended. Its genesis is copied again, for the members of this spec.
   if (network.spec.chain.genesis.from !== undefined) return;
   options.events.record({
     regarding: object,
@@ -219,8 +218,8 @@ async function removeGenesis(
 }
 
 /**
- * Not by the stores: an object that has lost its label is there all the same.
- * @throws TerminalError where a claim that the plan does not see holds data of the chain.
+ * Bypasses the stores, which miss objects that have lost their label.
+ * @throws TerminalError if a claim that the plan does not see holds data of the chain.
  */
 async function anythingLeft(
   { http }: ReconcileOptions,

@@ -1,7 +1,6 @@
 /**
- * What happens to a genesis after it was made. Its content never changes. Its labels and the roster do, and so
- * does its owner (owners.ts). A genesis that was deleted under its
- * chain is put back by the operator that has seen it.
+ * Maintains an existing genesis. Its content never changes, but its labels, roster and owner (owners.ts) do. If it is
+ * deleted while its chain's data exists, an operator that has seen it recreates it.
  */
 import { genesisConfigMap } from "../../desired/genesis-config-map.ts";
 import { GENESIS_HASH_ANNOTATION, networkLabels, ROSTER_ANNOTATION } from "../../desired/labels.ts";
@@ -38,7 +37,7 @@ export async function restoreGenesis(
   });
 }
 
-/** Labels and roster as they should be now. */
+/** Repairs the labels and the roster annotation. */
 export async function keepGenesisMetadata(
   options: ReconcileOptions,
   gathered: Gathered,

@@ -1,8 +1,6 @@
 /**
- * The key Secrets: made once by POST, read by name, never listed. Their data is never written again. Only public
- * halves are remembered, for some seconds and for one network's UID, so that a key that is gone or another
- * is seen at the next look. Seeds live for the length of one call. A create that meets an existing Secret
- * reads that one: the first one made is the member's identity.
+ * Reads the key Secrets, by name and never by list. Only public keys are cached, briefly and by the network's UID, so a
+ * deleted or replaced key is noticed at the next read. Seeds stay in memory only during one call.
  */
 
 import { toHex } from "@timecoin/node/codec/hex";
@@ -76,7 +74,7 @@ export class KeyCustody {
       return known.facts;
     }
     const secret = await this.#read(network, member);
-    // Else a later call that takes older knowledge would see a lost key again.
+    // Otherwise a later call with a larger `maxAgeMs` would still see a lost key.
     this.#remembered.delete(key);
     if (secret === undefined) return { state: "Missing" };
     // Deriving the public keys is the costly part, and a Secret that has not changed has the same ones.
@@ -100,10 +98,7 @@ export class KeyCustody {
     return facts;
   }
 
-  /**
-   * Makes the member's keys, unless its Secret is there already. True if it made them. A rotation gives the `nodeSeed`
-   * that stays; it is wiped.
-   */
+  /** Returns whether it created the Secret. A rotation passes the `nodeSeed` to keep, which is wiped afterwards. */
   async create(context: BuildContext, member: Member, nodeSeed?: Uint8Array): Promise<boolean> {
     const { randomBytes, http } = this.#options;
     const seeds = {
@@ -139,7 +134,7 @@ export class KeyCustody {
   }
 }
 
-/** Overwrites the seeds: they are needed no more. */
+/** Overwrites the seeds with zeros. */
 export function wipe({ validatorSeed, nodeSeed }: MemberSeeds): void {
   validatorSeed?.fill(0);
   nodeSeed.fill(0);

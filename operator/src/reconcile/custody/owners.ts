@@ -1,6 +1,7 @@
 /**
- * Claims and genesis go with the network where it owns them. So their owner follows `storage.deletionPolicy` before
- * anything else is done, also during a pause. It is a patch of its own: an apply may be refused for another field.
+ * Claims and the genesis are deleted with the network if it owns them. So their owner references follow
+ * `storage.deletionPolicy` before any other action, even during a pause. This is a separate patch, because an apply may
+ * be refused for another field.
  */
 import { ownerOf } from "../../api/network.ts";
 import { claimName } from "../../desired/names.ts";
@@ -17,7 +18,7 @@ const PARALLEL_WRITES = 8;
 interface Subject {
   readonly kind: ResourceKind;
   readonly object: KubeObject;
-  /** Only then does it get an owner. A claim that was retained when its member left is not in use. */
+  /** Only an object in use gets an owner. A claim that was retained when its member left is not in use. */
   readonly isInUse: boolean;
 }
 

@@ -60,7 +60,7 @@ async function protectAll(options: ReconcileOptions, subject: Subject): Promise<
       refusals.push(error);
     });
   const cached = genesis === undefined ? claims : [...claims, genesis];
-  // Secrets and backups are not watched. A network that has not begun has none that need a search.
+  // Secrets and backups are not watched, so they are searched for, but only once the network has started.
   const search = `protection of ${namespace}/${name}/${genesis?.metadata.uid}`;
   const hasBegun =
     genesis !== undefined || claims.some(({ metadata }) => missingProtection(metadata));
@@ -107,8 +107,8 @@ async function protectOne(
 }
 
 /**
- * The operator may not list Secrets, so it counts up: the members of each group, and the keys of each member. That
- * finds the keys of members that have left, and keys that were rotated out.
+ * The operator may not list Secrets, so it enumerates their names: the members of each group, and the keys of each
+ * member. That also finds the keys of former members, and retired keys.
  */
 async function forEachSecret(
   { http }: ReconcileOptions,

@@ -1,6 +1,6 @@
 /**
- * Validators whose key was rotated (docs/adr/0051). The roster follows the chain, whatever has become of the task that
- * sent the request. So a task that is deleted halfway leaves no validator without its vote.
+ * Follows key rotations (docs/adr/0051). The roster follows the chain, whatever became of the task that sent the
+ * request. So a task that is deleted halfway never costs a validator its vote.
  */
 import { toHex } from "@timecoin/node/codec/hex";
 import type { Genesis } from "@timecoin/node/genesis";
@@ -14,7 +14,7 @@ import { isHashOf, type KnownList } from "../gather/validator-list.ts";
 import type { NetworkObject, ReconcileOptions } from "../options.ts";
 import { writeRoster } from "../scaling/roster-steps.ts";
 
-/** Notes the key that the chain has for one validator, where the roster has another. Its pod is outdated from then on. */
+/** Updates one roster entry whose key differs from the chain's. That makes the validator's pod outdated. */
 export async function followRotations(
   options: ReconcileOptions,
   gathered: Gathered,
@@ -46,8 +46,8 @@ export async function followRotations(
 }
 
 /**
- * The member with the Secret that should hold the chain's key, and the entries that may be its own. Undefined if the
- * chain has `publicKey`, or it is too early to tell.
+ * The member whose Secret should hold the chain's key, and the list entries that may be its own. Undefined if the chain
+ * has `publicKey`, or that is not known yet.
  */
 function otherKeyOf(
   member: Member,
@@ -68,8 +68,8 @@ function otherKeyOf(
 }
 
 /**
- * The validators of a new genesis. One that an earlier network has left does not return to a key that was retired.
- * Where a chain from elsewhere has never heard of the newest key, followRotations goes back.
+ * The validators of a new genesis with their newest keys, so that none returns to a key that an earlier network
+ * retired. If an external chain does not know the newest key, followRotations goes back to the previous one.
  */
 export async function newestKeys(
   { custody }: ReconcileOptions,

@@ -1,7 +1,7 @@
 /**
- * Which validators a cordoned worker has, and how each can leave it (docs/adr/0059). The store of nodes holds only the
- * cordoned ones. A volume is read only with `onDrain: Replace`, and only while a worker is cordoned or may have been
- * deleted. What cannot be read is reported, and the rest of the reconcile goes on.
+ * Finds the validators on cordoned workers, and how each can leave (docs/adr/0059). The Node store holds only cordoned
+ * nodes. Volumes are read only with `onDrain: Replace`, and only while a worker is cordoned or may have been deleted. A
+ * refused read is reported, and the reconcile continues.
  */
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
@@ -17,7 +17,7 @@ import type { ReconcileOptions } from "../options.ts";
 import { readIfThere } from "../read-if-there.ts";
 import { deletedWorkerOf, isWorker, termsOf } from "./deleted-workers.ts";
 
-/** Before the first list of nodes has ended, a replacement would look like a validator too many. */
+/** Until Nodes have been listed once, a replacement would look like a surplus validator. */
 export const awaitsCordons = ({ reflectors }: ReconcileOptions, { spec }: TimeCoinNetwork) =>
   spec.disruption.onDrain === "Replace" && !reflectors.Node.synced && !reflectors.Node.listFails;
 
@@ -57,7 +57,7 @@ async function cordonOf(
   return { ...place, way: staysThere || isPinnedTo(volume, own) ? "Replace" : "Move" };
 }
 
-/** A validator without a worker may have a volume that keeps it from every other one. */
+/** A validator without a worker may have a volume that binds it to a cordoned or deleted one. */
 async function strandedOf(
   options: ReconcileOptions,
   gathered: Gathered,
@@ -66,7 +66,7 @@ async function strandedOf(
   const { member, pod, standing } = subject;
   const { members, network } = gathered.facts;
   const cordoned = options.reflectors.Node.store.all();
-  // A pod outlives its Node by a minute. That matters only while a replacement has made one validator too many.
+  // A pod outlives its Node by a minute. That matters only while a replacement has added a surplus validator.
   const hasSpare = members.filter(isValidator).length === network.spec.validators.replicas + 1;
   const mayBeDeleted = hasSpare || lacksNode(subject);
   const worker = pod?.nodeName ?? "";

@@ -1,9 +1,8 @@
 /**
- * Drift: fields that the operator applied and that someone else has changed or removed since. The API server keeps the
- * books: whoever changes a field takes it from its owner in `metadata.managedFields`. So no value is ever compared, and
- * defaults, injected sidecars, another spelling of a quantity and fields that others add are no drift, but for a few
- * that undo ours (rival-fields.ts). One apply takes the fields back, so what is found once is not found again
- * (docs/adr/0028).
+ * Drift: fields that the operator applied and someone else has since changed or removed. Whoever changes a field takes
+ * it from its owner in `metadata.managedFields`, so values are never compared. Defaults, injected sidecars, another
+ * spelling of a quantity and fields that others add are not drift, except for RIVALS. One apply takes the fields back,
+ * so the same drift is never found twice (docs/adr/0028).
  */
 import type { JsonMap, Manifest } from "../../api/manifest.ts";
 import { INTENT_ANNOTATION } from "../../desired/labels.ts";
@@ -13,19 +12,19 @@ import type { JsonObject, KubeObject } from "../../kube/types.ts";
 import { listIn, nodeContainerIn, objectIn, textIn } from "../gather/read.ts";
 import { rivalFields } from "./rival-fields.ts";
 
-/** Every name under which a version of the operator applies begins so. */
+/** The prefix of the field managers of all operator versions. */
 const MANAGER_PREFIX = "timecoin-operator";
 export const FIELD_MANAGER = "timecoin-operator";
 export const STATUS_MANAGER = "timecoin-operator-status";
 
 export interface Drift {
-  /** E.g. `spec.template.spec.containers[timed].image`; "" where the whole object was written again. */
+  /** E.g. `spec.template.spec.containers[timed].image`; "" if the whole object was replaced. */
   readonly field: string;
   /** Who has the field now; undefined if nobody has. */
   readonly manager: string | undefined;
 }
 
-/** What of `intent` the live object no longer has from us. */
+/** The fields of `intent` that the operator no longer owns in the live object. */
 export function driftOf(intent: Manifest, live: KubeObject): readonly Drift[] {
   const entries = (live.metadata.managedFields ?? []).filter(isJsonObject);
   const isOurs = (entry: JsonObject) => entry["manager"] === FIELD_MANAGER;
@@ -87,7 +86,7 @@ export function withoutCommand(live: KubeObject): JsonObject | undefined {
   return { metadata: { resourceVersion }, spec: { template: { spec: { containers } } } };
 }
 
-/** Who else owns fields of a StatefulSet's pod, and which. They are no drift, but they may keep a member from running. */
+/** Other managers' fields in a StatefulSet's pod template. They are not drift, but may keep a member from running. */
 export function additionsTo({ metadata }: KubeObject): readonly string[] {
   return (metadata.managedFields ?? [])
     .filter(isJsonObject)
@@ -143,7 +142,7 @@ function withoutAdded(wanted: JsonObject, owned: JsonObject): JsonObject {
   return { ...wanted, ...Object.fromEntries(fields) };
 }
 
-/** Whether the hash of the intent is among what was lost. Then another hash is no sign of a new intent. */
+/** Whether the intent hash itself has drifted. Then a different hash does not mean a new intent. */
 export const hasLostIntent = (drift: readonly Drift[]): boolean =>
   drift.some(({ field }) =>
     ["metadata", "metadata.annotations", `metadata.annotations.${INTENT_ANNOTATION}`].includes(
@@ -169,7 +168,7 @@ export const formerManagersOf = (
     .filter((manager) => manager !== (subresource === "status" ? STATUS_MANAGER : FIELD_MANAGER))
     .filter((manager) => manager.startsWith(MANAGER_PREFIX));
 
-/** The API server gives nobody the fields that say which object it is. */
+/** The fields that identify an object have no manager. */
 function withoutIdentity({ apiVersion: _a, kind: _k, metadata, ...rest }: Manifest): JsonMap {
   const { name: _n, namespace: _s, ...others } = metadata;
   return { ...rest, metadata: others };
@@ -245,9 +244,8 @@ function managerOf(path: Path, others: readonly JsonObject[]): string | undefine
 }
 
 /**
- * Whether the pod was made from another template than its StatefulSet has now: one that someone changed and the
- * operator put back meanwhile. Its annotations would not show it. The first pod of a validator is made with `--init`,
- * which is taken out of the template while it runs. So is `--trust` of a member without blocks.
+ * Whether the pod was created from a template that someone edited and the operator has since repaired. Its annotations
+ * would not show that. A first pod is exempt: `--init` and `--trust` are removed from the template while it runs.
  */
 export function isStray(pod: KubeObject, statefulSet: KubeObject): boolean {
   const { updateRevision, observedGeneration } = statefulSet.status ?? {};
@@ -258,8 +256,9 @@ export function isStray(pod: KubeObject, statefulSet: KubeObject): boolean {
 }
 
 /**
- * Whether the pod runs what the template says, with `--init` or `--trust`. Only here are values compared. That cannot loop: the
- * next pod is no first one. A webhook may have changed the registry, pinned a digest and added variables.
+ * Whether the pod matches the template except for `--init` or `--trust`. Only here are values compared. That cannot
+ * loop, because the next pod is not a first one. A webhook may have changed the registry, pinned a digest or added
+ * variables.
  */
 function isFirstPodOf(pod: KubeObject, { spec }: KubeObject): boolean {
   const actual = nodeContainerIn(pod.spec) ?? {};
@@ -276,8 +275,8 @@ function isFirstPodOf(pod: KubeObject, { spec }: KubeObject): boolean {
 }
 
 /**
- * Whether someone has set the node's image in the pod itself. Whoever made the pod owns the arguments, too. What a
- * webhook changes at the creation is booked to that maker.
+ * Whether someone has set the node's image on the pod itself. The pod's creator also owns the arguments, and changes by
+ * an admission webhook are attributed to the creator.
  */
 export const hasEditedImage = ({ metadata }: KubeObject): boolean =>
   (metadata.managedFields ?? []).filter(isJsonObject).some((entry) => {

@@ -1,6 +1,6 @@
 /**
- * The labels by which a member's pod is found. Without them its StatefulSet lets it go, and no budget, Service or
- * NetworkPolicy covers it. A StatefulSet does not put them back, so the operator does.
+ * Restores the labels that select a member's pod. Without them its StatefulSet orphans it, and no budget, Service or
+ * NetworkPolicy covers it. A StatefulSet does not restore them itself.
  */
 import {
   MANAGED_BY,

@@ -1,6 +1,6 @@
 /**
- * Someone else may want a field as much as the operator does: a controller, a webhook, a script. So an object is put
- * right at once, and then at most every thirty seconds. In memory only: a new operator may be early by one.
+ * Rate-limits repairs, because another controller, a webhook or a script may fight over a field. An object is repaired
+ * at once, and then at most every 30 s. In memory only, so a restarted operator may repair once too early.
  */
 import { LRUCache } from "lru-cache";
 import type { Clock } from "../../kube/clock.ts";
@@ -23,10 +23,7 @@ export class RepairPace {
     return this.#clock.monotonicMs() - repairedMs >= pauseMs;
   }
 
-  /**
-   * It is repaired. A repair that fails is not noted: attempts.ts paces it, and its failure is reported by every
-   * reconcile.
-   */
+  /** Records a successful repair. A failed one is paced by action-backoff.ts, and reported by every reconcile. */
   note(uid: string): void {
     this.#repaired.set(uid, this.#clock.monotonicMs());
   }

@@ -1,7 +1,7 @@
 /**
- * Fields that the operator leaves unset, and that undo what it sets where someone adds them. An apply does not remove a
- * field of another manager, and the API server refuses most of these beside ours. So they count as drift, and are
- * removed before the apply.
+ * Fields that the operator leaves unset, and that undo its own if someone adds them. An apply does not remove another
+ * manager's field, and the API server refuses most of these next to ours. So they count as drift, and are removed
+ * before the apply.
  */
 import type { Manifest } from "../../api/manifest.ts";
 import { isJsonObject } from "../../kube/errors.ts";
@@ -31,8 +31,8 @@ export const rivalFields = (intent: Manifest, live: KubeObject): readonly Path[]
   );
 
 /**
- * The merge patch that removes them; undefined if there are none. It brings back the fields beside them as well, so the
- * object is valid at every moment, and a budget never allows more in between.
+ * The merge patch that removes them; undefined if there are none. It also restores their sibling fields, so the object
+ * is always valid and a budget never allows more in between.
  */
 export function withoutRivals(intent: Manifest, live: KubeObject): JsonObject | undefined {
   const paths = rivalFields(intent, live);

@@ -1,4 +1,7 @@
-/** The next step after a 403. The API server gives that code for quotas, limits, volumes and rights alike. */
+/**
+ * Distinguishes refusals from transient failures, and adds the next step. The API server returns 403 for quotas,
+ * limits, volumes and RBAC alike, so the advice depends on its message.
+ */
 import type { KubeError } from "../../kube/errors.ts";
 
 const RESOURCES = "spec.template.resources";

@@ -1,9 +1,9 @@
 /**
- * The pace of actions that fail. An action that was refused is not tried again before its pause is over, which doubles
- * from two seconds to four minutes; until then the same words are the response and nothing is sent. An action with
- * another intent is another act: what was corrected is tried at once. One log line for each real attempt. What is no
- * refusal (a 5xx, a timeout, another writer was first) passes through, and the work queue sets its pace, after a 5xx
- * with a pause from here. A call that keeps failing so (failures/) counts as refused from then on. Bound: 10,000 acts.
+ * Backoff for failing actions. A refused action is not retried until its pause ends, which doubles from 2 s to 4
+ * minutes; until then the same error is thrown and nothing is sent. A changed intent makes it a new action, so a
+ * correction is tried at once. Each real attempt is logged. Transient failures (a 5xx, a timeout, a conflict) are
+ * rethrown and paced by the work queue, unless they persist (streaks.ts): then they count as refusals. Bound: 10,000
+ * actions.
  */
 
 import { LRUCache } from "lru-cache";
@@ -18,9 +18,9 @@ import { Streaks } from "./streaks.ts";
 export interface Act {
   /** What is done to what, for the log. */
   readonly what: string;
-  /** Stands for all that the response depends on. */
+  /** Identifies everything that the outcome depends on. */
   readonly intent: string;
-  /** Where the pause ends to grow; four minutes without it. */
+  /** The longest pause; four minutes by default. */
   readonly maxPauseMs?: number;
 }
 
@@ -31,9 +31,9 @@ interface Refusal {
 }
 
 const PAUSE = { baseMs: 2_000, maxMs: 240_000 };
-/** The work queue has taken the short pauses of an action that keeps failing. It goes on with 32 s. */
+/** For a persistent failure the work queue has already taken the short pauses, so the backoff starts at 32 s. */
 const STEPS_TAKEN = 4;
-/** After a 5xx: 1 s, 8 s and 24 s. By its own pace the work queue would try fourteen times in that half minute. */
+/** Without these pauses after a 5xx, the work queue would try fourteen times in the first half minute. */
 const PAUSES_OF_5XX_MS = [1_000, 8_000, 24_000];
 const MAX_REMEMBERED = 10_000;
 
@@ -49,13 +49,13 @@ export class Attempts {
     this.#streaks = new Streaks(options.clock);
   }
 
-  /** Throws the action's last refusal while that is young. */
+  /** Throws the action's last refusal during its backoff. */
   refuseIfPaused(act: Act): void {
     const before = this.#refusals.get(keyOf(act));
     if (before !== undefined && this.#clock.monotonicMs() < before.againMs) throw before.error;
   }
 
-  /** What `work` gives, or its last refusal while that is young. */
+  /** Runs `work`, or throws its last refusal during the backoff. */
   async run<T>(act: Act, work: () => Promise<T>): Promise<T> {
     this.refuseIfPaused(act);
     const key = keyOf(act);
@@ -94,12 +94,12 @@ export class Attempts {
 
 const keyOf = ({ what, intent }: Act): string => `${what} ${intent}`;
 
-/** A judgement on what was asked: it needs a person, or a change somewhere else. */
+/** Whether the request itself was rejected, so that a retry helps only after something has changed. */
 export function isRefusal(error: unknown): error is KubeError | TerminalError {
   if (error instanceof TerminalError || keepsFailing(error)) return true;
   if (!(error instanceof KubeError) || error.status < 400) return false;
-  // An API server that is in trouble has judged nothing, nor has a webhook that is away.
-  // The eviction of a pod under two budgets is refused with a 500.
+  // An unhealthy API server or an unreachable webhook has not evaluated the request. But the eviction of a pod under
+  // two budgets is refused with a 500.
   if (error.code === "ServerError")
     return error.message.includes("more than one PodDisruptionBudget");
   // An API server that has just started does not know the roles yet, and forbids everything to everybody.
@@ -107,7 +107,7 @@ export function isRefusal(error: unknown): error is KubeError | TerminalError {
   return !PASSING.has(error.code);
 }
 
-/** The server's words and the next step. */
+/** The server's message and the next step. */
 export const wordsOf = (error: KubeError | TerminalError): string =>
   error instanceof KubeError ? `${error.message}. ${adviceOn(error)}` : error.message;
 

@@ -1,7 +1,6 @@
 /**
- * A cache whose list fails shows the past, and nothing else in a reconcile would notice. So the reconcile asks for that
- * list itself, and its failure is reported like that of any action. A network can do without the cache of nodes, and
- * drain/cordons.ts tells of that one.
+ * A cache whose list request fails is stale, and nothing else would notice. So the reconcile repeats that request, and
+ * reports its failure like that of any action. observe/cordons.ts handles the Node cache, which is optional.
  */
 import { NETWORK_LABEL } from "../../desired/labels.ts";
 import { KINDS } from "../../kube/kinds.ts";

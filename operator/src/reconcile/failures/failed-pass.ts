@@ -1,6 +1,6 @@
 /**
- * What a condition says of a reconcile that a failure has ended. attempts.ts tells the failures of single actions. This
- * tells all others: reads, and defects of the operator.
+ * The condition message for a failed reconcile. action-backoff.ts covers single actions; this covers the rest: reads,
+ * and bugs of the operator.
  */
 import { reasonOf } from "@timecoin/node/types/errors";
 import type { TimeCoinNetwork } from "../../api/network.ts";
@@ -9,7 +9,7 @@ import { KINDS } from "../../kube/kinds.ts";
 import type { ReconcileOptions } from "../options.ts";
 import { isRefusal, wordsOf } from "./attempts.ts";
 
-/** Undefined while the failure may still pass. */
+/** Undefined while the failure may still be transient. */
 export async function wordsOfFailedPass(
   { http, streaks }: ReconcileOptions,
   network: TimeCoinNetwork,

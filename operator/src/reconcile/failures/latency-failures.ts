@@ -1,6 +1,6 @@
 /**
- * What the controller of `spec.latency` could not do. The network's pass tells it, because it alone writes the status.
- * A member that restarts fails for some seconds, so a failure is reported after a minute. Bound: the networks that are
+ * Failures of the latency controller. The network controller reports them, because only it writes the status. A
+ * restarting member fails for some seconds, so a failure is reported after a minute. Bound: the networks that are
  * served.
  */
 import type { Clock } from "../../kube/clock.ts";

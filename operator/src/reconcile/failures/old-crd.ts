@@ -8,7 +8,7 @@ import { isJsonObject, KubeError } from "../../kube/errors.ts";
 import type { KubeObject } from "../../kube/types.ts";
 
 export class OldCrd extends TerminalError {
-  /** Of the object, where the server has stored the rest of the status. */
+  /** The object's new resourceVersion, if the server stored the rest of the status. */
   readonly resourceVersion: string | undefined;
 
   constructor({ kind }: KubeObject, field: string, resourceVersion?: string) {
@@ -24,8 +24,8 @@ export const awaitsCrd = ({ status }: NetworkHead): boolean =>
   status.conditions?.some(({ reason }) => reason === "CrdOutdated") === true;
 
 /**
- * The server's answer to a write of this status.
- * @throws OldCrd where it has not taken every field.
+ * The result of a status write.
+ * @throws OldCrd if the server did not store every field.
  */
 export async function wholeStatus(
   intent: KubeObject,

@@ -1,6 +1,6 @@
 /**
- * What was refused in one reconcile. The reconcile goes on with all that does not depend on it, and a condition tells
- * the first.
+ * Collects what was refused in one reconcile. The reconcile continues with everything that does not depend on it, and a
+ * condition reports the first refusal.
  */
 import { type Decision, evictionRefusedBy, refusedBy, scaleRefusedBy } from "../../plan/plan.ts";
 import { ScaleRefusal } from "../scaling/scale-refusal.ts";

@@ -1,6 +1,6 @@
 /**
- * Tells a failure that lasts from one that passes. It lasts once it has come three times and for half a minute, with no
- * success in between. In memory only. Bound: 10,000 subjects.
+ * Distinguishes persistent failures from transient ones. A failure is persistent once it has occurred three times over
+ * half a minute, with no success in between. In memory only. Bound: 10,000 subjects.
  */
 import { LRUCache } from "lru-cache";
 import type { Clock } from "../../kube/clock.ts";
@@ -12,7 +12,7 @@ interface Streak {
 }
 
 const LASTING = { times: 3, forMs: 30_000 };
-/** Above the longest pause between two tries. What was not tried for so long begins again. */
+/** Longer than the longest backoff. A streak without an attempt for this long starts over. */
 const FORGET_MS = 300_000;
 const MAX_REMEMBERED = 10_000;
 

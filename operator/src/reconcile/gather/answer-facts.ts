@@ -1,4 +1,4 @@
-/** A node's last response as the plan looks at it: with ages instead of times, at `nowMs` (monotonic). */
+/** Converts a node's last response for the plan: times become ages at `nowMs` (monotonic). */
 import type { MemberFacts } from "../../plan/facts.ts";
 import type { CollectedAnswer } from "./collector.ts";
 

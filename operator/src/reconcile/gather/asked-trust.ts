@@ -1,6 +1,6 @@
 /**
- * A node without blocks refuses its start where the genesis is old. The operator then vouches for a block in the
- * member's StatefulSet, and replaces the pod (docs/adr/0062). This reads whether a member asks for that.
+ * A node without blocks refuses to start if the genesis is old. The operator then vouches for a block in the member's
+ * StatefulSet, and replaces the pod (docs/adr/0062).
  */
 import { DAEMON_EXITS } from "@timecoin/node/exit-codes";
 import { TEMPLATE_ANNOTATION } from "../../desired/labels.ts";
@@ -16,8 +16,8 @@ export const lacksTrust = (pod: KubeObject): boolean =>
   hasEndedWith(pod, DAEMON_EXITS.untrusting.number);
 
 /**
- * The member's workload, vouched for only if a pod of that very template has asked. Another template may have an older
- * image, which does not know the flags. Its pod asks for itself, if it needs them.
+ * The member's workload, with a vouched block only if a pod of this same template needed one. Another template may have
+ * an older image that does not know the flags.
  */
 export function vouchedIfAsked<T extends { readonly templateHash: string }>(
   network: string,
@@ -29,7 +29,7 @@ export function vouchedIfAsked<T extends { readonly templateHash: string }>(
   return askingTemplate(network, member, live) === plain.templateHash ? build(true) : plain;
 }
 
-/** Its hash. Between the pod that has refused and the next one, the StatefulSet remembers it. */
+/** The hash of the template whose pod needed a trusted block. Between two pods, the StatefulSet records it. */
 function askingTemplate(network: string, member: string, live: Live): string | undefined {
   const pod = live.pods.get(podName(network, member));
   if (pod !== undefined && pod.metadata.deletionTimestamp === undefined)

@@ -1,6 +1,6 @@
 /**
- * Genesis and claims of validators that the stores do not have. Before one counts as lost, the API server is asked for
- * it by name: it may have lost only the label by which the stores know it, or a person has restored it without.
+ * Reads objects that the stores lack from the API server, by name. An object may only have lost the label that the
+ * stores select by, or have been restored without it.
  */
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { claimName, genesisName, type Member } from "../../desired/names.ts";
@@ -25,7 +25,7 @@ export async function genesisObjectOf(
   return known ?? (await readIfThere(http, ref));
 }
 
-/** `known` and the claims that it lacks. A network that never had a genesis has lost none. */
+/** `known`, plus the validator claims that it lacks. A network that never had a genesis has lost none. */
 export async function claimsOf(
   http: Http,
   network: TimeCoinNetwork,

@@ -1,4 +1,4 @@
-/** The chain's list of validators as the plan looks at it. A list of another chain counts as none. */
+/** Converts the chain's validator list for the plan. A list of another chain is ignored. */
 import {
   type ChainFacts,
   FRESH_MS,
@@ -10,7 +10,7 @@ import { standingOf, votersIn } from "../../plan/membership.ts";
 import { toleratedFaults } from "../../plan/quorum.ts";
 import type { KnownList } from "./validator-list.ts";
 
-/** Where each validator of the roster stands, by member name; empty while that is not known. */
+/** The state of each validator of the roster, by member name; empty while unknown. */
 export function standingsOf(
   state: GenesisState,
   list: KnownList | undefined,
@@ -44,7 +44,7 @@ export function chainFactsOf(
 ): ChainFacts | undefined {
   if (state.state !== "Present" || list?.genesisHash !== state.genesis.hash) return undefined;
   const own = new Set(state.genesis.roster.validators.map(({ publicKey }) => publicKey));
-  // A member that has changed its key by hand is a member still.
+  // A member whose key was rotated manually is still a member.
   const others = votersIn(list)
     .filter(({ publicKey, formerKey = "" }) => !own.has(publicKey) && !own.has(formerKey))
     .map(({ publicKey }) => publicKey);

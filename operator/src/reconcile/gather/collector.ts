@@ -1,10 +1,9 @@
 /**
- * Asks the nodes of all networks how they are, in the background and at most 32 of each at a time, so that no worker
- * ever waits for fifty nodes. Responses carry the time at which the question was sent, and one stays until the same pod
- * gives another: the plan judges by age. Relaxed networks are asked every five seconds and have long to respond,
- * attentive ones every second, and for the arbiter whether a stop would be safe as well. After each round the chain's
- * list of validators is read from one of them, where it may have changed. Bound: the members of the networks that are
- * tracked.
+ * Probes the nodes of all networks in the background, at most 32 of each network at a time, so that no worker waits for
+ * them. A response carries the time of its request and is kept until the same pod sends another; the plan decides by
+ * its age. A Relaxed network is probed every 5 s, and an Attentive one every second. Arbiter also probes /safe-to-stop.
+ * After each round the validator list is read from one member if it may have changed. Bound: the members of the tracked
+ * networks.
  */
 import { Agent } from "node:http";
 import type { RpcClient } from "@timecoin/node/rpc-client";
@@ -32,7 +31,7 @@ export type Attention = "Relaxed" | "Attentive" | "Arbiter";
 
 export interface CollectedAnswer {
   readonly podUID: string;
-  /** Monotonic: when the question was sent. */
+  /** Monotonic: when the request was sent. */
   readonly askedAtMs: number;
   /** Epoch: when the response came. */
   readonly receivedAtMs: number;
@@ -74,7 +73,7 @@ interface Tracked {
   list: KnownList | undefined;
   askedAtMs: number;
   asking: boolean;
-  /** A round has ended: silence means something now. */
+  /** A round has ended, so a missing response is meaningful. */
   hasAsked: boolean;
 }
 
@@ -97,8 +96,9 @@ function periodMsOf({ attention, targets }: Tracked): number {
 }
 
 /**
- * A starved node is slow, not gone. The arbiter takes no response older than two seconds, and a round ends with its
- * slowest member. So the round must end sooner, or one member that hangs makes all other responses too old.
+ * A starved node is slow but alive, so it gets long to respond. But the arbiter accepts no response older than 2 s, and
+ * a round lasts as long as its slowest member. So its timeout is shorter, or one hanging member would make all other
+ * responses too old.
  */
 const BUDGET_MS: Readonly<Record<Attention, number>> = {
   Relaxed: 5_000,
@@ -154,7 +154,7 @@ export class NodeCollector {
     return known !== undefined && (known.hasAsked || known.targets.length === 0);
   }
 
-  /** How often, whether to ask for the safety of a stop too, and whom for its finality. */
+  /** Sets how closely the network is probed, and whose finality is read. */
   attend(networkKey: string, attention: Attention, witness?: string): void {
     const known = this.#networks.get(networkKey);
     if (known === undefined) return;
@@ -167,8 +167,8 @@ export class NodeCollector {
   }
 
   /**
-   * Forgets each network whose list of validators no current responses confirm. For a new leader: the one before may
-   * have changed the validators while this operator could not reach them.
+   * Forgets each network whose validator list no current response confirms. A new leader needs this: the previous one
+   * may have changed the validators while this operator could not reach them.
    */
   forgetOutdated(): void {
     const sinceMs = this.#options.clock.monotonicMs() - CURRENT_MS;
@@ -184,12 +184,12 @@ export class NodeCollector {
     return answer?.podUID === podUID ? answer : undefined;
   }
 
-  /** The chain's list of validators; undefined while too few members have told. */
+  /** The chain's validator list; undefined while too few members agree on it. */
   listOf(networkKey: string): KnownList | undefined {
     return this.#networks.get(networkKey)?.list;
   }
 
-  /** What each member says of who signed the last blocks. A response older than `maxAgeMs` names nobody. */
+  /** The signers of the last blocks, as each member reports them. A response older than `maxAgeMs` names nobody. */
   signedRecently(networkKey: string, maxAgeMs: number): readonly (readonly string[])[] {
     const answers = this.#networks.get(networkKey)?.answers.values() ?? [];
     return signersTold([...answers], this.#options.clock.monotonicMs() - maxAgeMs);
@@ -232,7 +232,7 @@ export class NodeCollector {
     tracked.asking = true;
     tracked.askedAtMs = this.#options.clock.monotonicMs();
     const { attention, witness, targets, answers } = tracked;
-    // For each network: the silent members of one must not keep those of another from being asked.
+    // One limit for each network, so that the unresponsive members of one cannot starve another.
     const limited = pLimit(CONCURRENCY);
     const first = await Promise.all(
       targets.map(async (target) => {
@@ -251,7 +251,7 @@ export class NodeCollector {
     if (!isFirst) await this.#readList(tracked);
   }
 
-  /** At rest only if the members have another list than the one that is known. */
+  /** At rest, the list is read only if its hash has changed. */
   async #readList(tracked: Tracked): Promise<void> {
     const [teller] = tellersIn(tracked);
     if (teller === undefined) return;
@@ -289,8 +289,8 @@ const tellersIn = ({ targets, answers }: Tracked, sinceMs = Number.NEGATIVE_INFI
 type Answer = Omit<CollectedAnswer, "signedAtMs" | "firstHeight" | "aloneSinceMs">;
 
 /**
- * Puts a response in the place of the last one; a pod that gave none keeps what it said last. True for the first
- * response of a pod: that is news to a network at rest, while silence becomes news by its age.
+ * Stores a response; a pod that did not respond keeps its last one. True for a pod's first response, which should
+ * trigger a reconcile even at rest.
  */
 function keep(answers: Map<string, CollectedAnswer>, member: string, answer: Answer): boolean {
   const last = answers.get(member);
@@ -304,7 +304,7 @@ function keep(answers: Map<string, CollectedAnswer>, member: string, answer: Ans
   return answer.status !== undefined && known?.status === undefined;
 }
 
-/** The member's own height, or the middle one of all where it is behind: one that lies moves nothing. */
+/** The member's own height, or the median of all if that is higher. One Byzantine member cannot move the median. */
 function chainHeight(own: NodeAnswer, answers: ReadonlyMap<string, CollectedAnswer>): number {
   const heights = [...answers.values()]
     .flatMap(({ status }) => (status?.genesisHash === own.genesisHash ? [status.height] : []))
@@ -312,12 +312,12 @@ function chainHeight(own: NodeAnswer, answers: ReadonlyMap<string, CollectedAnsw
   return Math.max(own.height, heights[Math.floor((heights.length - 1) / 2)] ?? 0);
 }
 
-/** How much older than the newest a member's last block may be: a slow machine answers late. */
+/** How much older than the newest block a member's last block may be: a slow machine responds late. */
 const BEHIND_MS = 10_000;
 
 /**
- * Whether it signed one of its last heights, and those are the chain's last ones. By the time of blocks and
- * not by heights: a fast chain decides many of them while the others are asked.
+ * Whether it signed one of its last heights and is level with the chain. That is compared by block time, because a fast
+ * chain advances many heights during one round of probes.
  */
 function signs(
   { genesisHash, height, lastSignedHeight, lastCommitAtMs }: NodeAnswer,

@@ -32,7 +32,7 @@ type Live = Readonly<
   Record<"statefulSets" | "claims" | "pods" | "groups", ReadonlyMap<string, KubeObject>>
 >;
 
-/** What its TimeCoinGroup says. A group that has lost that object keeps the members that it has. */
+/** The group's size according to its TimeCoinGroup. If that object is lost, the group keeps its current members. */
 export function scaleOf(
   { name }: Pick<TimeCoinNetwork, "name">,
   group: string,
@@ -44,7 +44,7 @@ export function scaleOf(
   return (own.at(-1)?.index ?? 0) + 1;
 }
 
-/** A full node that the spec has dropped stays a member while its claim would go with its pod. */
+/** A full node that was removed from the spec stays a member while stopping its pod would destroy its claim. */
 export function membersNow(
   network: TimeCoinNetwork,
   genesis: GenesisState,
@@ -71,9 +71,9 @@ function asItsClaimSays(network: TimeCoinNetwork, member: Member, { claims }: Li
 }
 
 /**
- * The roster for a genesis that was restored without one; undefined if nobody has joined, has a group or has changed
- * its key. It cannot be made while the key of one who has joined or changed it is missing. Validators of the genesis
- * that have left are on it, and scaling takes them off again.
+ * Reconstructs the roster of a genesis that was restored without one; undefined if no validator has joined, has a group
+ * or has rotated its key. It fails while the key of such a validator is missing. Genesis validators that have left are
+ * included, and scaling removes them again.
  */
 export async function foundRoster(
   custody: KeyCustody,

@@ -1,7 +1,6 @@
 /**
- * Everything the plan may know, read in one go: the stores, the key Secrets by name, the collector's last responses.
- * Nothing is written and nobody is asked. The workloads that follow from it are built here, too, because the plan
- * compares them with what is.
+ * The observe step: reads the stores, the key Secrets and the collector's last responses, and turns them into facts. It
+ * writes nothing, builds no manifest and never waits for a node.
  */
 
 import type { TimeCoinNetwork } from "../../api/network.ts";
@@ -98,7 +97,7 @@ export interface Gathered {
   readonly workloads: ReadonlyMap<string, Workload>;
 }
 
-/** With "Stores" no child is requested: what they do not have is not there, and no key is known. */
+/** With "Stores" only the caches are read: what they lack counts as missing, and no key is known. */
 export async function gather(
   options: GatherOptions,
   network: TimeCoinNetwork,
@@ -152,7 +151,7 @@ type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
   Partial<Pick<Facts, "experiments" | "tasks">> &
   Pick<ReadContext, "live" | keyof Identities>;
 
-/** What follows from the objects that were read. The plugin calls it, too. */
+/** Derives the facts from objects that were already read, as the plugin does too. */
 export function factsFrom(options: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
   const { genesis, live, leftovers, experiments = [], tasks = [] } = found;
   const network = withKeptFences(withKeptPins(found.network, live), live.statefulSets);

@@ -36,7 +36,7 @@ export interface SeenGenesis extends Pick<GenesisFacts, "hash" | "firstClaims" |
   readonly rosterText: string | undefined;
 }
 
-/** What the operator itself goes by, as spec.chain names it: ports, addresses, faults and the pace of blocks. */
+/** The genesis settings that the operator itself depends on, named as in spec.chain. */
 type Terms = Readonly<Record<"profile" | "faultInjection" | "emptyBlockInterval", string>>;
 
 type Parsed =
@@ -47,7 +47,7 @@ type Parsed =
       readonly terms: Terms;
       readonly file: {
         readonly sha256: string;
-        /** Of the same file with the byte order mark that a copy drops. */
+        /** The hash of the same file with a byte order mark, which the copy drops. */
         readonly markedSha256: string;
         readonly emptyBlockIntervalMs: number;
       };
@@ -60,8 +60,8 @@ const termsOf = (profile: string, hasFaults: boolean, emptyBlockIntervalMs: numb
 });
 
 /**
- * A network that is applied again may say something else than the genesis that was retained. One that has run from
- * this genesis goes on: an earlier operator took it, and the CRD lets nobody change its spec.chain any more.
+ * A network that is applied again may contradict its retained genesis. One that has already run from this genesis is
+ * accepted: an earlier operator accepted it, and its spec.chain is immutable by now.
  */
 function mismatchOf(
   { spec: { chain }, status }: Network,
@@ -81,7 +81,7 @@ function mismatchOf(
   return `it has ${field} ${terms[field]}, and spec.chain says ${wanted[field]}. ${mendOf({ status })}`;
 }
 
-/** The ways out where the genesis and the spec disagree. */
+/** What to do if the genesis and the spec disagree. */
 function mendOf({ status }: Pick<Network, "status">): string {
   const mend =
     status.chain === undefined
@@ -91,8 +91,8 @@ function mendOf({ status }: Pick<Network, "status">): string {
 }
 
 /**
- * A chain that was begun again has the id and the keys of the one before, so a backup of that one's genesis fits the
- * spec, too. The genesis is refused where most claims name another one. plan/checks.ts reports fewer wrong claims.
+ * A recreated chain has the id and the keys of its predecessor, so a backup of the old genesis matches the spec too.
+ * The genesis is refused if most claims name another one. plan/validation/checks.ts reports a minority of wrong claims.
  */
 function otherChainOf(
   { name: network }: Network,
@@ -108,7 +108,10 @@ function otherChainOf(
   return `it is that of chain ${hash}, and most claims of its validators hold the data of chain ${others[0]}. Delete this ConfigMap, and restore the genesis of the claims`;
 }
 
-/** The genesis with the network's own first members. Where a restored one does not name them, the spec tells who is none. */
+/**
+ * The genesis with this network's first members. If a restored one does not name them, they are the validators that the
+ * spec does not list as external.
+ */
 function asSeenBy(
   network: Network,
   { genesis, file }: Extract<Parsed, { readonly state: "Present" }>,
@@ -133,12 +136,12 @@ export const validatorsIn = ({ validators }: Genesis): GenesisFacts["validators"
     nodeID: nodeIdOf(nodeKey),
   }));
 
-/** What is there of a network. */
+/** The network's existing objects. */
 interface Found {
   readonly configMap: KubeObject | undefined;
   /** By name. */
   readonly claims: ReadonlyMap<string, KubeObject>;
-  /** Stands in for a roster that is lost. */
+  /** Replaces a lost roster. */
   readonly foundRoster?: string;
 }
 
@@ -184,7 +187,7 @@ export class GenesisReader {
     return { state: "Present", genesis, hasData, ...(isDeleting ? { deleting: true } : {}) };
   }
 
-  /** The annotation, or what it was before someone took it away or edited it beyond recognition. */
+  /** The roster annotation, or its last valid value if someone removed or corrupted it. */
   #rosterText(network: Network, hash: string, { metadata }: KubeObject): string | undefined {
     const text = metadata.annotations?.[ROSTER_ANNOTATION];
     if (parseRoster(text) !== undefined) return text;
@@ -192,7 +195,7 @@ export class GenesisReader {
     return last?.hash === hash ? last.rosterText : undefined;
   }
 
-  /** The network's genesis is not to be put back. */
+  /** Prevents the network's genesis from being restored. */
   forget(network: Pick<Network, "namespace" | "name">): void {
     this.#last.delete(placeOf(network));
   }
@@ -203,7 +206,7 @@ export class GenesisReader {
   }
 }
 
-/** Of a genesis made before 0.2 no first claims are known: it has none that could be begun. */
+/** A genesis from before 0.2 names no first claims, so no sign state is initialized for it. */
 const FirstClaims = z.record(z.string(), z.string()).catch({});
 
 function firstClaimsOf(text: string | undefined): GenesisFacts["firstClaims"] {

@@ -1,4 +1,4 @@
-/** The public halves of the members' key Secrets, by member name. */
+/** The public keys in the members' Secrets, by member name. */
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { nextKeyNumberOf } from "../../api/task/task-permit.ts";
 import { NEXT_KEY_LABEL } from "../../desired/labels.ts";
@@ -40,7 +40,7 @@ export async function identitiesOf(
   return { identities, nextIdentities };
 }
 
-/** For the label of a pod template. Where the Secret does not tell, the template keeps the label that it has. */
+/** For the label of a pod template. If the Secret is unreadable, the template keeps its current label. */
 export function nextKeyHashOf(
   known: IdentityFacts | undefined,
   statefulSet: KubeObject | undefined,

@@ -1,7 +1,7 @@
 /**
- * How old the operator's knowledge of a key Secret may be. It may not watch Secrets, so each look is a request. The keys
- * of a large network are read in turn while the operator stops none of its members, and nothing is known to be
- * wrong (docs/adr/0060). Pure.
+ * How stale the cached copy of a key Secret may be. The operator may not watch Secrets, so each read is a request. The
+ * keys of a large network are read in turn, as long as no member may be stopped and nothing is known to be wrong
+ * (docs/adr/0060).
  */
 
 import { isFenced } from "../../api/lifecycle-spec.ts";
@@ -9,7 +9,7 @@ import type { TimeCoinNetwork } from "../../api/network.ts";
 import type { PodFacts } from "../../plan/facts.ts";
 
 export const YOUNG_KEY_MS = 5_000;
-/** Up to so many members, all keys are kept young. */
+/** Up to this many members, every key is read every YOUNG_KEY_MS. */
 const SMALL_NETWORK = 8;
 /** From the turn of one key to that of the next. */
 const TURN_MS = 8_000;
@@ -21,7 +21,7 @@ export interface KeyAgeContext {
   readonly network: TimeCoinNetwork;
   readonly member: { readonly name: string };
   readonly members: number;
-  /** The member's place among them, from 0. */
+  /** The member's position among them, from 0. */
   readonly place: number;
   readonly pod: Pick<PodFacts, "running" | "createdAtMs"> | undefined;
   /** Epoch. */
@@ -34,7 +34,7 @@ export function maxKeyAgeMs(context: KeyAgeContext): number {
   if (members <= SMALL_NETWORK || !stopsNobody(network) || isTroubled(network)) return YOUNG_KEY_MS;
   const roundMs = Math.min(LONGEST_ROUND_MS, TURN_MS * members);
   const sinceTurnMs = (nowMs - (roundMs * place) / members) % roundMs;
-  // A new pod has taken what the Secret holds now.
+  // A new pod has mounted what the Secret holds now.
   const sincePodMs = Math.max(YOUNG_KEY_MS, nowMs - (pod?.createdAtMs || 0));
   // A fence may last for weeks.
   const waits = pod?.running !== true && !isFenced(network.spec, member);
@@ -42,7 +42,8 @@ export function maxKeyAgeMs(context: KeyAgeContext): number {
 }
 
 /**
- * One lost key is seldom alone, and a fixed one must be seen soon. A key that is being deleted leaves Accepted True.
+ * One lost key is seldom the only one, and a restored one must be noticed soon. A terminating Secret leaves Accepted
+ * True.
  */
 const isTroubled = ({ status: { conditions = [] } }: TimeCoinNetwork): boolean =>
   !conditions.some(({ type, status }) => type === "Accepted" && status === "True") ||

@@ -21,7 +21,7 @@ export class Losses {
         if (type !== "deleted") return;
         const { name, namespace, labels, uid = "", ownerReferences } = metadata;
         const networks = reflectors.TimeCoinNetwork.store;
-        // What goes with an earlier network of this name is no loss of the present one.
+        // An object deleted with an earlier network of this name is not a loss of the current one.
         const owner =
           ownerReferences?.[0] ?? networks.get(`${namespace}/${labels?.[NETWORK_LABEL]}`)?.metadata;
         this.#gone.set(`${namespace} ${owner?.uid} ${kind} ${name}`, uid);
@@ -34,7 +34,7 @@ export class Losses {
     this.#meant.set(uid, true);
   }
 
-  /** Whether the child that was made just now takes the place of a lost one. True once for each loss. */
+  /** Whether the child that was just created replaces a lost one. True once for each loss. */
   wasLost(network: KubeObject, kind: string, name: string): boolean {
     const key = `${network.metadata.namespace} ${network.metadata.uid} ${kind} ${name}`;
     const uid = this.#gone.get(key);

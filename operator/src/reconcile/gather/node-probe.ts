@@ -1,7 +1,7 @@
 /**
- * One question to a node's operations port, within a budget of time and bytes. A node that does not respond, answers
- * late, too long, or something else gives undefined: absence is a fact for the plan, not an error. Reads leniently,
- * because nodes may be older or newer than the operator.
+ * One request to a node's operations port, bounded in time and size. A missing, late, oversized or malformed response
+ * yields undefined: for the plan that is a fact, not an error. Parsing is lenient, because nodes may be older or newer
+ * than the operator.
  */
 import { type Agent, type ClientRequest, type IncomingMessage, request } from "node:http";
 import {
@@ -30,7 +30,7 @@ export interface NodeAnswer {
   readonly isCaughtUp?: boolean;
   /** It has no link to any peer. */
   readonly isAlone?: true;
-  /** The fullest hash that it has of the chain's list of validators; undefined from a node that is too old to tell. */
+  /** The most complete hash that it has of the validator list; undefined from a node that is too old to report one. */
   readonly membersHash?: string | undefined;
   /** Validators in any of the last certificates. */
   readonly signedRecently?: readonly string[];
@@ -166,7 +166,7 @@ function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    return undefined; // a half answer counts as none
+    return undefined; // a truncated response counts as none
   }
 }
 

@@ -10,8 +10,8 @@ type Children = ReadonlyMap<string, KubeObject>;
 const tagged = (image: string) => image.replace(/@.*/, "");
 
 /**
- * A network whose status is lost takes its pins from its workloads and pods; a suspended one has only workloads. A pin
- * is every digest that the spec does not name, also that of an image which an upgrade is about to replace.
+ * If the status is lost, the pins are recovered from the workloads and pods (a suspended network has only workloads).
+ * Every digest that the spec does not name is a pin, including that of an image which an upgrade is about to replace.
  */
 export function withKeptPins(
   network: TimeCoinNetwork,

@@ -1,7 +1,7 @@
 /**
- * Reads the ResourceQuotas of a new network's namespace, and refuses where one has no room for all members
- * (plan/quota.ts). Quotas with scopes are left to the API server, and so are all where the operator may not list them.
- * Bound: 1,000 networks.
+ * Reads the ResourceQuotas of a new network's namespace, and refuses it if one cannot hold all members
+ * (plan/validation/quota.ts). Scoped quotas are left to the API server, as are all quotas if the operator may not list
+ * them. Bound: 1,000 networks.
  */
 import { LRUCache } from "lru-cache";
 import { z } from "zod";

@@ -1,6 +1,6 @@
 /**
- * Reads of single fields from raw objects, with the type checked on the way: a field that is missing
- * or of another type is absent. Turns the objects of the stores into the facts of plan/.
+ * Turns raw Kubernetes objects into facts. Fields are type-checked as they are read: one of the wrong type counts as
+ * absent.
  */
 import { DAEMON_EXITS } from "@timecoin/node/exit-codes";
 import { NETWORK_KIND } from "../../api/network.ts";
@@ -77,7 +77,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
   };
 }
 
-/** A node that asks what to trust has not crashed, however often the kubelet starts it again. */
+/** A node that exits for lack of a trusted block has not crashed, however often the kubelet restarts it. */
 function crashesOf(container: JsonObject | undefined): number {
   const [now, before] = ["state", "lastState"].map(
     (field) => objectIn(objectIn(container, field), "terminated")["exitCode"],
@@ -86,7 +86,7 @@ function crashesOf(container: JsonObject | undefined): number {
   return asks ? 0 : Number(container?.["restartCount"] ?? 0);
 }
 
-/** Of the termination message only an error code is taken. So no other text of a pod reaches a status. */
+/** Only an error code is taken from the termination message, so no other text of a pod reaches a status. */
 function lastCrashOf(container: JsonObject | undefined): Pick<PodFacts, "crash"> {
   const end = ["state", "lastState"]
     .map((field) => objectIn(objectIn(container, field), "terminated"))
@@ -109,7 +109,7 @@ function stopHeightIn(container: JsonObject | undefined): Pick<PodFacts, "stopHe
 const isNode = (container: JsonObject) => textIn(container, "name") === "timed";
 const isRunning = (container: JsonObject) => "running" in objectIn(container, "state");
 
-/** Others may have been injected beside the node's container. The pod of a runner has no node. */
+/** Sidecars may have been injected next to the node's container. A runner's pod has no node container. */
 const withoutSidecars = (containers: readonly JsonObject[]) =>
   containers.some(isNode) ? containers.filter(isNode) : containers;
 
@@ -245,7 +245,7 @@ export function restartsOf(statefulSet: KubeObject | undefined): Restarts {
 }
 
 export function workloadFactsOf(statefulSet: KubeObject): WorkloadFacts {
-  // It makes no pod any more, so it is never as wanted.
+  // A terminating StatefulSet creates no more pods, so it never counts as up to date.
   if (statefulSet.metadata.deletionTimestamp !== undefined) return { intent: "", observed: false };
   const observed = statefulSet.status?.["observedGeneration"];
   return {

@@ -1,7 +1,7 @@
 /**
- * The chain's list of validators. It is read from one member, and counts only if more than a third of the members have
- * a list with the same hash: one that lies, or is on its own, moves nothing. At rest nobody is asked, because each
- * status says whether the list has changed.
+ * Reads the chain's validator list from one member. It is accepted only if more than a third of the members report the
+ * same hash, so a Byzantine or isolated member cannot change it. At rest it is not requested, because /status shows
+ * whether it has changed.
  */
 import { listDigest, type MemberTimes, membersDigest } from "@timecoin/node/members-digest";
 import { ask, boundedArray, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
@@ -65,8 +65,9 @@ export function tellersOf<Target>(
 }
 
 /**
- * For each response, the validators in its last certificates. One from before `sinceMs` names nobody. Nor does that of
- * a member that is behind: it tells who signed long ago. The chain's height is one that more than a third have reached.
+ * For each response, the validators in its last certificates. A response from before `sinceMs` names nobody, nor does
+ * that of a lagging member, whose certificates are old. The chain's height is the one that more than a third have
+ * reached.
  */
 export function signersTold(
   answers: readonly { readonly status: NodeAnswer | undefined; readonly askedAtMs: number }[],
@@ -81,7 +82,7 @@ export function signersTold(
   );
 }
 
-/** The list as `teller` has it; undefined if it does not respond, or the list has just changed. */
+/** The list as this member has it; undefined if it does not respond, or the list has just changed. */
 export async function readList(
   client: RpcClient,
   { status }: Teller<unknown>,
@@ -93,11 +94,14 @@ export async function readList(
     : undefined;
 }
 
-/** Older nodes have only the hash without former keys. No liar can choose that one: the members agree on the hash. */
+/**
+ * Older nodes report only the hash without former keys. A Byzantine member cannot choose that one, because the members
+ * must agree on the hash.
+ */
 export const isHashOf = (members: readonly MemberTimes[], hash: string | undefined): boolean =>
   hash === listDigest(members) || hash === membersDigest(members);
 
-/** What a node answers; undefined if it does not, or refuses. */
+/** The result of an RPC call; undefined if the node does not respond, or returns an error. */
 export async function answerOrNothing<T>(answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;

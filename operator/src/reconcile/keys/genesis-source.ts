@@ -1,7 +1,6 @@
 /**
- * The genesis that `spec.chain.genesis.from` names (docs/adr/0053). It is checked while the spec can still be
- * corrected, and then copied into the network's own ConfigMap. The copy names no first claims, so no validator begins a
- * new sign state.
+ * Copies the genesis that `spec.chain.genesis.from` names into the network's own ConfigMap (docs/adr/0053). The copy
+ * names no first claims, so no validator initializes a new sign state.
  */
 import { toHex } from "@timecoin/node/codec/hex";
 import { genesisHashOf, parseGenesis } from "@timecoin/node/genesis";
@@ -33,7 +32,7 @@ async function readSource({ http }: ReconcileOptions, facts: Facts, from: From):
     return {
       fault: `${file} is not there. Run: kubectl create configmap ${name} -n ${namespace} --from-file=${key}=FILE`,
     };
-  // The hash that was found is not reported: nobody shall copy it into the spec unchecked.
+  // The actual hash is not reported, so that nobody copies it into the spec unverified.
   if (sha256Of(text) !== from.sha256)
     return {
       fault: `${file} has another SHA-256 than the spec says. Check both with whoever runs the chain`,
@@ -59,7 +58,7 @@ async function readSource({ http }: ReconcileOptions, facts: Facts, from: From):
   return { text: plain, hash: toHex(genesisHashOf(parsed.value)) };
 }
 
-/** Why a network that has no genesis yet cannot take the one of its spec; undefined if nothing is against it. */
+/** Why a network without a genesis cannot use the one that its spec names; undefined if it can. */
 export async function sourceFaultOf(
   options: ReconcileOptions,
   facts: Facts,

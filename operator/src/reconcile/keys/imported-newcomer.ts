@@ -1,6 +1,6 @@
 /**
- * What comes before a validator with an imported key becomes a member of a running network (docs/adr/0053). Its key may
- * vote already. So its claim is made first: a voting member without a claim has lost it.
+ * Prepares a validator with an imported key for joining a running network (docs/adr/0053). Its key may already vote, so
+ * its claim is created first: a voting member without a claim would count as having lost it.
  */
 import type { GenesisFacts, Identity } from "../../desired/context.ts";
 import { memberManifests } from "../../desired/desired.ts";
@@ -18,7 +18,7 @@ interface Newcomer {
   readonly object: NetworkObject;
 }
 
-/** @throws ScaleRefusal where the key is not there, or cannot be used. */
+/** @throws ScaleRefusal if the key is missing or unusable. */
 export async function prepareImported(
   options: ReconcileOptions,
   gathered: Gathered,

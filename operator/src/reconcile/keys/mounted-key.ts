@@ -15,7 +15,7 @@ function podMetadataOf(object: KubeObject | undefined) {
   return objectIn(pod, "metadata");
 }
 
-/** Of a pod, or of the pods that a StatefulSet makes. Undefined for a full node, and where it does not say. */
+/** The key of a pod, or of a StatefulSet's pods. Undefined for a full node, or if the labels are missing. */
 export function keyOf(object: KubeObject | undefined, label = KEY_LABEL): ChainKey | undefined {
   const metadata = podMetadataOf(object);
   const labels = objectIn(metadata, "labels");
@@ -25,7 +25,7 @@ export function keyOf(object: KubeObject | undefined, label = KEY_LABEL): ChainK
   return isKnown ? { genesisHash, fingerprint } : undefined;
 }
 
-/** Whether the pod or StatefulSet is there and may have the key of this reservation. One that does not say may. */
+/** Whether the pod or StatefulSet exists and may have the reserved key. Without labels it is assumed to. */
 export function mayHave(object: KubeObject | undefined, reservation: string): boolean {
   if (object === undefined) return false;
   const hasTwo = NEXT_KEY_ANNOTATION in objectIn(podMetadataOf(object), "annotations");

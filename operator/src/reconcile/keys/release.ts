@@ -1,6 +1,6 @@
 /**
- * Releases the reservation of a key once no pod can have that key (docs/adr/0052). The caches may only keep a
- * reservation. To release one, the API server itself is asked, and the version that was looked at is deleted.
+ * Releases the reservation of a key once no pod can have that key (docs/adr/0052). Cached data can only keep a
+ * reservation. A release is confirmed with the API server, and deletes only the version that was read.
  */
 import { type Holder, holderOf } from "../../api/keys/reservation.ts";
 import { NETWORK_LABEL } from "../../desired/labels.ts";
@@ -18,7 +18,7 @@ import { mayHave } from "./mounted-key.ts";
 export const CLASS_ANNOTATION = "timecoin.dev/operator-class";
 
 const PARALLEL = 8;
-/** The end of a pod that has lost its labels wakes no reconcile. */
+/** The deletion of a pod that has lost its labels triggers no reconcile. */
 const LOOK_AGAIN_MS = 10_000;
 
 type Place = { readonly namespace: string; readonly name: string };
@@ -33,7 +33,7 @@ export async function releaseUnused(
   await releaseAll(options, unwanted);
 }
 
-/** The reconcile over a network that is not there. It needs no finalizer: the reservations themselves lead here. */
+/** The reconcile of a deleted network. No finalizer is needed, because the reservations themselves trigger it. */
 export async function releaseOfDeleted(
   options: ReconcileOptions,
   key: string,
@@ -52,7 +52,8 @@ export async function releaseOfDeleted(
 }
 
 /**
- * For a key that someone waits for. The holder's operator may have gone with its namespace, and no pod outlives that.
+ * Releases a contested key if its holder's namespace is gone. That holder's operator may have gone with it, and no pod
+ * outlives its namespace.
  */
 export async function releaseWithoutNamespace(
   options: ReconcileOptions,
@@ -76,7 +77,10 @@ const heldBy = ({ reflectors }: ReconcileOptions, network: Place): readonly Held
     return isOwn ? [[each, holder] as const] : [];
   });
 
-/** A StatefulSet without a pod counts whatever its template says: its controller may still make one from an older one. */
+/**
+ * A StatefulSet without a pod counts regardless of its template: its controller may still create one from an older
+ * revision.
+ */
 const isUsed = (
   { metadata: { name = "" } }: KubeObject,
   statefulSet: KubeObject | undefined,

@@ -1,6 +1,6 @@
 /**
- * Reserves the keys of a network's validators (docs/adr/0052). A reservation is made by a create, so of two networks
- * one wins. The plan lets a pod exist once the cache shows the reservation. At rest nothing is sent.
+ * Reserves the keys of a network's validators (docs/adr/0052). A reservation is a create, so only one of two networks
+ * wins. The plan allows a pod once the cache shows the reservation. At rest nothing is sent.
  */
 import {
   type ChainKey,
@@ -58,7 +58,7 @@ async function stateOf(
   const reservation = options.reflectors.TimeCoinKeyReservation.store.get(reservationName(key));
   const holder = reservation && holderOf(reservation);
   if (reservation !== undefined && !isSameHolder(holder, self)) return { state: "Taken", holder };
-  // A pod that runs without a reservation goes first: it is of an older operator, or someone deleted its reservation.
+  // A pod without a reservation has priority: an older operator created it, or someone deleted its reservation.
   const rival = await rivalOf(options, key, self);
   if (rival !== undefined) return { state: "Taken", holder: rival, isUnreserved: true };
   if (reservation === undefined) return { state: "Free" };

@@ -1,6 +1,6 @@
 /**
- * Finds the pod of another member that has a validator's key (docs/adr/0052). Anybody can write a public key into the
- * labels of a pod. So a pod counts only if the Secret of its member holds the private key.
+ * Finds who holds each validator's key: by its reservation, or by another member's pod that has it (docs/adr/0052).
+ * Anyone can put a public key into a pod's labels, so a pod counts only if its member's Secret holds the private key.
  */
 import { type ChainKey, type Holder, isSameHolder } from "../../api/keys/reservation.ts";
 import {
@@ -49,7 +49,10 @@ const memberOfPod = ({ metadata: { namespace = "", labels = {} } }: KubeObject):
   member: labels[MEMBER_LABEL] ?? "",
 });
 
-/** Of the key in the member's Secret. It is remembered by the pod's UID: a pod keeps a key whose Secret is deleted. */
+/**
+ * The fingerprint of the key in the member's Secret. It is cached by pod UID, because a pod keeps a key whose Secret is
+ * deleted.
+ */
 async function fingerprintOf({ custody }: ReconcileOptions, pod: KubeObject, annotation: string) {
   const { namespace, network: name, member } = memberOfPod(pod);
   const { uid = "", annotations = {} } = pod.metadata;

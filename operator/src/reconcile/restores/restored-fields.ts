@@ -1,12 +1,12 @@
 /**
- * Whoever creates an object from a copy becomes the manager of all its fields. The operator's apply then only shares
- * them, and a field that leaves the intent stays in the object. So the restorer's fields are booked to a former name
- * of the operator, which gives them up after the next apply (docs/adr/0028). An operator that dies in between still
- * finds that name. Other managers keep all that they have.
+ * Whoever creates an object from a backup becomes the manager of all its fields. The operator's apply then only shares
+ * them, so a field that leaves the intent would stay. The restorer's fields are therefore assigned to a former field
+ * manager of the operator, which releases them after the next apply, even if the operator restarts in between
+ * (docs/adr/0028). Other managers keep their fields.
  *
- * A copy also holds what others had added to the original, and nothing tells it apart. It stays with the restorer where
- * its loss could do harm: in the metadata, and in the spec of a Service, such as the source ranges of a load balancer.
- * The same goes for the default class of an Ingress, which admission fills in only at its creation.
+ * A backup also holds what others added to the original, indistinguishably. Such fields stay with the restorer if
+ * losing them could do harm: metadata, the spec of a Service (such as a load balancer's source ranges), and the default
+ * class of an Ingress, which admission sets only at creation.
  */
 import type { Manifest } from "../../api/manifest.ts";
 import { MANAGED_BY_LABEL, NETWORK_LABEL } from "../../desired/labels.ts";
@@ -48,7 +48,7 @@ export const hasFieldsToTake = (live: KubeObject): boolean =>
 export function withoutRestorer(intent: Manifest, live: KubeObject): JsonObject | undefined {
   const entries = entriesOf(live);
   const restorer = entries.find(isRestorer);
-  // One name has one entry. A second restorer waits until the first one's fields are given up.
+  // A manager has only one entry, so a second restorer waits until the first one's fields are released.
   const isBusy = entries.some(({ manager }) => manager === RESTORED_MANAGER);
   if (restorer === undefined || isBusy || !hasRestorer(live)) return undefined;
   const applied = entries.find(

@@ -1,7 +1,7 @@
 /**
- * Sends what a validator asks the chain for: `register`, `ready`, `exit` or `rotate`. The treasury pays. A request is sent
- * once, whatever ends the operator in between: the node is asked first whether the chain has done it already, and
- * whether an earlier payment of the treasury still waits. The chain itself takes no request of a key twice.
+ * Sends a validator's request to the chain: `register`, `ready`, `exit` or `rotate`. The treasury pays. A request is
+ * sent once even if the operator restarts: it first checks whether the chain has already applied it, and whether a
+ * payment of the treasury is pending. The chain also rejects duplicates.
  */
 import { fromHex, toHex } from "@timecoin/node/codec/hex";
 import { type KeyPair, keyHashOf, publicKeyOf, signWithSeed } from "@timecoin/node/keys";
@@ -42,11 +42,11 @@ export interface MemberRequest {
   /** For `register`: the member's name, and the admission that the spec has for it, as 128 hex digits. */
   readonly newcomer?: { readonly name: string; readonly admission: string | undefined };
   readonly genesis: GenesisFacts;
-  /** What the plan knew of the validator and of the set. Where the chain has gone on since, it must decide again. */
+  /** What the plan knew about the validator and the set. If the chain has changed since, nothing is sent. */
   readonly ruledOn?: { readonly standing: Standing; readonly setChanges: number | undefined };
 }
 
-/** Where a validator stands that the request is for. */
+/** The states in which each request is valid. */
 const BEFORE: Readonly<Record<MemberRequest["kind"], readonly Standing[]>> = {
   Register: ["New"],
   Begin: ["Registered"],
@@ -55,8 +55,8 @@ const BEFORE: Readonly<Record<MemberRequest["kind"], readonly Standing[]>> = {
 };
 
 /**
- * The id of the transaction; undefined if none is due, or the node says nothing.
- * @throws ScaleRefusal where the treasury or the chain refuses.
+ * The id of the transaction; undefined if none is due, or the node does not respond.
+ * @throws ScaleRefusal if the treasury or the chain refuses.
  */
 export async function sendRequest(
   client: RpcClient,
@@ -75,8 +75,8 @@ export async function sendRequest(
 const GONE: ReadonlySet<Standing> = new Set(["New", "Left", "Ejected"]);
 
 /**
- * Whether the chain has no use for a validator: asked again, because what belongs to it is about to be deleted. One
- * whose registration may be on its way stays.
+ * Confirms with a node that the validator has no vote, because its objects are about to be deleted. False if its
+ * registration may be in flight.
  */
 export async function isWithoutVote(
   client: RpcClient,
@@ -120,7 +120,7 @@ async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<str
     salt: 0n,
     genesis: undefined,
     asking,
-    // The network's own nodes; and a bond that came back was made by no transaction.
+    // These are the network's own nodes, and a returned bond has no transaction to verify.
     isNodeTrusted: true,
   });
   await client.call("sendrawtransaction", { hex });
@@ -128,8 +128,8 @@ async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<str
 }
 
 /**
- * 64 bytes; undefined if the chain is open to all.
- * @throws ScaleRefusal where the key is no treasury's, and the spec has no admission.
+ * 64 bytes; undefined if anyone may join the chain.
+ * @throws ScaleRefusal if no treasury has the admission key, and the spec has no admission.
  */
 function admissionFor(
   { seeds, treasury, firstTreasury, genesis, newcomer }: MemberRequest,

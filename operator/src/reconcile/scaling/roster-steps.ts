@@ -1,7 +1,7 @@
 /**
- * The two steps that change the roster (docs/adr/0038). A newcomer's key is made before it is noted: where the operator
- * dies in between, the next reconcile finds that key and goes on with it. A validator that has left is taken off last,
- * once nothing of it runs.
+ * The two steps that change the roster (docs/adr/0038). A newcomer's key is created before its entry, so after a crash
+ * in between the next reconcile finds that key and continues. A validator that has left loses its entry last, once
+ * nothing of it runs.
  */
 
 import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
@@ -56,7 +56,7 @@ export async function addValidator(
   return member.name;
 }
 
-/** Removes the workload, then the claim by policy, then the name; one reconcile may see only a part of that done. */
+/** Deletes the workload, then the claim by policy, then the roster entry. That may take several reconciles. */
 export async function removeValidator(
   options: ReconcileOptions,
   gathered: Gathered,
@@ -81,7 +81,7 @@ export async function removeValidator(
   return "Removed";
 }
 
-/** With `uid` only that very claim. */
+/** With `uid`, deletes the claim only if it has that UID. */
 export async function deleteClaim(
   { http }: ReconcileOptions,
   { uid, ...place }: { readonly namespace: string; readonly name: string; readonly uid?: string },
@@ -89,7 +89,7 @@ export async function deleteClaim(
   const ref = { kind: KINDS.PersistentVolumeClaim, ...place };
   const claim = await readIfThere(http, ref);
   if (claim === undefined || (uid !== undefined && claim.metadata.uid !== uid)) return;
-  // The chart's admission policy asks for this word before it lets a validator's claim go.
+  // The chart's admission policy requires this annotation before a validator's claim may be deleted.
   const metadata = { annotations: { [CONFIRMED_ANNOTATION]: "true" } };
   if (claim.metadata.annotations?.[CONFIRMED_ANNOTATION] !== "true")
     await http.mergePatch(ref, { metadata });

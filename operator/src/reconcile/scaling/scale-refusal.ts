@@ -1,4 +1,4 @@
-/** A validator cannot join or leave now, and a person may have to do something. Told by ScaleRefused. */
+/** A validator cannot join or leave now, and the user may have to act. Reported by ScaleRefused. */
 import type { Reason } from "../../api/conditions.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 

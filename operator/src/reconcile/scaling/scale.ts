@@ -1,6 +1,6 @@
 /**
- * Takes the step that the plan has chosen (plan/scaling.ts). The network is read afresh first: what was decided on
- * an older spec, or before a member was stopped, is not done.
+ * Takes the scaling step that the plan has chosen. The network is read again first, and the step is skipped if its spec
+ * or its permits have changed.
  */
 import type { KeyPair } from "@timecoin/node/keys";
 import { tierOfGroup } from "../../api/groups/group-spec.ts";
@@ -62,7 +62,7 @@ const WORDS = {
   Exit: "leaves, and votes no more two blocks after the one that says so",
 } as const satisfies Record<RequestKind, string>;
 
-/** The caches may be behind the last reconcile: it may have given a permit to stop a member. */
+/** The cache may lag behind the last reconcile, which may have granted a permit. */
 async function isStillWanted({ http }: ReconcileOptions, { facts }: Gathered): Promise<boolean> {
   const { namespace, name, generation, status } = facts.network;
   const live = await readIfThere(http, { kind: KINDS.TimeCoinNetwork, namespace, name });

@@ -9,7 +9,7 @@ import { z } from "zod";
 /** A transaction holds fewer inputs than this. So smaller coins could not pay what these cannot. */
 export const SPENDABLE_COINS = 500;
 const WATCHED_COINS = 2 * SPENDABLE_COINS;
-/** 0.1 TIME, which a payment may always cost. */
+/** 0.1 TIME: a fee that is always acceptable. */
 const SMALL_FEE = 10_000_000n;
 
 const Coins = boundedArray(
@@ -28,7 +28,8 @@ export async function coinsOf(client: RpcClient, address: string): Promise<Treas
   const smallest = coins[SPENDABLE_COINS - 1]?.satoshi;
   return {
     hasPending: coins.some(({ spentByPending }) => spentByPending),
-    // The fee is a share of the change, too. Where the small coins are out of reach, the smallest in reach must do.
+    // The fee also grows with the change. If the small coins are out of reach, allow for the smallest one that is
+    // spendable.
     maxFeeFor: (locked) =>
       smallest === undefined ? undefined : SMALL_FEE + (locked + BigInt(smallest)) / 100n,
   };

@@ -32,10 +32,7 @@ type TreasuryOptions = Pick<ReconcileOptions, "http" | "randomBytes" | "journal"
 const networkOf = ({ spec }: BuildContext["network"]): AddressNetwork =>
   addressNetworkOf(spec.chain.profile);
 
-/**
- * The key of the treasury.
- * @throws ScaleRefusal where its Secret is missing, or holds no key.
- */
+/** @throws ScaleRefusal if the treasury's Secret is missing, or holds no key. */
 export async function openTreasury(
   options: TreasuryOptions,
   context: BuildContext,
@@ -46,8 +43,8 @@ export async function openTreasury(
 }
 
 /**
- * The key that the operator made with the genesis, where the spec has named another treasury since. It still admits.
- * The caller wipes the seed.
+ * The key that the operator created with the genesis, if the spec has since named another treasury. It may still be the
+ * admission key. The caller wipes the seed.
  */
 export async function openFirstTreasury(
   options: TreasuryOptions,
@@ -59,13 +56,13 @@ export async function openFirstTreasury(
   return found.ok ? found.key : undefined;
 }
 
-/** No watch tells of a new Secret. To look more often would cost more requests than a refused network may. */
+/** Secrets are not watched, and polling more often would exceed the request budget of a refused network. */
 const NEXT_LOOK =
   "The operator looks again within about four minutes, and at once when the spec changes";
 
 /**
- * What a new genesis says of the treasury. Its key is made here, unless the spec names one.
- * @throws TerminalError where its Secret is missing, or holds no key.
+ * The treasury's entry in a new genesis. Its key is created here, unless the spec names one.
+ * @throws TerminalError if its Secret is missing, or holds no key.
  */
 export async function treasuryOfGenesis(
   options: TreasuryOptions,

@@ -1,8 +1,8 @@
 /**
- * Asks the API server whether it would take what a spec leads to, before anything is made or changed for it: a dry run
- * of the first members' objects, one after the other, ended by the first refusal. A new network must also fit into the
- * quotas as a whole. What was taken is not asked about again. What was refused is, at the pace of attempts.ts, because
- * a quota or a StorageClass may be fixed without a change of the spec. Bound: 1,000 networks.
+ * Checks with a dry run that the API server would accept the objects of a spec, before anything is changed. The first
+ * members' objects are tried one by one, up to the first refusal. A new network must also fit into the quotas as a
+ * whole. Success is cached. A refusal is retried with backoff, because a quota or a StorageClass may be fixed without a
+ * change of the spec. Bound: 1,000 networks.
  */
 import { LRUCache } from "lru-cache";
 import type { Manifest } from "../../api/manifest.ts";
@@ -28,15 +28,15 @@ export interface SpecTrialOptions {
 }
 
 const MAX_REMEMBERED = 1_000;
-/** Stands in the place of an object for the question about all members. */
+/** The subject of the quota check, which covers all members. */
 const QUOTAS = "quotas";
 
 export class SpecTrial {
   readonly #options: SpecTrialOptions;
   readonly #quotas: QuotaTrial;
-  /** By network: the intents that the server took last. */
+  /** By network: the intents that the server last accepted. */
   readonly #taken = new LRUCache<string, string>({ max: MAX_REMEMBERED });
-  /** By network: the object that was asked about last. Where it was refused it comes first the next time. */
+  /** By network: the last subject that was tried. If it was refused, it is tried first next time. */
   readonly #asked = new LRUCache<string, string>({ max: MAX_REMEMBERED });
 
   constructor(options: SpecTrialOptions) {
@@ -44,7 +44,7 @@ export class SpecTrial {
     this.#quotas = new QuotaTrial(options.http);
   }
 
-  /** The server's words against the spec; undefined if it would take it, or nothing is to change. */
+  /** Why the server would refuse the spec; undefined if it would not, or nothing is to change. */
   async refusalOf(
     options: Pick<GatherOptions, "operator">,
     gathered: Gathered,
@@ -52,14 +52,14 @@ export class SpecTrial {
     const manifests = manifestsToTry(options, gathered);
     const { facts } = gathered;
     const { uid, generation } = facts.network;
-    // The first members do not show all that a quota is asked for.
+    // The quota check depends on the whole spec, not only on the first members.
     const intent = intentHash([isUnbegun(facts) ? generation : 0, ...manifests.map(intentOf)]);
     try {
       await this.#findNewClasses(gathered);
       if (manifests.length === 0 || this.#taken.get(uid) === intent) return undefined;
       const act = { what: `dry run for network ${gathered.key}`, intent };
       await this.#options.attempts.run(act, () => this.#try(gathered, manifests));
-      // A pod that is missing is asked about until it is there: a quota fills up at any time.
+      // A missing pod is tried until it exists, because a quota can fill up at any time.
       if (manifests.length > 1) this.#taken.set(uid, intent);
       return undefined;
     } catch (error) {
@@ -93,14 +93,14 @@ export class SpecTrial {
       else if (question.kind === "Pod") await this.#askForPod(question, isReplacing);
       else if (!isEdited(gathered, question)) {
         await this.#findClass(question.spec?.["storageClassName"]);
-        // First: what the server says of a stranger's object and ours in one would mislead.
+        // Check the owner first: a dry run merged into someone else's object would give a misleading error.
         await refuseStranger(this.#options.http, question);
         await this.#ask(question);
       }
     }
   }
 
-  /** A pod that takes the place of another needs no more of a quota than is used now. */
+  /** A replacement pod needs no more quota than is used now. */
   async #askForPod(pod: Manifest, isReplacing: boolean): Promise<void> {
     try {
       await this.#options.http.tryCreate(KINDS.Pod, pod);
@@ -112,13 +112,13 @@ export class SpecTrial {
     }
   }
 
-  /** A claim of a class that does not exist is taken, and then waits for ever. */
+  /** The server accepts a claim of a class that does not exist, which then stays Pending. */
   async #findClass(name: unknown): Promise<void> {
     if (typeof name !== "string") return;
     try {
       await this.#options.http.get({ kind: KINDS.StorageClass, name });
     } catch (error) {
-      // Without the right to look, the claim's own events have to tell.
+      // Without permission to read the class, the claim's own events must show the problem.
       if (error instanceof KubeError && error.code === "Forbidden") return;
       if (!isNotFound(error)) throw error;
       throw new TerminalError(
@@ -133,7 +133,7 @@ export class SpecTrial {
     try {
       await this.#options.http.tryApply(kind, manifest, asOwner);
     } catch (error) {
-      // Neither says anything about the object: the second comes of a webhook that knows no dry run.
+      // Neither says anything about the object: the second comes from a webhook without dry-run support.
       if (isConflict(error)) return;
       if (error instanceof KubeError && error.message.includes("does not support dry run")) return;
       throw error;
@@ -154,8 +154,8 @@ const placeOf = (question: Question): string =>
   question === QUOTAS ? question : `${question.kind} ${question.metadata.name}`;
 
 /**
- * What is about to be made or changed: all of a first member, or the first workload that differs. Else the pod
- * that a workload should have and has not: the server's words say why.
+ * The objects that are about to be created or changed: all those of a first member, or the first workload that differs.
+ * Otherwise the missing pod of a workload, so that the server explains why it is missing.
  */
 function manifestsToTry(
   options: Pick<GatherOptions, "operator">,
@@ -176,7 +176,7 @@ function manifestsToTry(
   return podless === undefined ? [] : [podOf(podless.statefulSet)];
 }
 
-/** Not where the member's pod was made from this template: only a flag of its first start is taken away then. */
+/** Not if the member's pod was created from this template: then only a first-start flag is being removed. */
 function needsTrial({ wanted, workload, pod }: MemberFacts): boolean {
   if (wanted === undefined || wanted.intent === workload?.intent) return false;
   return (workload?.intent ?? "") === "" || pod?.templateHash !== wanted.templateHash;
