@@ -40,7 +40,7 @@ const MAX_KEPT_BYTES = 64 * 1024;
 /** Once the file is larger than this, the next height starts a new one. */
 const MAX_PAST_BYTES = 1024 * 1024;
 /** The initial buffer size, which usually suffices between two syncs. */
-const ROOM_BYTES = 4 * 1024;
+const BUFFER_BYTES = 4 * 1024;
 
 export interface FileWalLog extends Wal {
   /** WAL_CORRUPT with the offset, if opening set a damaged log aside. */
@@ -66,7 +66,7 @@ class FileWal implements FileWalLog {
   /** The durable length of the file. */
   #durableBytes = 0;
   /** Reused buffer: space for a header, then the records that the next sync() writes. */
-  #room = newWalRoom(ROOM_BYTES);
+  #buffer = newWalRoom(BUFFER_BYTES);
   #endBytes = WAL_HEADER_BYTES;
   #failure: CodedError | undefined;
   #closed = false;
@@ -159,7 +159,7 @@ class FileWal implements FileWalLog {
 
   #replaceFile(): void {
     const temporary = `${this.#path}.new`;
-    const bytes = this.#room.bytes.subarray(0, this.#endBytes);
+    const bytes = this.#buffer.bytes.subarray(0, this.#endBytes);
     this.#writeHeader();
     const file = this.#disk.create(temporary);
     this.#file = file;
@@ -171,7 +171,7 @@ class FileWal implements FileWalLog {
   }
 
   #extendFile(file: FileNumber): void {
-    const bytes = this.#room.bytes.subarray(WAL_HEADER_BYTES, this.#endBytes);
+    const bytes = this.#buffer.bytes.subarray(WAL_HEADER_BYTES, this.#endBytes);
     this.#disk.write(file, bytes, this.#durableBytes);
     this.#disk.sync(file);
     this.#durableBytes += bytes.length;
@@ -179,15 +179,15 @@ class FileWal implements FileWalLog {
 
   #collect(payload: Uint8Array, isMark: boolean): void {
     const endBytes = this.#endBytes + sizeOfWalRecord(payload);
-    if (endBytes > this.#room.bytes.length) this.#room = largerRoom(this.#room, endBytes);
+    if (endBytes > this.#buffer.bytes.length) this.#buffer = largerBuffer(this.#buffer, endBytes);
     // The durable length cannot change before this record is written, except by reset().
     const written = { payload, durableBytes: this.#durableBytes, isMark };
-    this.#endBytes = writeWalRecord(this.#room, this.#endBytes, written);
+    this.#endBytes = writeWalRecord(this.#buffer, this.#endBytes, written);
   }
 
   /** What the file would hold after the next sync(). A copy, because the buffer is reused. */
   #wholeLog(): Uint8Array {
-    const collected = this.#room.bytes.subarray(0, this.#endBytes);
+    const collected = this.#buffer.bytes.subarray(0, this.#endBytes);
     if (this.#file === undefined) {
       this.#writeHeader();
       return collected.slice();
@@ -200,12 +200,12 @@ class FileWal implements FileWalLog {
   }
 
   #writeHeader(): void {
-    writeWalHeader(this.#room, { genesisHash: this.#genesisHash, height: this.#height });
+    writeWalHeader(this.#buffer, { genesisHash: this.#genesisHash, height: this.#height });
   }
 
   #drop(): void {
     this.#endBytes = WAL_HEADER_BYTES;
-    if (this.#room.bytes.length > MAX_KEPT_BYTES) this.#room = newWalRoom(ROOM_BYTES);
+    if (this.#buffer.bytes.length > MAX_KEPT_BYTES) this.#buffer = newWalRoom(BUFFER_BYTES);
   }
 
   #closeFile(): void {
@@ -215,9 +215,9 @@ class FileWal implements FileWalLog {
     if (file !== undefined) this.#disk.close(file);
   }
 
-  #guard<T>(what: string, act: () => T): T {
+  #guard<T>(what: string, action: () => T): T {
     try {
-      return act();
+      return action();
     } catch (cause) {
       this.#failure = cause instanceof CodedError ? cause : this.#ioError(what, cause);
       throw this.#failure;
@@ -242,7 +242,7 @@ class FileWal implements FileWalLog {
   }
 }
 
-function largerRoom({ bytes }: WalRoom, sizeBytes: number): WalRoom {
+function largerBuffer({ bytes }: WalRoom, sizeBytes: number): WalRoom {
   const larger = newWalRoom(2 * sizeBytes);
   larger.bytes.set(bytes);
   return larger;

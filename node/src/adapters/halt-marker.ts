@@ -62,13 +62,13 @@ const MEANING = {
 
 export const haltMarkerPath = (dataDir: string): string => join(dataDir, FILE);
 
-interface MarkerPlace {
+interface MarkerContext {
   readonly genesisHash: Uint8Array;
   readonly nowMs: UnixMs;
 }
 
 /** The marker for a fork. */
-export function haltMarkerOf(found: ForkFound, { genesisHash, nowMs }: MarkerPlace): ForkMarker {
+export function haltMarkerOf(found: ForkFound, { genesisHash, nowMs }: MarkerContext): ForkMarker {
   const { height, conflict, validators } = found;
   const named = namedIn(conflict).map((index) => ({ index, publicKey: keyAt(validators, index) }));
   const { kind } = conflict;
@@ -89,7 +89,7 @@ export function haltMarkerOf(found: ForkFound, { genesisHash, nowMs }: MarkerPla
 /** The marker for a certified block that the ledger rejects. */
 export function divergenceMarkerOf(
   { certified, reason, validators }: Divergence,
-  { genesisHash, nowMs }: MarkerPlace,
+  { genesisHash, nowMs }: MarkerContext,
 ): HaltMarker {
   const { height, stateRoot } = certified.block.header;
   return {

@@ -67,7 +67,7 @@ const fakeFetch = (async (url: string, init: { body: string; signal: AbortSignal
       client: "here",
       signal: init.signal,
       takeWaitingPlace: () => ignore,
-      answers: new AnswerRoom(ANSWER_LIMITS).open(),
+      buffer: new AnswerRoom(ANSWER_LIMITS).open(),
     },
     {
       facts: node.facts,

@@ -23,7 +23,7 @@ export function sourceOf(layers: readonly ConfigLayer[], path: Path): string | u
 }
 
 /** The source as " (source)", or "" if there is none. */
-function placeOf(layers: readonly ConfigLayer[], path: Path): string {
+function sourceSuffix(layers: readonly ConfigLayer[], path: Path): string {
   const source = sourceOf(layers, path);
   return source === undefined ? "" : ` (${source})`;
 }
@@ -76,14 +76,14 @@ export function explainIssues(
     const path = issue.path.join(".");
     if (issue.code === "unrecognized_keys") {
       return issue.keys.map((key) => {
-        const where = placeOf(layers, [...issue.path, key]);
+        const where = sourceSuffix(layers, [...issue.path, key]);
         const shown = shortened(key, MAX_SHOWN);
         const name = path === "" ? shown : `${path}.${shown}`;
         return `${name}${where}: unknown key${suggestion(path, shown)}`;
       });
     }
     const value = valueAt(values, issue.path);
-    const where = placeOf(layers, issue.path);
+    const where = sourceSuffix(layers, issue.path);
     // A value that contradicts another one may be a default.
     if (value === undefined && issue.code !== "custom") return missing(path, where);
     const leaf = leafAt(issue.path.filter((part) => typeof part === "string").join("."));

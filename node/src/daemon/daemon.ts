@@ -65,7 +65,7 @@ export interface DaemonOptions {
   /** Reads the current configuration. */
   readonly readConfig: () => Result<NodeConfig>;
   /** Aborted on a stop request, even during startup. */
-  readonly stopAsked: AbortSignal;
+  readonly stopRequested: AbortSignal;
   /** The process cannot continue; the caller exits with an error code. */
   readonly onFatal: (error: unknown) => void;
   /** The node should have joined by snapshot but still has no block; the caller restarts it. */
@@ -182,7 +182,7 @@ const joinsBySnapshot = ({ trust, sync }: Opened): boolean =>
 async function join(
   opened: Opened,
   lifecycle: Lifecycle,
-  { stopAsked }: DaemonOptions,
+  { stopRequested }: DaemonOptions,
 ): Promise<(Opened & Pick<NodeOptions, "signedElsewhere">) | undefined> {
   const { config, held, trust, signer, nextSigner } = opened;
   if (trust === undefined || !joinsBySnapshot(opened)) return undefined;
@@ -194,8 +194,8 @@ async function join(
     isValidator: isValidatorOf(opened.genesis),
     clock: systemClock,
     log: opened.log.child({ part: "sync" }),
-    stopping: stopAsked,
-    tells: (state) => {
+    stopping: stopRequested,
+    onProgress: (state) => {
       lifecycle.joining = state;
     },
   });
@@ -287,7 +287,7 @@ function assemble(
       upkeep.committed(height);
       signers.add(certified);
       protectValidators(transport, chain);
-      commits.tell(height);
+      commits.notify(height);
       if (height === config.consensus.stopHeight)
         log.warn({ height }, "consensus.stopHeight is reached: no further block is committed");
     },

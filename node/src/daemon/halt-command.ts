@@ -50,7 +50,7 @@ export function addHaltCommands(program: Command, out: (text: string) => void): 
   function add(
     name: string,
     description: string,
-    act: (options: Options) => Answer | Promise<Answer>,
+    action: (options: Options) => Outcome | Promise<Outcome>,
   ): void {
     halt
       .command(name)
@@ -58,7 +58,7 @@ export function addHaltCommands(program: Command, out: (text: string) => void): 
       .requiredOption("-d, --data-dir <directory>", "the node's dataDir")
       .option("--json", "one line of JSON", false)
       .action(async (options: Options) => {
-        const { marker, kept, chain, text } = await act(options);
+        const { marker, kept, chain, text } = await action(options);
         const halted = marker !== undefined && kept === undefined;
         const facts = { halted, kept, chain, marker };
         out(`${options.json ? JSON.stringify(facts) : text}\n`);
@@ -80,7 +80,7 @@ function setAside(dataDir: string, marker: HaltMarker | "damaged"): string | und
   return aside;
 }
 
-interface Answer {
+interface Outcome {
   readonly marker: HaltMarker | "damaged" | undefined;
   readonly kept?: string;
   /** Where the chain was set aside. */

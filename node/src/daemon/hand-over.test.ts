@@ -49,7 +49,7 @@ function stopping(...ids: string[]) {
     warn,
     block(id: string): void {
       pool.delete(id);
-      commits.tell(1);
+      commits.notify(1);
     },
     isOver: () => Promise.race([stopped, new Promise((done) => setImmediate(done, false))]),
     /** What a start submits. */

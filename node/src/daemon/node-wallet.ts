@@ -42,17 +42,17 @@ type Keys = Readonly<Record<"payer" | "validator" | "node", KeyPair>>;
 export function nodeWallet(options: NodeWalletOptions): NodeWallet {
   let last: Promise<unknown> = Promise.resolve();
   return {
-    request(wish) {
-      const answer = last.then(() => requestOnce(wish, options));
+    request(request) {
+      const result = last.then(() => requestOnce(request, options));
       // The caller gets the error; the next request only waits for this one to settle.
-      last = answer.catch(() => undefined);
-      return answer;
+      last = result.catch(() => undefined);
+      return result;
     },
   };
 }
 
 async function requestOnce(
-  wish: WalletRequest,
+  request: WalletRequest,
   { config, facts, log }: NodeWalletOptions,
 ): Promise<WalletAnswer> {
   const keys: Keys = {
@@ -62,10 +62,10 @@ async function requestOnce(
   };
   try {
     const publicKey = toHex(keys.validator.publicKey);
-    const before = madeBefore(wish, keys, facts);
+    const before = earlierRequest(request, keys, facts);
     if (before !== undefined) return { publicKey, ...before };
-    const txid = await send(wish, keys, facts);
-    log.info({ kind: wish.kind, txid }, "admin: validator request sent");
+    const txid = await send(request, keys, facts);
+    log.info({ kind: request.kind, txid }, "admin: validator request sent");
     return { publicKey, status: "sent", txid };
   } finally {
     for (const { seed } of Object.values(keys)) seed.fill(0);
@@ -92,12 +92,12 @@ function keyIn(file: string | undefined, setting: string): KeyPair {
 }
 
 /** Undefined if neither the chain nor the mempool has such a request from this key. */
-function madeBefore(
-  wish: WalletRequest,
+function earlierRequest(
+  request: WalletRequest,
   keys: Keys,
   facts: NodeFacts,
 ): Omit<WalletAnswer, "publicKey"> | undefined {
-  const { kind } = wish;
+  const { kind } = request;
   const isOwn = (key: Uint8Array): boolean => equalBytes(key, keys.validator.publicKey);
   const member = facts.head().validatorState.members.find((one) => keysOf(one).some(isOwn));
   const { from = NEVER, until = NEVER } = member ?? {};
@@ -105,16 +105,16 @@ function madeBefore(
   // error.
   const stays = member !== undefined && until === NEVER;
   const isDone = { register: stays, ready: stays && from !== NEVER, exit: until !== NEVER };
-  if (stays) refuseOtherTerms(wish, member, keys, facts);
+  if (stays) refuseOtherTerms(request, member, keys, facts);
   if (isDone[kind]) return { status: "done" };
   for (const { txidHex } of facts.mempool.entries()) {
     const payload = facts.mempool.getByTxid(txidHex)?.tx.body.payload;
     if (payload === undefined || payload.length === 0) continue;
-    const request = orThrow(requestIn(payload));
-    if (request.kind !== kind || !isOwn(request.publicKey)) continue;
-    if (request.kind === "register") {
-      const bond = bondOfTier(request.tier, facts.genesis.parameters.validatorBond);
-      refuseOtherTerms(wish, { owner: request.owner, bond }, keys, facts);
+    const pending = orThrow(requestIn(payload));
+    if (pending.kind !== kind || !isOwn(pending.publicKey)) continue;
+    if (pending.kind === "register") {
+      const bond = bondOfTier(pending.tier, facts.genesis.parameters.validatorBond);
+      refuseOtherTerms(request, { owner: pending.owner, bond }, keys, facts);
     }
     return { status: "pending", txid: txidHex };
   }
@@ -123,14 +123,14 @@ function madeBefore(
 
 /** A registration with a different tier or owner is not a repeat of the first. */
 function refuseOtherTerms(
-  wish: WalletRequest,
+  request: WalletRequest,
   made: Pick<Member, "bond" | "owner">,
   keys: Keys,
   { genesis }: NodeFacts,
 ): void {
-  if (wish.kind !== "register") return;
-  const isSameBond = made.bond === bondOfTier(wish.tier, genesis.parameters.validatorBond);
-  if (isSameBond && equalBytes(made.owner, ownerOf(wish.owner, keys, genesis))) return;
+  if (request.kind !== "register") return;
+  const isSameBond = made.bond === bondOfTier(request.tier, genesis.parameters.validatorBond);
+  if (isSameBond && equalBytes(made.owner, ownerOf(request.owner, keys, genesis))) return;
   throw new CodedError(
     "RPC_INVALID_PARAMS",
     "this key is registered with another tier or owner, and neither can change. getbonds shows them",
@@ -145,12 +145,12 @@ function ownerOf(address: string | undefined, keys: Keys, { profile }: Genesis):
 }
 
 /** Returns the transaction id. */
-async function send(wish: WalletRequest, keys: Keys, facts: NodeFacts): Promise<string> {
+async function send(request: WalletRequest, keys: Keys, facts: NodeFacts): Promise<string> {
   const client = ownClient(facts);
-  const asking = askingFor(wish, keys, facts);
+  const asking = askingFor(request, keys, facts);
   const publicKey = toHex(keys.validator.publicKey);
-  if (wish.kind === "ready") await requireKeyMaySign(client, publicKey);
-  if (wish.kind === "exit" && !wish.force) await requireQuorumWithout(client, publicKey);
+  if (request.kind === "ready") await requireKeyMaySign(client, publicKey);
+  if (request.kind === "exit" && !request.force) await requireQuorumWithout(client, publicKey);
   const { hex, txid } = await prepareTransfer({
     client,
     key: keys.payer,
@@ -158,7 +158,8 @@ async function send(wish: WalletRequest, keys: Keys, facts: NodeFacts): Promise<
     amount: backOf(asking),
     asking,
     leastFee: 0n,
-    maxFee: wish.maxFee === undefined ? undefined : orThrow(parseTime(wish.maxFee), "maxFee: "),
+    maxFee:
+      request.maxFee === undefined ? undefined : orThrow(parseTime(request.maxFee), "maxFee: "),
     salt: 0n,
     genesis: facts.genesis,
     isNodeTrusted: true,
@@ -167,22 +168,23 @@ async function send(wish: WalletRequest, keys: Keys, facts: NodeFacts): Promise<
   return txid;
 }
 
-function askingFor(wish: WalletRequest, keys: Keys, { genesis }: NodeFacts): Asking {
+function askingFor(request: WalletRequest, keys: Keys, { genesis }: NodeFacts): Asking {
   const [validator, node] = [signerOf(keys.validator), signerOf(keys.node)];
-  if (wish.kind !== "register") return (wish.kind === "ready" ? askToVote : askToExit)(validator);
+  if (request.kind !== "register")
+    return (request.kind === "ready" ? askToVote : askToExit)(validator);
   if (isKeyOf(keys.payer.publicKey, validator, node))
     throw new CodedError("WALLET_UNUSABLE", "admin.walletKeyFile is the validator key or node key");
   const { validatorBond, admissionKey } = genesis.parameters;
-  if (admissionKey !== undefined && wish.admission === undefined)
+  if (admissionKey !== undefined && request.admission === undefined)
     throw new CodedError(
       "RPC_INVALID_PARAMS",
       `this network requires admission, which is missing. The holder of the key ${toHex(admissionKey)} creates it with time-cli validator admit`,
     );
   return askToRegister(validator, node, {
     validatorBond,
-    tier: wish.tier,
-    owner: ownerOf(wish.owner, keys, genesis),
-    admission: wish.admission === undefined ? undefined : fromHex(wish.admission, 64),
+    tier: request.tier,
+    owner: ownerOf(request.owner, keys, genesis),
+    admission: request.admission === undefined ? undefined : fromHex(request.admission, 64),
   });
 }
 

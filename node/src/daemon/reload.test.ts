@@ -52,8 +52,8 @@ it("applies log level and token, to logs that exist already, and names the rest"
   });
   part.debug({}, "seen");
   expect(lines.some((line) => line.includes('"seen"'))).toBe(true);
-  expect(reload.token?.isShownBy(`Bearer ${SECOND}`)).toBe(true);
-  expect(reload.token?.isShownBy(`Bearer ${FIRST}`)).toBe(false);
+  expect(reload.token?.matchesHeader(`Bearer ${SECOND}`)).toBe(true);
+  expect(reload.token?.matchesHeader(`Bearer ${FIRST}`)).toBe(false);
   expect(lines.join()).not.toContain(SECOND);
 });
 
@@ -91,7 +91,7 @@ it("changes nothing if the configuration or the token is invalid", () => {
   writeFileSync(tokenFile, "short");
   expect(reload.reload()).toMatchObject({ ok: false, code: "ADMIN_TOKEN_FILE" });
   expect(log.level()).toBe("info");
-  expect(reload.token?.isShownBy(`Bearer ${FIRST}`)).toBe(true);
+  expect(reload.token?.matchesHeader(`Bearer ${FIRST}`)).toBe(true);
 });
 
 it("refuses to begin without a token in the file that is named", () => {

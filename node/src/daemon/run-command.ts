@@ -80,15 +80,15 @@ async function runNode(command: Command): Promise<void> {
   const { config, warnings } = orThrow(loadConfig(requestOf(command)));
   const log = createLog(config.log);
   for (const warning of warnings) log.warn({}, warning);
-  const stopAsked = hearSignals(log);
+  const stopRequested = waitForStopSignal(log);
   const stopping = new AbortController();
-  void stopAsked.then(() => stopping.abort());
+  void stopRequested.then(() => stopping.abort());
   let daemon: Daemon | undefined;
   process.on("SIGHUP", () => {
     if (daemon === undefined) log.info({}, "SIGHUP during startup: nothing to reload");
     else daemon.reload();
   });
-  process.once("uncaughtException", (error) => giveUp(log, error));
+  process.once("uncaughtException", (error) => exitFatally(log, error));
   for (;;) {
     const noBlocks = Promise.withResolvers<undefined>();
     daemon = await startDaemon({
@@ -97,11 +97,11 @@ async function runNode(command: Command): Promise<void> {
       env: process.env,
       isFirstStart: command.opts<RunOptions>().init,
       readConfig: () => configNow(command),
-      stopAsked: stopping.signal,
-      onFatal: (error) => giveUp(log, error),
+      stopRequested: stopping.signal,
+      onFatal: (error) => exitFatally(log, error),
       onNoBlocks: () => noBlocks.resolve(undefined),
     });
-    const reason = await Promise.race([stopAsked, noBlocks.promise]);
+    const reason = await Promise.race([stopRequested, noBlocks.promise]);
     if (reason === undefined) log.warn({}, "no peer provides block 1: restarting to join again");
     else log.info({ reason }, "node stopping");
     const failed = await daemon.stop();
@@ -118,7 +118,7 @@ async function runNode(command: Command): Promise<void> {
 }
 
 /** Resolves at the first stop request; a second Ctrl-C exits immediately. */
-function hearSignals(log: NodeLog): Promise<string> {
+function waitForStopSignal(log: NodeLog): Promise<string> {
   return new Promise((resolve) => {
     const isAgain = repeatedSignal(() => performance.now());
     process.on("SIGTERM", () => resolve("SIGTERM"));
@@ -136,7 +136,7 @@ function hearSignals(log: NodeLog): Promise<string> {
 /**
  * Exits at once, signing nothing more. The write-ahead log and sign state make the next start safe.
  */
-function giveUp(log: NodeLog, error: unknown): void {
+function exitFatally(log: NodeLog, error: unknown): void {
   const code = error instanceof CodedError ? error.code : "NODE_FATAL";
   const fatal = DAEMON_EXITS.fatal.number;
   log.error({ code, cause: error }, "node exits: it cannot continue safely");

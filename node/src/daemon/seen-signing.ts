@@ -35,7 +35,7 @@ function seenInStore(options: SeenSigningOptions): Height {
   const { store, lastBlocks } = options;
   const head = store.head()?.height ?? 0;
   const signed = (found: Certificate | undefined): boolean =>
-    found?.signers[placeAt(found.height, options)] === true;
+    found?.signers[indexAt(found.height, options)] === true;
   const lowest = Math.max(store.base(), head - lastBlocks + 1);
   for (let height = head; height >= lowest; height--) {
     const certified = store.block(height);
@@ -60,7 +60,7 @@ function seenInLog(options: SeenSigningOptions): Height {
   // the store lacks.
   if (wal.height > (store.head()?.height ?? 0) + 2)
     return inputs.some((input) => isSignedBy(input, options)) ? wal.height : 0;
-  const self = placeAt(wal.height, options);
+  const self = indexAt(wal.height, options);
   return self !== -1 && inputs.some((input) => signerOf(input) === self) ? wal.height : 0;
 }
 
@@ -73,7 +73,7 @@ function isSignedBy(input: Input, { genesisHash, publicKey }: SeenSigningOptions
 }
 
 /** The key's index in the set of a height, up to two above the store's head; -1 if absent. */
-function placeAt(height: Height, { publicKey, store }: SeenSigningOptions): number {
+function indexAt(height: Height, { publicKey, store }: SeenSigningOptions): number {
   const head = store.head();
   invariant(head !== undefined, "the store holds a genesis");
   return validatorsAt(head, height).findIndex((one) => equalBytes(one.publicKey, publicKey));

@@ -32,7 +32,7 @@ export interface JoinOptions {
   /** Aborted on a stop request. */
   readonly stopping: AbortSignal;
   /** Receives a function that describes the current step. */
-  readonly tells: (state: () => string) => void;
+  readonly onProgress: (state: () => string) => void;
 }
 
 /**
@@ -51,7 +51,7 @@ export async function joinBySnapshot(options: JoinOptions): Promise<LevelStore> 
   const sink = new DatabaseSink(await RestoredDatabase.begin(directory, genesisHash), () =>
     RestoredDatabase.begin(directory, genesisHash),
   );
-  const outcome = await runToItsEnd(options, sink, head).catch(async (error: unknown) => {
+  const outcome = await runSync(options, sink, head).catch(async (error: unknown) => {
     // The next start removes any leftovers; the original error is the one to report.
     await sink.abandon().catch(() => undefined);
     throw error;
@@ -84,8 +84,8 @@ export function waitForBlocks(
 }
 
 /** Undefined if the node is stopping. */
-function runToItsEnd(
-  { config, chain, stopping, tells, ...options }: JoinOptions,
+function runSync(
+  { config, chain, stopping, onProgress, ...options }: JoinOptions,
   sink: SnapshotSink,
   genesis: ChainHead,
 ): Promise<StateSyncOutcome | undefined> {
@@ -106,7 +106,7 @@ function runToItsEnd(
     };
     if (stopping.aborted) return stop();
     stopping.addEventListener("abort", stop, { once: true });
-    tells(() => sync.state);
+    onProgress(() => sync.state);
     sync.start();
   });
 }

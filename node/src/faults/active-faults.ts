@@ -104,11 +104,11 @@ export class ActiveFaults {
   /** Passes the active faults of this kind to its effect. */
   #apply(changed: Fault): void {
     const kind = kindOf(changed);
-    this.#tell(kind, this.#options.effects[kind]);
+    this.#runEffect(kind, this.#options.effects[kind]);
     this.#count(kind);
   }
 
-  #tell<K extends FaultKind>(kind: K, effect: Effects[K]): void {
+  #runEffect<K extends FaultKind>(kind: K, effect: Effects[K]): void {
     const ofKind = this.list().filter(({ fault }) => kindOf(fault) === kind);
     const endsAtMs = Math.max(0, ...ofKind.map((listed) => listed.endsAtMs));
     effect(this.#specs(kind), endsAtMs - this.#options.clock.nowMs());

@@ -41,7 +41,7 @@ export class FaultyTransport implements Transport {
   readonly #links = new Map<string, FaultyLink>();
   #faults: LinkFaults = { network: [], partition: [] };
   #events: TransportEvents | undefined;
-  #liar: Liar | undefined;
+  #byzantine: Liar | undefined;
 
   constructor(options: FaultyTransportOptions) {
     this.#options = options;
@@ -57,8 +57,8 @@ export class FaultyTransport implements Transport {
   }
 
   /** Sets what alters this node's outgoing messages; undefined makes it honest. */
-  lie(liar: Liar | undefined): void {
-    this.#liar = liar;
+  setByzantine(byzantine: Liar | undefined): void {
+    this.#byzantine = byzantine;
   }
 
   /** Measures every link's round trip, on the same path as all other frames. */
@@ -82,12 +82,12 @@ export class FaultyTransport implements Transport {
   }
 
   send(peerId: string, frame: Uint8Array): boolean {
-    const isSaid = this.#liar?.says(
+    const isIntercepted = this.#byzantine?.intercept(
       frame,
       () => this.#halfOf(peerId),
       (other) => void this.#send(peerId, other),
     );
-    return isSaid === true || this.#send(peerId, frame);
+    return isIntercepted === true || this.#send(peerId, frame);
   }
 
   #send(peerId: string, frame: Uint8Array): boolean {

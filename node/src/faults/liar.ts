@@ -27,12 +27,12 @@ export interface LiarOptions {
 }
 
 /** The messages that replace an honest one, and the behaviour responsible. */
-interface Lie {
+interface Forgery {
   readonly messages: readonly Message[];
   readonly by: Behaviour;
 }
 
-interface Said {
+interface Rewritten {
   readonly frames: readonly Uint8Array[];
   /** Undefined if the frame is unchanged. */
   readonly by: Behaviour | undefined;
@@ -56,7 +56,7 @@ export class Liar {
   /** By own block and half of the peers: the hash of the block that they were sent instead. */
   readonly #shown = new BoundedMap<string, Uint8Array>(MAX_SHOWN);
   /** Cached, because one frame goes to many peers. */
-  readonly #said = new WeakMap<Uint8Array, Partial<Record<Half, Said>>>();
+  readonly #rewritten = new WeakMap<Uint8Array, Partial<Record<Half, Rewritten>>>();
 
   constructor(options: LiarOptions, specs: readonly SpecOf<"byzantine">[]) {
     this.#options = options;
@@ -64,7 +64,7 @@ export class Liar {
   }
 
   /** Alters, delays or drops the frame. Returns false if the caller should send it unchanged. */
-  says(frame: Uint8Array, half: () => Half, send: (frame: Uint8Array) => void): boolean {
+  intercept(frame: Uint8Array, half: () => Half, send: (frame: Uint8Array) => void): boolean {
     if (!isConsensus(frame) && !isStatus(frame)) return false;
     if (isConsensus(frame) && this.#does("Silent")) {
       this.#acted("Silent");
@@ -89,19 +89,19 @@ export class Liar {
     this.#options.hits.add(this.#specs.filter((spec) => spec.behaviour === behaviour));
   }
 
-  #instead(frame: Uint8Array, half: Half): Said {
-    const ofFrame = this.#said.get(frame) ?? {};
+  #instead(frame: Uint8Array, half: Half): Rewritten {
+    const ofFrame = this.#rewritten.get(frame) ?? {};
     const known = ofFrame[half];
     if (known !== undefined) return known;
-    const lie = this.#lieFor(decodeFrame(frame), half);
-    const frames = lie?.messages.map(encodeFrame) ?? [frame];
-    const said = { frames, by: lie?.by };
-    this.#said.set(frame, { ...ofFrame, [half]: said });
-    return said;
+    const forgery = this.#forgeryFor(decodeFrame(frame), half);
+    const frames = forgery?.messages.map(encodeFrame) ?? [frame];
+    const rewritten = { frames, by: forgery?.by };
+    this.#rewritten.set(frame, { ...ofFrame, [half]: rewritten });
+    return rewritten;
   }
 
   /** Undefined if the message is sent unchanged. */
-  #lieFor(message: Message, half: Half): Lie | undefined {
+  #forgeryFor(message: Message, half: Half): Forgery | undefined {
     switch (message.type) {
       case "status": {
         if (!this.#does("FalseHeight")) return undefined;
@@ -123,19 +123,19 @@ export class Liar {
     }
   }
 
-  #vote(vote: Vote, half: Half): Lie | undefined {
-    const say = (by: Behaviour, ...votes: readonly Vote[]): Lie => ({
+  #vote(vote: Vote, half: Half): Forgery | undefined {
+    const forgery = (by: Behaviour, ...votes: readonly Vote[]): Forgery => ({
       by,
       messages: votes.map((one) => ({ type: "vote", vote: one })),
     });
-    if (this.#does("Nil")) return say("Nil", this.#signed(vote, ZERO_HASH));
+    if (this.#does("Nil")) return forgery("Nil", this.#signed(vote, ZERO_HASH));
     if (this.#does("DoubleVote")) {
       const other = isZero(vote.blockHash) ? ONES_HASH : ZERO_HASH;
-      return say("DoubleVote", vote, this.#signed(vote, other));
+      return forgery("DoubleVote", vote, this.#signed(vote, other));
     }
     const shown = this.#shown.get(toHex(vote.blockHash) + half);
     const by = this.#showsAnother(half);
-    return shown && by && say(by, this.#signed(vote, shown));
+    return shown && by && forgery(by, this.#signed(vote, shown));
   }
 
   /** Whether these peers get a different block: an invalid one for all, or a valid one for half. */

@@ -51,7 +51,7 @@ export class LinkProbe {
   readonly #open = new Map<number, { readonly peerId: string; readonly atMs: number }>();
   readonly #links = new Map<string, Measuring>();
   #running: Promise<readonly MeasuredLink[]> | undefined;
-  #answered: (() => void) | undefined;
+  #onLastPong: (() => void) | undefined;
 
   constructor(options: LinkProbeOptions) {
     this.#options = options;
@@ -82,15 +82,14 @@ export class LinkProbe {
     if (sent?.peerId !== peerId) return true;
     this.#open.delete(nonce);
     link.samplesMs.push(this.#options.clock.monotonicMs() - sent.atMs);
-    if (this.#open.size === 0) this.#answered?.();
+    if (this.#open.size === 0) this.#onLastPong?.();
     return true;
   }
 
   async #measure(peerIds: readonly string[]): Promise<readonly MeasuredLink[]> {
     for (const id of peerIds) this.#links.set(id, { samplesMs: [], heard: false });
     await this.#pingAll(peerIds);
-    if (this.#open.size > 0)
-      await this.#pause(PING_WAIT_MS, (answered) => (this.#answered = answered));
+    if (this.#open.size > 0) await this.#pause(PING_WAIT_MS, (end) => (this.#onLastPong = end));
     const nowMs = this.#options.clock.monotonicMs();
     const open = Map.groupBy(this.#open.values(), ({ peerId }) => peerId);
     return Array.from(this.#links, ([id, { samplesMs, heard }]) => {

@@ -110,10 +110,10 @@ it.each(["DoubleVote", "Equivocate"])(
 );
 
 it("notes the rounds of the heights whose leader failed, and of the latest height", () => {
-  expect(faults.notes.told().rounds).toMatchObject([{ round: 0 }]);
+  expect(faults.notes.entered().rounds).toMatchObject([{ round: 0 }]);
   begin(600_000, { byzantine: { behaviour: "Silent" } });
   network.untilHeight(9);
-  const [first, second] = faults.notes.told().rounds;
+  const [first, second] = faults.notes.entered().rounds;
   expect([first?.round, second?.round, second?.height]).toEqual([0, 1, first?.height]);
   expect(second?.atMs).toBeGreaterThanOrEqual(first?.atMs ?? Number.NaN);
 });

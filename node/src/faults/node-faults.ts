@@ -21,10 +21,10 @@ export interface MachinePorts {
 const PAUSE_AFTER_MS = 100;
 const FULL = "no space left on device (injected fault)";
 
-const stillness = new Int32Array(new SharedArrayBuffer(4));
+const neverSignalled = new Int32Array(new SharedArrayBuffer(4));
 
 /** Blocks the main thread; other threads keep running. */
-const standStill = (ms: number): void => void Atomics.wait(stillness, 0, 0, ms);
+const block = (ms: number): void => void Atomics.wait(neverSignalled, 0, 0, ms);
 
 export class NodeFaults {
   readonly #clock: Clock;
@@ -44,11 +44,11 @@ export class NodeFaults {
     this.#clocks = specs;
   }
 
-  trouble(specs: readonly SpecOf<"disk">[]): void {
+  setDiskFaults(specs: readonly SpecOf<"disk">[]): void {
     this.#disks = specs;
   }
 
-  unname(specs: readonly SpecOf<"dns">[]): void {
+  setDnsFaults(specs: readonly SpecOf<"dns">[]): void {
     this.#names = specs;
   }
 
@@ -56,10 +56,10 @@ export class NodeFaults {
   pause(specs: readonly SpecOf<"process">[], lastsMs: number): void {
     this.#pause?.cancel();
     if (specs.length === 0) return;
-    const stillMs = Math.max(0, lastsMs - PAUSE_AFTER_MS);
+    const blockMs = Math.max(0, lastsMs - PAUSE_AFTER_MS);
     this.#pause = this.#clock.startTimer(PAUSE_AFTER_MS, () => {
       this.#hits.add(specs);
-      standStill(stillMs);
+      block(blockMs);
     });
   }
 
@@ -108,7 +108,7 @@ export class NodeFaults {
   }
 
   /** The extra latency of a write, or "full". */
-  #troubleOfWrite(): number | "full" {
+  #writeDelay(): number | "full" {
     if (this.#disks.length === 0) return 0;
     this.#hits.add(this.#disks);
     if (this.#disks.some(({ action }) => action === "Full")) return "full";
@@ -120,19 +120,19 @@ export class NodeFaults {
    * node.
    */
   #write(code: "WAL_DISK_FULL" | "SIGN_DISK"): void {
-    const trouble = this.#troubleOfWrite();
-    if (trouble === "full") throw new CodedError(code, FULL);
-    if (trouble > 0) standStill(trouble);
+    const delayMs = this.#writeDelay();
+    if (delayMs === "full") throw new CodedError(code, FULL);
+    if (delayMs > 0) block(delayMs);
   }
 
   /** Blocks are written in the background. */
   #commit(store: Store, ...[blocks, done]: Parameters<Store["commit"]>): void {
-    const trouble = this.#troubleOfWrite();
-    if (trouble === 0) return store.commit(blocks, done);
-    if (trouble === "full") {
+    const delayMs = this.#writeDelay();
+    if (delayMs === 0) return store.commit(blocks, done);
+    if (delayMs === "full") {
       this.#clock.startTimer(0, () => done(new CodedError("STORE_DISK_FULL", FULL)));
     } else {
-      this.#clock.startTimer(trouble, () => store.commit(blocks, done));
+      this.#clock.startTimer(delayMs, () => store.commit(blocks, done));
     }
   }
 }

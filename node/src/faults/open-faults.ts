@@ -96,7 +96,7 @@ export class Faults {
     addFaultRoutes(app, {
       faults: this.active,
       links: () => this.measure(),
-      rounds: () => this.notes.told(),
+      rounds: () => this.notes.entered(),
       disk: () => this.#options.disk?.state(),
     });
   }
@@ -115,15 +115,17 @@ export class Faults {
       clock: (specs) => machine.skew(specs),
       disk: (specs, lastsMs) => this.#changeDisk(specs, lastsMs),
       process: (specs, lastsMs) => machine.pause(specs, lastsMs),
-      dns: (specs) => machine.unname(specs),
+      dns: (specs) => machine.setDnsFaults(specs),
       stress: (specs) => stress.follow(specs),
-      byzantine: (specs) => this.#lie(specs),
+      byzantine: (specs) => this.#changeByzantine(specs),
     };
   }
 
   #changeDisk(specs: readonly SpecOf<"disk">[], lastsMs: number): void {
     const { disk, clock } = this.#options;
-    this.#machine.trouble(specs.filter(({ action }) => action === "Slow" || action === "Full"));
+    this.#machine.setDiskFaults(
+      specs.filter(({ action }) => action === "Slow" || action === "Full"),
+    );
     const action = specs.map((spec) => spec.action).find((it) => it === "Wipe" || it === "Damage");
     if (disk !== undefined)
       orderHarm(disk.files, action && { action, endsAtMs: clock.nowMs() + lastsMs });
@@ -134,10 +136,10 @@ export class Faults {
     this.#transport?.follow(this.#links);
   }
 
-  #lie(specs: readonly SpecOf<"byzantine">[]): void {
+  #changeByzantine(specs: readonly SpecOf<"byzantine">[]): void {
     const { key } = this.#options;
     const isHonest = specs.length === 0 || key === undefined;
     const options = { ...this.#options, hits: this.#hits };
-    this.#transport?.lie(isHonest ? undefined : new Liar({ ...options, key }, specs));
+    this.#transport?.setByzantine(isHonest ? undefined : new Liar({ ...options, key }, specs));
   }
 }

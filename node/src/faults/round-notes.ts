@@ -22,7 +22,7 @@ export class RoundNotes {
   }
 
   /** Includes the latest round even if it is round 0, which may be stuck. */
-  told(): EnteredRounds {
+  entered(): EnteredRounds {
     const open = this.#first === undefined ? [] : [this.#first];
     return { rounds: [...this.#rounds, ...open], nowMs: this.#clock.nowMs() };
   }

@@ -160,7 +160,7 @@ export function createAdminApp(options: AdminAppOptions): Express {
   app.disable("etag");
   app.use((request, response, next) => {
     response.set("cache-control", "no-store");
-    if (token().isShownBy(request.headers.authorization)) return next();
+    if (token().matchesHeader(request.headers.authorization)) return next();
     warnRefused(request.socket.remoteAddress);
     response.set("www-authenticate", "Bearer");
     return refuse(response, "ADMIN_UNAUTHORIZED", "the request has no valid admin token");

@@ -30,8 +30,8 @@ export class BearerToken {
   }
 
   /** Whether an Authorization header carries this token. */
-  isShownBy(header: string | undefined): boolean {
-    const shown = /^Bearer (\S+)$/i.exec(header ?? "")?.[1];
-    return shown !== undefined && timingSafeEqual(digest(shown), this.#digest);
+  matchesHeader(header: string | undefined): boolean {
+    const presented = /^Bearer (\S+)$/i.exec(header ?? "")?.[1];
+    return presented !== undefined && timingSafeEqual(digest(presented), this.#digest);
   }
 }

@@ -34,22 +34,22 @@ function shared<T>(make: () => Promise<T>): () => Promise<T> {
   };
 }
 
-interface Answer {
+interface Reply {
   readonly status: number;
   readonly type: string;
   readonly text: string;
 }
 
-type Route = () => Answer | Promise<Answer>;
+type Route = () => Reply | Promise<Reply>;
 
-const json = (status: number, value: unknown): Answer => ({
+const json = (status: number, value: unknown): Reply => ({
   status,
   type: "application/json; charset=utf-8",
   text: JSON.stringify(value),
 });
 
 /** `refusal` is the HTTP status of a failed probe. */
-const verdict = ({ ok, reason }: Verdict, refusal = 503): Answer =>
+const probeReply = ({ ok, reason }: Verdict, refusal = 503): Reply =>
   json(ok ? 200 : refusal, { ok, reason });
 
 const started = (ok: boolean): Verdict => ({ ok, reason: ok ? "started" : "is still starting" });
@@ -57,11 +57,11 @@ const started = (ok: boolean): Verdict => ({ ok, reason: ok ? "started" : "is st
 function routesOf({ facts, metrics }: OpsAppOptions): ReadonlyMap<string, Route> {
   const metricsText = shared(() => metrics.text());
   return new Map<string, Route>([
-    ["/livez", () => verdict({ ok: true, reason: "the event loop is running" })],
-    ["/startupz", () => verdict(started(facts.isStarted()))],
-    ["/readyz", () => verdict(ready(facts.isStarted(), facts.status()))],
-    ["/caught-up", () => verdict(caughtUp(facts.status()))],
-    ["/safe-to-stop", () => verdict(safeToStop(facts.status(), facts.nowMs()), 409)],
+    ["/livez", () => probeReply({ ok: true, reason: "the event loop is running" })],
+    ["/startupz", () => probeReply(started(facts.isStarted()))],
+    ["/readyz", () => probeReply(ready(facts.isStarted(), facts.status()))],
+    ["/caught-up", () => probeReply(caughtUp(facts.status()))],
+    ["/safe-to-stop", () => probeReply(safeToStop(facts.status(), facts.nowMs()), 409)],
     ["/status", () => json(200, facts.status())],
     [
       "/metrics",
@@ -74,7 +74,7 @@ function routesOf({ facts, metrics }: OpsAppOptions): ReadonlyMap<string, Route>
 export function createOpsApp(options: OpsAppOptions): RequestListener {
   const routes = routesOf(options);
   const unknown = json(404, { ok: false, reason: `GET one of ${[...routes.keys()].join(", ")}` });
-  const answerTo = async (method: string | undefined, path: string): Promise<Answer> => {
+  const replyTo = async (method: string | undefined, path: string): Promise<Reply> => {
     const route = method === "GET" || method === "HEAD" ? routes.get(path) : undefined;
     try {
       return route === undefined ? unknown : await route();
@@ -85,7 +85,7 @@ export function createOpsApp(options: OpsAppOptions): RequestListener {
   };
   return ({ method, url = "" }, response) => {
     const [path = ""] = url.split("?");
-    void answerTo(method, path.replace(/\/$/, "")).then(({ status, type, text }) => {
+    void replyTo(method, path.replace(/\/$/, "")).then(({ status, type, text }) => {
       response.statusCode = status;
       return response
         .setHeader("content-type", type)

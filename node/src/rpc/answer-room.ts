@@ -13,7 +13,7 @@ export type AnswerLimits = Readonly<typeof ANSWER_LIMITS>;
 /** One request's share of the buffer. */
 export interface AnswerPart {
   /** Whether the shared buffer still has space. */
-  hasRoom(): boolean;
+  hasSpace(): boolean;
   /** Returns false, and adds nothing, if the response would become too large. */
   add(sizeBytes: number): boolean;
   end(): void;
@@ -31,7 +31,7 @@ export class AnswerRoom {
     const { maxAnswerBytes, maxPendingBytes } = this.#limits;
     let ownBytes = 0;
     return {
-      hasRoom: () => this.#usedBytes < maxPendingBytes,
+      hasSpace: () => this.#usedBytes < maxPendingBytes,
       add: (sizeBytes) => {
         if (ownBytes + sizeBytes > maxAnswerBytes) return false;
         ownBytes += sizeBytes;

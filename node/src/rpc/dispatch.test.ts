@@ -60,7 +60,7 @@ function sendText(body: string): Promise<string | undefined> {
     {
       client: "here",
       signal: gone.signal,
-      answers: room.open(),
+      buffer: room.open(),
       takeWaitingPlace: () => (places-- > 0 ? () => places++ : undefined),
     },
     {

@@ -35,7 +35,7 @@ export interface DispatchOptions {
 export interface RequestContext extends CallContext {
   /** Identifies the client; clients are served round-robin. */
   readonly client: string;
-  readonly answers: AnswerPart;
+  readonly buffer: AnswerPart;
   /** The client sends its batches as 2.0, but expects an array whose responses all have `error`, as in 1.x. */
   readonly readsBatchesAsVersion1?: boolean;
 }
@@ -84,9 +84,9 @@ function failureOf(cause: unknown, method: string, log: Log): Outcome {
 }
 
 /** The serialized response, charged to the buffer, or an error if it is too large. */
-function bounded(request: Request, outcome: Outcome, { answers }: RequestContext): string {
+function bounded(request: Request, outcome: Outcome, { buffer }: RequestContext): string {
   const text = textOf(request.version, request.id, outcome);
-  if (answers.add(text.length) || "error" in outcome) return text;
+  if (buffer.add(text.length) || "error" in outcome) return text;
   const reason = `the response to ${request.method} exceeds the size limit`;
   return textOf(request.version, request.id, refusal("RPC_ANSWER_TOO_LARGE", reason));
 }
@@ -105,9 +105,9 @@ async function outcomeOf(
 }
 
 /** Why a scheduled call should no longer run, if there is a reason. */
-function obstacleTo({ signal, answers }: RequestContext): Outcome | undefined {
+function obstacleTo({ signal, buffer }: RequestContext): Outcome | undefined {
   if (signal.aborted) return refusal("RPC_BUSY", "the client disconnected before the call ran");
-  if (answers.hasRoom()) return undefined;
+  if (buffer.hasSpace()) return undefined;
   return refusal("RPC_BUSY", "too many response bytes are waiting to be read by clients");
 }
 
@@ -132,7 +132,7 @@ async function run(
   return text;
 }
 
-async function answer(
+async function respond(
   request: Request | NoRequest,
   context: RequestContext,
   options: DispatchOptions,
@@ -159,15 +159,15 @@ async function batch(
   context: RequestContext,
   options: DispatchOptions,
 ): Promise<string | undefined> {
-  const answers: string[] = [];
+  const responses: string[] = [];
   for (const value of values) {
     if (context.signal.aborted) break;
     const request = readRequest(value);
     const isOld = context.readsBatchesAsVersion1 === true && !("reason" in request);
-    const text = await answer(isOld ? { ...request, version: "1" } : request, context, options);
-    if (text !== undefined) answers.push(text);
+    const text = await respond(isOld ? { ...request, version: "1" } : request, context, options);
+    if (text !== undefined) responses.push(text);
   }
-  return answers.length === 0 ? undefined : `[${answers.join(",")}]`;
+  return responses.length === 0 ? undefined : `[${responses.join(",")}]`;
 }
 
 function batchRefusal(size: number, maxBatch: number): Outcome | undefined {
@@ -189,7 +189,7 @@ export async function dispatch(
     : await turns.run(context.client, () => readBody(body), false);
   if ("refused" in read) return textOf("2", null, REFUSED_BODIES[read.refused]);
   const { value } = read;
-  if (!Array.isArray(value)) return await answer(readRequest(value), context, options);
+  if (!Array.isArray(value)) return await respond(readRequest(value), context, options);
   const refused = batchRefusal(value.length, maxBatch);
   if (refused === undefined) return await batch(value, context, options);
   return context.readsBatchesAsVersion1 === true

@@ -87,12 +87,12 @@ export function createRpcApp(options: RpcAppOptions): RequestListener {
 
   const post = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const gone = new AbortController();
-    const answers = buffer.open();
+    const share = buffer.open();
     response.once("close", () => {
       // Nothing waits once the response is sent, and abort() allocates an Error: 0.4 % of a busy
       // daemon's CPU time.
       if (!response.writableEnded) gone.abort();
-      answers.end();
+      share.end();
     });
     const body = await bodies.read(request);
     if ("refused" in body) {
@@ -104,12 +104,12 @@ export function createRpcApp(options: RpcAppOptions): RequestListener {
       client,
       signal: gone.signal,
       takeWaitingPlace,
-      answers,
+      buffer: share,
       readsBatchesAsVersion1:
         request.headers["user-agent"]?.startsWith(AUTH_SERVICE_PROXY) === true,
     };
-    const answer = await dispatch(body.text, context, dispatchOptions);
-    if (answer !== undefined) send(response, 200, answer);
+    const text = await dispatch(body.text, context, dispatchOptions);
+    if (text !== undefined) send(response, 200, text);
     else if (!response.destroyed) response.writeHead(204).end();
   };
 
@@ -119,7 +119,7 @@ export function createRpcApp(options: RpcAppOptions): RequestListener {
       discard(request);
       return sendHealth(response, options.isReady());
     }
-    if (request.method !== "POST" || path !== "/") return refusePlace(request, response, path);
+    if (request.method !== "POST" || path !== "/") return refuseRoute(request, response, path);
     post(request, response).catch((error: unknown) => {
       if (error instanceof InvariantError) return options.crash(error);
       log.error({ cause: error }, "RPC request failed");
@@ -134,7 +134,7 @@ function sendHealth(response: ServerResponse, ok: boolean): void {
   send(response, ok ? 200 : 503, JSON.stringify({ ok, reason }));
 }
 
-function refusePlace(request: IncomingMessage, response: ServerResponse, path: string): void {
+function refuseRoute(request: IncomingMessage, response: ServerResponse, path: string): void {
   discard(request);
   const status = path === "/" ? 405 : 404;
   if (status === 405) response.setHeader("allow", "GET, HEAD, POST");

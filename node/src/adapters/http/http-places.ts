@@ -6,12 +6,12 @@
 import type { Socket } from "node:net";
 import { SIDECAR_ADDRESSES } from "../../types/ip-range.ts";
 
-export interface PlaceLimits {
+export interface SlotLimits {
   readonly maxConnections: number;
   readonly maxPerAddress: number;
 }
 
-interface Place {
+interface Slot {
   readonly name: string;
   readonly socket: Socket;
   readonly address: string;
@@ -25,12 +25,12 @@ const isSidecar = (address: string): boolean =>
   SIDECAR_ADDRESSES.includes(address.replace(/^::ffff:/, ""));
 
 export class HttpPlaces {
-  readonly #limits: PlaceLimits;
+  readonly #limits: SlotLimits;
   /** Least recently used first. */
-  readonly #places = new Map<string, Place>();
+  readonly #slots = new Map<string, Slot>();
   readonly #countByAddress = new Map<string, number>();
 
-  constructor(limits: PlaceLimits) {
+  constructor(limits: SlotLimits) {
     this.#limits = limits;
   }
 
@@ -39,7 +39,7 @@ export class HttpPlaces {
     const address = socket.remoteAddress ?? "";
     const count = this.#countByAddress.get(address) ?? 0;
     const isAddressFull = count >= this.#limits.maxPerAddress && !isSidecar(address);
-    if (isAddressFull || this.#places.size >= this.#limits.maxConnections) {
+    if (isAddressFull || this.#slots.size >= this.#limits.maxConnections) {
       const loser = isAddressFull ? this.#oldestIdle(address) : this.#idleOfLargestAddress();
       if (loser === undefined) {
         socket.destroy();
@@ -53,47 +53,47 @@ export class HttpPlaces {
 
   /** A complete request has arrived on the socket. */
   requestRead(socket: Socket): void {
-    const place = this.#places.get(nameOf(socket));
-    if (place !== undefined) place.isWaiting = true;
+    const slot = this.#slots.get(nameOf(socket));
+    if (slot !== undefined) slot.isWaiting = true;
   }
 
   /** The response is being sent, so the connection counts as idle again. */
-  answered(socket: Socket): void {
-    const place = this.#places.get(nameOf(socket));
-    if (place === undefined) return;
-    place.isWaiting = false;
-    this.#places.delete(place.name);
-    this.#places.set(place.name, place);
+  responded(socket: Socket): void {
+    const slot = this.#slots.get(nameOf(socket));
+    if (slot === undefined) return;
+    slot.isWaiting = false;
+    this.#slots.delete(slot.name);
+    this.#slots.set(slot.name, slot);
   }
 
-  #add(place: Place): void {
-    const { name, socket, address } = place;
-    this.#places.set(name, place);
+  #add(slot: Slot): void {
+    const { name, socket, address } = slot;
+    this.#slots.set(name, slot);
     this.#countByAddress.set(address, (this.#countByAddress.get(address) ?? 0) + 1);
-    socket.once("close", () => this.#drop(place));
+    socket.once("close", () => this.#drop(slot));
   }
 
-  #drop({ name, socket, address }: Place): void {
-    if (this.#places.get(name)?.socket !== socket) return;
-    this.#places.delete(name);
+  #drop({ name, socket, address }: Slot): void {
+    if (this.#slots.get(name)?.socket !== socket) return;
+    this.#slots.delete(name);
     const left = (this.#countByAddress.get(address) ?? 1) - 1;
     if (left > 0) this.#countByAddress.set(address, left);
     else this.#countByAddress.delete(address);
   }
 
-  #oldestIdle(address: string): Place | undefined {
-    for (const place of this.#places.values()) {
-      if (place.address === address && !place.isWaiting) return place;
+  #oldestIdle(address: string): Slot | undefined {
+    for (const slot of this.#slots.values()) {
+      if (slot.address === address && !slot.isWaiting) return slot;
     }
     return undefined;
   }
 
-  #idleOfLargestAddress(): Place | undefined {
-    let found: Place | undefined;
+  #idleOfLargestAddress(): Slot | undefined {
+    let found: Slot | undefined;
     let most = 0;
-    for (const place of this.#places.values()) {
-      const count = this.#countByAddress.get(place.address) ?? 0;
-      if (!place.isWaiting && count > most) [found, most] = [place, count];
+    for (const slot of this.#slots.values()) {
+      const count = this.#countByAddress.get(slot.address) ?? 0;
+      if (!slot.isWaiting && count > most) [found, most] = [slot, count];
     }
     return found;
   }

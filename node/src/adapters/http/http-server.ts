@@ -115,19 +115,19 @@ function oneRequestATurn(server: Server, event: "connection" | "secureConnection
 /** Bounds who holds connections and for how long. */
 function bound(server: Server, options: HttpOptions): void {
   const { maxConnections, maxPerAddress, answerTimeoutMs } = { ...HTTP_LIMITS, ...options };
-  const places = new HttpPlaces({ maxConnections, maxPerAddress });
+  const slots = new HttpPlaces({ maxConnections, maxPerAddress });
   server.maxHeadersCount = HTTP_LIMITS.maxHeaders;
-  server.on("connection", (socket) => places.admit(socket));
+  server.on("connection", (socket) => slots.admit(socket));
   server.prependListener("request", (request, response) => {
     const { socket } = request;
-    request.once("end", () => places.requestRead(socket));
+    request.once("end", () => slots.requestRead(socket));
     response.once("prefinish", () => {
-      places.answered(socket);
+      slots.responded(socket);
       response.setTimeout(answerTimeoutMs);
     });
     // After close(), a keep-alive socket is closed as soon as its response is sent.
     response.once("close", () => {
-      places.answered(socket);
+      slots.responded(socket);
       if (!server.listening) setImmediate(() => server.closeIdleConnections());
     });
   });

@@ -37,7 +37,7 @@ export class OneRequestATurn extends SocketFront {
     return this.#hasMore;
   }
 
-  protected override came(chunk: Buffer): void {
+  protected override received(chunk: Buffer): void {
     const headEnd = chunk.indexOf(HEAD_END);
     const sizeBytes = headEnd < 0 ? chunk.length : headEnd + HEAD_END.length;
     if (sizeBytes < chunk.length) {
@@ -45,9 +45,9 @@ export class OneRequestATurn extends SocketFront {
       this.socket.unshift(chunk.subarray(sizeBytes));
       setImmediate(() => {
         this.#hasMore = false;
-        this.goOn();
+        this.resumeReading();
       });
     }
-    this.hand(chunk.subarray(0, sizeBytes));
+    this.passOn(chunk.subarray(0, sizeBytes));
   }
 }

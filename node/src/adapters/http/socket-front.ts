@@ -17,8 +17,8 @@ export abstract class SocketFront extends Duplex {
     this.socket = socket;
     socket.on("data", (chunk: Buffer) => {
       socket.pause();
-      this.came(chunk);
-      this.goOn();
+      this.received(chunk);
+      this.resumeReading();
     });
     socket.on("end", () => this.push(null));
     socket.on("error", (error) => this.destroy(error));
@@ -26,25 +26,25 @@ export abstract class SocketFront extends Duplex {
   }
 
   /** Handles a received chunk. No other arrives before it returns. */
-  protected abstract came(chunk: Buffer): void;
+  protected abstract received(chunk: Buffer): void;
 
   /** Whether reading must stay paused. */
   protected isHeld(): boolean {
     return false;
   }
 
-  protected hand(chunk: Buffer): void {
+  protected passOn(chunk: Buffer): void {
     this.#isWanted = false;
     if (this.push(chunk)) this.#isWanted = true;
   }
 
-  protected goOn(): void {
+  protected resumeReading(): void {
     if (this.#isWanted && !this.isHeld()) this.socket.resume();
   }
 
   override _read(): void {
     this.#isWanted = true;
-    this.goOn();
+    this.resumeReading();
   }
 
   override _write(chunk: Uint8Array | string, encoding: BufferEncoding, done: Done): void {

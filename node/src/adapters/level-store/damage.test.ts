@@ -239,7 +239,7 @@ const codeOf = (error: unknown): string => {
 };
 
 /** Every value that the store gives out is one that was written; what it lost is put back. */
-async function checkAndMend(store: LevelStore): Promise<void> {
+async function checkAndRepair(store: LevelStore): Promise<void> {
   const head = headOf(store);
   const moment = moments.get(head.height);
   expect(head).toEqual(moment?.head);
@@ -305,7 +305,7 @@ describe("LevelStore with bytes changed anywhere", () => {
           return;
         }
         try {
-          await checkAndMend(store);
+          await checkAndRepair(store);
         } catch (error) {
           endings.add(codeOf(error));
           await close(store);

@@ -87,40 +87,40 @@ const openHere = new Set<string>();
  */
 export async function openLevelStore(options: OpenStoreOptions): Promise<LevelStore> {
   const { directory } = options;
-  let place: string;
+  let path: string;
   try {
     finishRebuild(directory);
     mkdirSync(directory, { recursive: true });
-    place = realpathSync(directory);
-    removeUnfinished(place);
-    checkFiles(place);
+    path = realpathSync(directory);
+    removeUnfinished(path);
+    checkFiles(path);
   } catch (error) {
     throw storeError(error, directory);
   }
-  if (openHere.has(place)) {
+  if (openHere.has(path)) {
     throw new CodedError(
       "STORE_LOCKED",
       `chain database ${directory}: already open in this process`,
     );
   }
-  openHere.add(place);
+  openHere.add(path);
   try {
-    return await openHeld(place, options);
+    return await openHeld(path, options);
   } catch (error) {
-    openHere.delete(place);
+    openHere.delete(path);
     throw storeError(error, directory);
   }
 }
 
 /** Opens a database that is already registered in `openHere`. */
-async function openHeld(place: string, options: OpenStoreOptions): Promise<LevelStore> {
-  if (endedWithinMerge(place) && (await mergeEndsProcess(place))) markForRebuild(place);
-  if (existsSync(markName(place))) {
+async function openHeld(path: string, options: OpenStoreOptions): Promise<LevelStore> {
+  if (endedWithinMerge(path) && (await mergeEndsProcess(path))) markForRebuild(path);
+  if (existsSync(markName(path))) {
     // First let LevelDB turn its log into a table, while table names are still available.
-    await mergeEndsProcess(place);
-    preventMerges(place);
+    await mergeEndsProcess(path);
+    preventMerges(path);
   }
-  let db = await openDatabase(place);
+  let db = await openDatabase(path);
   try {
     const state = await readState(db, options);
     const base = baseOf(db);
@@ -128,18 +128,18 @@ async function openHeld(place: string, options: OpenStoreOptions): Promise<Level
     const { holes, summary, isStateUnread } = await findDamage(db, found, options);
     if (found !== undefined && summary !== undefined) {
       if (options.refusesDamage === true) throw corrupt(summary);
-      await writeAnew(db, found);
-      db = await openDatabase(place);
+      await rebuild(db, found);
+      db = await openDatabase(path);
     }
     return new LevelStore({
       db,
       state,
       base,
       holes,
-      damage: summary && `${summary}; rebuilt, the old one is ${damagedName(place)}`,
+      damage: summary && `${summary}; rebuilt, the old one is ${damagedName(path)}`,
       stateAudit: state && isStateUnread ? new StateAudit(db, state) : undefined,
-      onClosed: () => openHere.delete(place),
-      onCorrupt: () => markForRebuild(place),
+      onClosed: () => openHere.delete(path),
+      onCorrupt: () => markForRebuild(path),
     });
   } catch (error) {
     await db.close();
@@ -172,11 +172,11 @@ async function findDamage(
 }
 
 /** Closes the database. */
-async function writeAnew(db: LevelDatabase, state: ChainFound): Promise<void> {
-  const place = db.location;
-  await writeCopy(db, rebuildingName(place), state);
+async function rebuild(db: LevelDatabase, state: ChainFound): Promise<void> {
+  const path = db.location;
+  await writeCopy(db, rebuildingName(path), state);
   await db.close();
-  takePlace(place);
+  takePlace(path);
 }
 
 /**
@@ -200,9 +200,9 @@ export async function copyWithNewIndices(from: string, to: string): Promise<void
 
 const baseOf = (db: LevelDatabase): Height => readRecord(db, KEYS.base, HeightRecord)?.height ?? 1;
 
-async function writeCopy(db: LevelDatabase, place: string, state: ChainFound): Promise<void> {
-  rmSync(place, { recursive: true, force: true });
-  const copy = await openDatabase(place);
+async function writeCopy(db: LevelDatabase, path: string, state: ChainFound): Promise<void> {
+  rmSync(path, { recursive: true, force: true });
+  const copy = await openDatabase(path);
   try {
     await copyReadable(db, copy, state);
   } finally {
@@ -210,9 +210,9 @@ async function writeCopy(db: LevelDatabase, place: string, state: ChainFound): P
   }
 }
 
-function markForRebuild(place: string): void {
+function markForRebuild(path: string): void {
   try {
-    writeFileSync(markName(place), "");
+    writeFileSync(markName(path), "");
   } catch {
     // The caller reports the failed write. Without the marker, the next start fails the same way.
   }

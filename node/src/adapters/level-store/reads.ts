@@ -15,8 +15,8 @@ export type LevelDatabase = ClassicLevel<Uint8Array, Uint8Array>;
 const CACHE_BYTES = 32 * 1024 * 1024;
 
 /** Opens the database in a directory, creating it if necessary. */
-export async function openDatabase(place: string): Promise<LevelDatabase> {
-  const db: LevelDatabase = new ClassicLevel(place, {
+export async function openDatabase(path: string): Promise<LevelDatabase> {
+  const db: LevelDatabase = new ClassicLevel(path, {
     keyEncoding: "view",
     valueEncoding: "view",
     cacheSize: CACHE_BYTES,

@@ -80,10 +80,10 @@ const [BLOCK, HASH, TX, UTXO, ADDRESS, BALANCE] = ["b", "n", "t", "u", "a", "s"]
 ];
 
 /** The table's letter, `roomBytes` for the caller to fill, then the outpoint. */
-function outPointKey(letter: Uint8Array, { txid, index }: OutPoint, roomBytes = 0): Buffer {
-  const key = Buffer.allocUnsafe(1 + roomBytes + 36);
+function outPointKey(letter: Uint8Array, { txid, index }: OutPoint, prefixBytes = 0): Buffer {
+  const key = Buffer.allocUnsafe(1 + prefixBytes + 36);
   key.set(letter);
-  key.set(txid, 1 + roomBytes);
+  key.set(txid, 1 + prefixBytes);
   key.writeUInt32BE(index, key.length - 4);
   return key;
 }

@@ -44,11 +44,11 @@ export class RestoredDatabase {
    * @throws CodedError STORE_*, like the other methods.
    */
   static async begin(directory: string, genesisHash: Uint8Array): Promise<RestoredDatabase> {
-    const place = restoringName(directory);
+    const path = restoringName(directory);
     try {
       removeUnfinished(directory);
-      mkdirSync(place, { recursive: true });
-      const db = await openDatabase(place);
+      mkdirSync(path, { recursive: true });
+      const db = await openDatabase(path);
       const restored = new RestoredDatabase(directory, db);
       await restored.#writer.add([
         put(KEYS.version, VersionRecord, { version: FORMAT_VERSION }),
@@ -56,7 +56,7 @@ export class RestoredDatabase {
       ]);
       return restored;
     } catch (error) {
-      throw storeError(error, place);
+      throw storeError(error, path);
     }
   }
 

@@ -91,7 +91,7 @@ class StateGuardedSigner implements FileSigner {
   }
 
   get last(): SignPlace | undefined {
-    return placeOf(this.#state);
+    return lastSignatureOf(this.#state);
   }
 
   get isLost(): boolean {
@@ -104,7 +104,7 @@ class StateGuardedSigner implements FileSigner {
 
   sign(request: SignRequest): SignResult {
     if (this.#failure !== undefined) throw this.#failure;
-    const verdict = guardSigning(placeOf(this.#state), this.#state.minHeight, request);
+    const verdict = guardSigning(lastSignatureOf(this.#state), this.#state.minHeight, request);
     if (!verdict.sign) return verdict.result;
     const { height, round, step } = request;
     const signBytes = Uint8Array.from(request.signBytes);
@@ -141,7 +141,7 @@ class StateGuardedSigner implements FileSigner {
   }
 }
 
-const placeOf = ({ last }: SignState): SignedPlace | undefined =>
+const lastSignatureOf = ({ last }: SignState): SignedPlace | undefined =>
   last === "none" || last === "unknown" ? undefined : last;
 
 function openState(options: SignStateOptions, publicKey: Uint8Array, disk: Disk): SignState {
@@ -164,7 +164,8 @@ function openState(options: SignStateOptions, publicKey: Uint8Array, disk: Disk)
     formerKey !== undefined && equalBytes(one.publicKey, formerKey);
   const isOfChain = stored !== undefined && equalBytes(stored.genesisHash, genesisHash);
   // and that of a key that never signed here.
-  const hasPast = (one: SignState): boolean => placeOf(one) !== undefined || one.minHeight > 0;
+  const hasPast = (one: SignState): boolean =>
+    lastSignatureOf(one) !== undefined || one.minHeight > 0;
   const ofOtherKey = isOfChain && !isFormer(stored) && hasPast(stored);
   // A node with such a key has only followed the chain, so the signatures in its blocks were made
   // elsewhere.

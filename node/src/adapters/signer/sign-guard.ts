@@ -23,28 +23,28 @@ export function guardSigning(
   if (request.height <= minHeight) {
     return refuse(
       "SIGN_REGRESSION",
-      `${placeOf(request)} is not above the floor, height ${minHeight}`,
+      `${positionText(request)} is not above the floor, height ${minHeight}`,
     );
   }
   if (last === undefined) return { sign: true };
-  const order = comparePlaces(request, last);
+  const order = comparePositions(request, last);
   if (order > 0) return { sign: true };
   if (order < 0) {
     return refuse(
       "SIGN_REGRESSION",
-      `${placeOf(request)} is before ${placeOf(last)}, the last one signed`,
+      `${positionText(request)} is before ${positionText(last)}, the last one signed`,
     );
   }
   return equalBytes(request.signBytes, last.signBytes)
     ? { sign: false, result: { ok: true, signature: last.signature } }
-    : refuse("SIGN_CONFLICT", `other bytes were signed at ${placeOf(last)}`);
+    : refuse("SIGN_CONFLICT", `other bytes were signed at ${positionText(last)}`);
 }
 
-function comparePlaces(a: SignRequest, b: SignRequest): number {
+function comparePositions(a: SignRequest, b: SignRequest): number {
   return a.height - b.height || a.round - b.round || a.step - b.step;
 }
 
-const placeOf = ({ height, round, step }: SignRequest): string =>
+const positionText = ({ height, round, step }: SignRequest): string =>
   `height ${height}, round ${round}, step ${step}`;
 
 function refuse(code: "SIGN_REGRESSION" | "SIGN_CONFLICT", reason: string): GuardVerdict {

@@ -103,9 +103,9 @@ export function signStateMissing(
   });
 }
 
-function onDisk<T>(path: string, what: string, act: () => T): T {
+function onDisk<T>(path: string, what: string, action: () => T): T {
   try {
-    return act();
+    return action();
   } catch (cause) {
     throw new CodedError("SIGN_DISK", `${path}: cannot ${what}: ${reasonOf(cause)}`, {
       cause,

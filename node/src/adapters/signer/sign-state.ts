@@ -30,7 +30,7 @@ export const MAX_STATE_BYTES = 4096;
 
 const integer = z.int().min(0);
 const hex = (sizeBytes: number) => z.string().regex(new RegExp(`^[0-9a-f]{${2 * sizeBytes}}$`));
-const PlaceSchema = z.strictObject({
+const SignatureSchema = z.strictObject({
   height: integer,
   round: integer,
   step: z.union([z.literal(1), z.literal(2), z.literal(3)]),
@@ -38,7 +38,7 @@ const PlaceSchema = z.strictObject({
   signature: hex(64),
 });
 /** null means "unknown", as version 0.1 wrote it. */
-const LastSchema = z.union([PlaceSchema, z.literal("none"), z.null()]);
+const LastSchema = z.union([SignatureSchema, z.literal("none"), z.null()]);
 const StateSchema = z.strictObject({
   type: z.literal(STATE_TYPE),
   genesisHash: hex(32),

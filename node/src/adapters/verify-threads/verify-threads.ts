@@ -48,7 +48,7 @@ export class VerifyThreads implements Verifier {
   readonly verifyAhead: Verifier["verifyAhead"] = (transactions) => {
     const { clock, genesisHash } = this.#options;
     const nowMs = clock.monotonicMs();
-    if (this.#queue === undefined && nowMs - this.#sinceMs > START_MS) this.#countAnew();
+    if (this.#queue === undefined && nowMs - this.#sinceMs > START_MS) this.#resetCount();
     for (const { tx } of transactions) this.#count += tx.witnesses.length;
     if (this.#queue === undefined && this.#count >= MANY_SIGNATURES) this.#start();
     this.#queue?.add(
@@ -75,14 +75,14 @@ export class VerifyThreads implements Verifier {
     this.#options.metrics.gauge("verify_threads", 0);
   }
 
-  #countAnew(): void {
+  #resetCount(): void {
     this.#count = 0;
     this.#sinceMs = this.#options.clock.monotonicMs();
   }
 
   #start(): void {
     const { clock, metrics, program = PROGRAM } = this.#options;
-    this.#countAnew();
+    this.#resetCount();
     const threads = clock.monotonicMs() - this.#failedAtMs < IDLE_MS ? 0 : this.#options.threads();
     if (threads === 0) return;
     const queue = new SignatureQueue();
@@ -113,7 +113,7 @@ export class VerifyThreads implements Verifier {
     this.#timer = this.#options.clock.startTimer(IDLE_MS, () => {
       if (this.#count < MANY_SIGNATURES) this.stop();
       else this.#endWhenIdle();
-      this.#countAnew();
+      this.#resetCount();
     });
   }
 

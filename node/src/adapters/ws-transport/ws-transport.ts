@@ -79,7 +79,7 @@ export class WsTransport implements Transport {
       limits: this.#limits,
       isValidator: options.role === "validator",
       isProtected: (peerId) => protectedPeers.has(peerId),
-      isApart: () => protectedPeers.isApart(options.identity.nodeId, this.peers()),
+      lacksQuorum: () => protectedPeers.lacksQuorum(options.identity.nodeId, this.peers()),
       isGroupFull: (group) => this.#isGroupFull(group),
       outboundLinks: () => this.#table?.count(true) ?? 0,
       bannedUntil: (peerId) =>
@@ -165,7 +165,7 @@ export class WsTransport implements Transport {
 
   learn(addresses: readonly string[], fromPeerId: string): void {
     const group = this.#table?.channel(fromPeerId)?.ip.group ?? "";
-    const outcome = this.#addresses.told(addresses, fromPeerId, group);
+    const outcome = this.#addresses.learn(addresses, fromPeerId, group);
     if (outcome === "changed") this.#dialler.wake();
     if (outcome !== "tooFast") return;
     this.penalise(fromPeerId, TOO_MANY_ADDRESSES_POINTS, "addresses faster than they are taken");
@@ -304,8 +304,8 @@ export class WsTransport implements Transport {
       ws.close(wireCode("PEER_BANNED"));
       return fail("PEER_BANNED", "banned while it was dialled");
     }
-    const isStranger = !ip.isCluster && !this.#gate.protectedPeers.has(peerId);
-    if (isStranger && this.#isGroupFull(ip.group)) {
+    const isUntrusted = !ip.isCluster && !this.#gate.protectedPeers.has(peerId);
+    if (isUntrusted && this.#isGroupFull(ip.group)) {
       ws.close(wireCode("PEER_TOO_MANY"));
       return fail("PEER_TOO_MANY", `too many outbound links to ${ip.group}`);
     }
@@ -325,7 +325,7 @@ export class WsTransport implements Transport {
     }
     this.#reports.connected(channel);
     this.#gate.protectedPeers.foundAt(channel.peerId, channel.ip);
-    this.#addresses.ownWord(advertisedAddress(channel), channel.ip.group);
+    this.#addresses.selfAdvertised(advertisedAddress(channel), channel.ip.group);
     this.#dialler.linked(channel.peerId);
   }
 

@@ -18,14 +18,14 @@ export function addChainCommands(program: Command): void {
   const chain = program
     .command("chain")
     .description("back up or replace the chain of a stopped node; its sign state is not changed");
-  const add = (name: string, description: string, act: typeof saveChain) =>
+  const add = (name: string, description: string, action: typeof saveChain) =>
     chain
       .command(name)
       .description(description)
       .requiredOption("-d, --data-dir <directory>", "the node's dataDir")
       .option("--report-file <file>", "also write the result to this file")
       .action(async (options: ChainCopyOptions & { readonly reportFile?: string }) => {
-        const text = `${await act(options)}\n`;
+        const text = `${await action(options)}\n`;
         process.stdout.write(text);
         if (options.reportFile !== undefined) writeFileSync(options.reportFile, text);
       });

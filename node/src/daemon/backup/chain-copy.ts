@@ -56,10 +56,10 @@ export interface ChainCopyOptions {
 }
 
 /** An extra check of an undamaged chain. Throws if the chain must not be used. */
-type Judge = (store: Store, head: ChainHead) => void;
+type ChainCheck = (store: Store, head: ChainHead) => void;
 
 const provenBy =
-  ({ genesisFile, lastHash }: ChainCopyOptions): Judge =>
+  ({ genesisFile, lastHash }: ChainCopyOptions): ChainCheck =>
   (store, head) => {
     const found = `its last block ${head.height} has the hash ${toHex(head.blockHash)}`;
     if (lastHash !== undefined && lastHash !== toHex(head.blockHash))
@@ -162,11 +162,11 @@ export async function dropChain(options: ChainCopyOptions): Promise<string> {
 export async function checkBackup(options: ChainCopyOptions): Promise<string> {
   const { dataDir, genesisFile, backup } = options;
   return await whileDown(dataDir, async () => {
-    const view = restoringName(placeOfChain(dataDir));
+    const view = restoringName(realChainDirectory(dataDir));
     const blocks = await copyChecked(
       chainOfBackup(backup),
       view,
-      { genesisFile, judge: provenBy(options) },
+      { genesisFile, check: provenBy(options) },
       linkOrCopy,
     );
     removeCopy(view);
@@ -196,7 +196,7 @@ async function replaceChain(
   make: (directory: string) => Promise<string>,
 ): Promise<string> {
   return await whileDown(dataDir, async () => {
-    const target = placeOfChain(dataDir);
+    const target = realChainDirectory(dataDir);
     removeUnfinished(target);
     const made = await make(restoringName(target));
     const aside = keepOld === true && existsSync(target) ? setAside(target) : undefined;
@@ -232,7 +232,7 @@ export async function whileDown(dataDir: string, work: () => Promise<string>): P
  * The chain may be a symlink to another disk, and its replacement must be on that disk for the
  * rename.
  */
-function placeOfChain(dataDir: string): string {
+function realChainDirectory(dataDir: string): string {
   const directory = chainDirectory(dataDir);
   return existsSync(directory) ? realpathSync(directory) : directory;
 }
@@ -245,7 +245,7 @@ function removeCopy(copy: string): void {
 async function copyChecked(
   from: string,
   to: string,
-  { genesisFile, judge }: { readonly genesisFile: string; readonly judge?: Judge },
+  { genesisFile, check }: { readonly genesisFile: string; readonly check?: ChainCheck },
   copy = copyDurably,
 ): Promise<string> {
   try {
@@ -254,7 +254,7 @@ async function copyChecked(
     mkdirSync(to, { recursive: true });
     for (const file of files) copy(join(from, file), join(to, file));
     systemDisk.syncDirectory(to);
-    return wordsOf(await audited(to, genesisFile, judge));
+    return wordsOf(await audited(to, genesisFile, check));
   } catch (cause) {
     removeCopy(to);
     if (cause instanceof CodedError) throw cause;
@@ -287,7 +287,7 @@ interface Audited {
 export async function audited(
   directory: string,
   genesisFile: string,
-  judge?: Judge,
+  check?: ChainCheck,
 ): Promise<Audited> {
   const genesisHash = genesisHashOf(readGenesis(genesisFile));
   const store = await openLevelStore({
@@ -300,7 +300,7 @@ export async function audited(
     const head = store.head();
     if (head === undefined || head.height === 0)
       throw new CodedError("BACKUP_REFUSED", `${directory} has no block`);
-    judge?.(store, head);
+    check?.(store, head);
     return { head, base: store.base() };
   } finally {
     await finished((done) => store.close(done));

@@ -30,7 +30,7 @@ export class CommitListeners {
     return () => this.#listeners.delete(listener);
   }
 
-  tell(height: Height): void {
+  notify(height: Height): void {
     for (const listener of this.#listeners) listener(height);
   }
 }

@@ -33,22 +33,26 @@ export function guardTrust(options: TrustGuardOptions): (header: BlockHeader) =>
   const trust = sync.trust === undefined ? undefined : parseTrust(sync.trust);
   // The coins of such a network are worthless, and its nodes are wiped unattended.
   const isForTests = genesis.profile === "Devnet" || genesis.parameters.faultInjection;
-  const judgeAge = (what: string, timeMs: UnixMs, mayGoOn: boolean): void => {
+  const checkAge = (what: string, timeMs: UnixMs, mayContinue: boolean): void => {
     if (isForTests || nowMs - timeMs <= trustPeriodOf(genesis.parameters).ms) return;
     const reason = `${what} dates from ${new Date(timeMs).toISOString()}. That is too old: this node is unprotected against long-range forks`;
-    if (!mayGoOn && sync.oldTrust !== true) throw new CodedError("TRUST_OLD", reason);
+    if (!mayContinue && sync.oldTrust !== true) throw new CodedError("TRUST_OLD", reason);
     log.warn({ code: "TRUST_OLD" }, `${reason}, and continues`);
   };
   if (trust === undefined || trust.height <= head.height) {
     // A whole network may have been halted for a long time, and must restart without intervention.
-    if (head.height > 0) judgeAge(`its last block ${head.height}`, head.timestampMs, true);
+    if (head.height > 0) checkAge(`its last block ${head.height}`, head.timestampMs, true);
     else
-      judgeAge("it has no block and no --trust, and the genesis", genesis.timeMs, begins(options));
+      checkAge(
+        "it has no block and no --trust, and the genesis",
+        genesis.timeMs,
+        mayStartChain(options),
+      );
   }
   return (header) => {
     if (header.height !== trust?.height) return;
     requireTrusted(header, trust);
-    judgeAge(`the trusted block ${header.height}`, header.timestampMs, false);
+    checkAge(`the trusted block ${header.height}`, header.timestampMs, false);
   };
 }
 
@@ -56,7 +60,7 @@ export function guardTrust(options: TrustGuardOptions): (header: BlockHeader) =>
  * A genesis validator known to have signed nothing above height 1: the chain may not have started
  * yet.
  */
-const begins = ({ chain, signer }: TrustGuardOptions): boolean =>
+const mayStartChain = ({ chain, signer }: TrustGuardOptions): boolean =>
   chain.selfIndex !== undefined &&
   signer?.isLost === false &&
   Math.max(signer.last?.height ?? 0, signer.minHeight) <= 1;

@@ -47,7 +47,10 @@ function found(
 }
 
 /** The pending or final transaction, or undefined if this node does not know it. */
-function look(facts: NodeFacts, txid: Uint8Array): z.input<typeof FoundTransaction> | undefined {
+function findTransaction(
+  facts: NodeFacts,
+  txid: Uint8Array,
+): z.input<typeof FoundTransaction> | undefined {
   const location = facts.store.transaction(txid);
   const certified = location === undefined ? undefined : storedBlock(facts, location.height);
   const transaction = certified?.block.transactions[location?.index ?? -1];
@@ -94,7 +97,7 @@ function finalHeightOf(
 }
 
 /** Why a transaction unknown to this node may still be final; "" if that can be ruled out. */
-function blindSpot(facts: NodeFacts): string {
+function uncertainty(facts: NodeFacts): string {
   if (!facts.isCaughtUp())
     return "; this node has not caught up, so it may be final in a later block";
   const kept = keptFrom(facts);
@@ -105,7 +108,7 @@ function blindSpot(facts: NodeFacts): string {
 function whyNotShown(facts: NodeFacts, txid: string): string {
   const height = finalHeightOf(facts, fromHex(txid, 32), PROBED_OUTPUTS);
   return height === undefined
-    ? `no transaction ${txid} is known here${blindSpot(facts)}`
+    ? `no transaction ${txid} is known here${uncertainty(facts)}`
     : `transaction ${txid} is final in block ${height}, but cannot be shown${keptFrom(facts)}`;
 }
 
@@ -115,7 +118,7 @@ const getTransaction = defineMethod({
   params: z.strictObject({ txid: hashParam("Transaction id") }),
   result: FoundTransaction,
   handle(facts, { txid }) {
-    const transaction = look(facts, fromHex(txid, 32));
+    const transaction = findTransaction(facts, fromHex(txid, 32));
     if (transaction === undefined) throw notFound(whyNotShown(facts, txid));
     return transaction;
   },
@@ -156,7 +159,7 @@ const sendRawTransaction = defineMethod({
       throw new CodedError("TX_KNOWN", `transaction ${txid} is pending already`);
     const { code, reason } = submitted;
     const mayBeFinal = code === "TX_INPUT_MISSING" || code === "TX_MEMBERSHIP";
-    const doubt = `; this node does not know transaction ${txid}${blindSpot(facts)}`;
+    const doubt = `; this node does not know transaction ${txid}${uncertainty(facts)}`;
     throw new CodedError(code, mayBeFinal ? reason + doubt : reason);
   },
 });
@@ -214,7 +217,7 @@ function endedEarly(facts: NodeFacts, end: WaitEnd, { txid, timeoutMs }: WaitPar
   const reason =
     facts.mempool.getByTxid(txid) !== undefined
       ? `transaction ${txid} is still pending after ${timeoutMs} ms`
-      : `this node did not see transaction ${txid} within ${timeoutMs} ms${blindSpot(facts)}; if several nodes share this address, another one may know it`;
+      : `this node did not see transaction ${txid} within ${timeoutMs} ms${uncertainty(facts)}; if several nodes share this address, another one may know it`;
   return new CodedError("RPC_TIMEOUT", reason);
 }
 
@@ -236,7 +239,7 @@ async function waitForFinality(
   try {
     const isFinal = (): boolean => facts.store.transaction(id) !== undefined;
     const end = await untilCommit(facts, params.timeoutMs, context.signal, isFinal);
-    const transaction = look(facts, id);
+    const transaction = findTransaction(facts, id);
     if (transaction?.status === "final") return transaction;
     if (finalHeightOf(facts, id, PROBED_OUTPUTS) !== undefined)
       throw new CodedError("RPC_TIMEOUT", whyNotShown(facts, params.txid));

@@ -116,10 +116,10 @@ describe("learned addresses", () => {
   it("follow a peer's self-advertised address as soon as the old one fails", () => {
     const { book, fail, texts } = openBook();
     book.learn(addressOf(1, "old"), "teller");
-    book.ownWord(addressOf(1, "new"), "group");
+    book.selfAdvertised(addressOf(1, "new"), "group");
     expect(texts()).toEqual([addressOf(1, "old").text]);
     fail(1, 1);
-    book.ownWord(addressOf(1, "new"), "group");
+    book.selfAdvertised(addressOf(1, "new"), "group");
     expect(texts()).toEqual([addressOf(1, "new").text]);
   });
 
@@ -137,7 +137,7 @@ describe("learned addresses", () => {
   it("never include the node's own id", () => {
     const { book, texts } = openBook();
     book.configure(addressOf(0));
-    book.ownWord(addressOf(0), "group");
+    book.selfAdvertised(addressOf(0), "group");
     expect(book.learn(addressOf(0), "teller")).toBe(false);
     expect(texts()).toEqual([]);
   });
@@ -169,9 +169,9 @@ describe("advertised addresses", () => {
   it("are those that work: validators first, then a few untrusted peers per group", () => {
     const { book, validators, fail, prove } = openBook();
     validators.add(idOf(1)).add(idOf(2));
-    for (const number of [1, 2]) book.ownWord(addressOf(number), "group");
+    for (const number of [1, 2]) book.selfAdvertised(addressOf(number), "group");
     for (let i = 10; i < 30; i++) {
-      book.ownWord(addressOf(i, `198.51.100.${i}`), "198.51.0.0/16");
+      book.selfAdvertised(addressOf(i, `198.51.100.${i}`), "198.51.0.0/16");
     }
     book.learn(addressOf(40), "teller");
     book.learn(addressOf(41), "teller");
@@ -187,7 +187,7 @@ describe("advertised addresses", () => {
   it("rotate among validators if not all fit", () => {
     const { book, validators } = openBook();
     for (let i = 1; i <= 3; i++) validators.add(idOf(i));
-    for (let i = 1; i <= 3; i++) book.ownWord(addressOf(i), "group");
+    for (let i = 1; i <= 3; i++) book.selfAdvertised(addressOf(i), "group");
     const tell = (first: number) => worthTelling(book.entries(), (id) => validators.has(id), first);
     expect(tell(64)).toEqual([2, 3, 1].map((number) => addressOf(number).text));
   });

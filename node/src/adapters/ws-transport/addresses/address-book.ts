@@ -46,13 +46,13 @@ const MAX_OTHERS = 3;
 export class AddressBook {
   readonly #options: AddressBookOptions;
   readonly #entries = new Map<string, AddressEntry>();
-  readonly #told: Buckets;
+  readonly #learned: Buckets;
   readonly #tried: Buckets;
 
   constructor(options: AddressBookOptions) {
     this.#options = options;
     const { maxKnown, maxTried } = options.limits;
-    this.#told = new Buckets(maxKnown, [
+    this.#learned = new Buckets(maxKnown, [
       { of: ({ source }) => source, max: MAX_OF_SOURCE },
       { of: ({ source, group }) => `${source} ${group}`, max: MAX_OF_SOURCE_AND_GROUP },
     ]);
@@ -87,12 +87,12 @@ export class AddressBook {
    * Records the address that a peer advertises for itself. It replaces the old one after a single
    * failure.
    */
-  ownWord(address: PeerAddress, source: string): void {
+  selfAdvertised(address: PeerAddress, source: string): void {
     const known = this.#entries.get(address.id);
     if (known === undefined) this.learn(address, source);
     else if (known.failures > 0 && known.address.text !== address.text) this.#move(known, address);
     const entry = this.#entries.get(address.id);
-    if (entry?.address.text === address.text) entry.isOwnWord = true;
+    if (entry?.address.text === address.text) entry.isSelfAdvertised = true;
   }
 
   /**
@@ -107,7 +107,7 @@ export class AddressBook {
     // If the tried buckets are full, it stays a learned address.
     if (!this.#enterBucket(entry, this.#tried)) {
       entry.isTried = false;
-      if (!this.#enterBucket(entry, this.#told)) this.#entries.delete(entry.address.id);
+      if (!this.#enterBucket(entry, this.#learned)) this.#entries.delete(entry.address.id);
     }
   }
 
@@ -136,13 +136,13 @@ export class AddressBook {
   restore(address: PeerAddress, saved: SavedAddress): void {
     if (address.id === this.#options.selfId || this.#entries.has(address.id)) return;
     const entry = { ...this.#entryOf(address, saved.source, false), ...saved };
-    const bucket = saved.isTried ? this.#tried : this.#told;
+    const bucket = saved.isTried ? this.#tried : this.#learned;
     if (this.#enterBucket(entry, bucket)) this.#entries.set(address.id, entry);
   }
 
   #add(address: PeerAddress, source: string): boolean {
     const entry = this.#entryOf(address, source, false);
-    if (!this.#enterBucket(entry, this.#told)) return false;
+    if (!this.#enterBucket(entry, this.#learned)) return false;
     this.#entries.set(address.id, entry);
     return true;
   }
@@ -160,8 +160,9 @@ export class AddressBook {
       entry.failures = 0;
       return true;
     }
-    const isHeard = source === entry.source || entry.others.some((one) => one.source === source);
-    if (entry.isTried || isHeard || entry.others.length >= MAX_OTHERS) return false;
+    const isKnownSource =
+      source === entry.source || entry.others.some((one) => one.source === source);
+    if (entry.isTried || isKnownSource || entry.others.length >= MAX_OTHERS) return false;
     entry.others = [...entry.others, { address, source }];
     return true;
   }
@@ -169,7 +170,7 @@ export class AddressBook {
   #move(entry: AddressEntry, address: PeerAddress): void {
     if (entry.isConfigured || entry.isDialing) return;
     entry.address = address;
-    entry.isOwnWord = false;
+    entry.isSelfAdvertised = false;
   }
 
   #entryOf(address: PeerAddress, source: string, isConfigured: boolean): AddressEntry {
@@ -183,13 +184,13 @@ export class AddressBook {
   /** May evict another entry. False if there is no space. */
   #enterBucket(entry: AddressEntry, buckets: Buckets): boolean {
     if (this.#options.isProtected(entry.address.id)) return true;
-    const crowd = buckets.ownCrowd(entry);
-    if (crowd !== undefined || buckets.isFull) {
+    const share = buckets.fullShareOf(entry);
+    if (share !== undefined || buckets.isFull) {
       // Within its own share only a failing entry is evicted; from a larger share, any.
       const worst =
-        crowd === undefined
-          ? worstOf(buckets.largerCrowd(entry), 0)
-          : worstOf(crowd, FAILURES_TO_YIELD);
+        share === undefined
+          ? worstOf(buckets.largestOtherShare(entry), 0)
+          : worstOf(share, FAILURES_TO_YIELD);
       if (worst === undefined) return false;
       this.forget(worst);
     }
@@ -198,7 +199,7 @@ export class AddressBook {
   }
 
   #leaveBuckets(entry: AddressEntry): void {
-    this.#told.delete(entry);
+    this.#learned.delete(entry);
     this.#tried.delete(entry);
   }
 }

@@ -10,7 +10,7 @@ export interface AddressEntry {
   /** Linked when the previous process exited, so it is dialled at once, until a dial fails. */
   isAnchor: boolean;
   /** The peer advertised this address itself, over its own link. */
-  isOwnWord: boolean;
+  isSelfAdvertised: boolean;
   /** The address group of the peer that first advertised it. */
   readonly source: string;
   /**
@@ -43,7 +43,7 @@ export function newEntry(
     ...about,
     isTried: false,
     isAnchor: false,
-    isOwnWord: false,
+    isSelfAdvertised: false,
     others: [],
     failures: 0,
     nextDialMs: 0,

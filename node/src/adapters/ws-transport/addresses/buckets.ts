@@ -24,7 +24,7 @@ export class Buckets {
   }
 
   /** The members of the first share that has no space for `entry`. */
-  ownCrowd(entry: AddressEntry): ReadonlySet<AddressEntry> | undefined {
+  fullShareOf(entry: AddressEntry): ReadonlySet<AddressEntry> | undefined {
     for (const [i, { of, max }] of this.#shares.entries()) {
       const members = this.#members[i]?.get(of(entry));
       if (members !== undefined && members.size >= max) return members;
@@ -33,7 +33,7 @@ export class Buckets {
   }
 
   /** For a full book: the members of the largest kind, if that is larger than the entry's own. */
-  largerCrowd(entry: AddressEntry): ReadonlySet<AddressEntry> {
+  largestOtherShare(entry: AddressEntry): ReadonlySet<AddressEntry> {
     const [share] = this.#shares;
     const own = share === undefined ? 0 : (this.#members[0]?.get(share.of(entry))?.size ?? 0);
     let largest: ReadonlySet<AddressEntry> = new Set();

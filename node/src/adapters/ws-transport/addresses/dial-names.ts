@@ -18,7 +18,7 @@ export class DialNames {
   readonly #limits: NameLimits;
   readonly #lookups: ReturnType<typeof peerLookups>;
   /** Dials in progress to learned addresses that have the long timeout. */
-  #patient = 0;
+  #longDials = 0;
 
   constructor(limits: NameLimits, resolve?: LookupFunction) {
     this.#limits = limits;
@@ -27,15 +27,15 @@ export class DialNames {
 
   begin(isConfigured: boolean, isProtected: boolean): DialName {
     const { nameTimeoutMs, maxDialing } = this.#limits;
-    const isPatient = !isConfigured && isProtected && this.#patient < maxDialing / 2;
+    const isLong = !isConfigured && isProtected && this.#longDials < maxDialing / 2;
     let isOver = false;
-    if (isPatient) this.#patient++;
+    if (isLong) this.#longDials++;
     const lookup = this.#lookups(isConfigured, () => isOver);
     return {
-      options: isConfigured || isPatient ? { lookup, nameTimeoutMs } : { lookup },
+      options: isConfigured || isLong ? { lookup, nameTimeoutMs } : { lookup },
       end: () => {
         isOver = true;
-        if (isPatient) this.#patient--;
+        if (isLong) this.#longDials--;
       },
     };
   }

@@ -38,7 +38,7 @@ function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false) {
     isValidator,
     outboundLinks: () => linked.size,
     isProtected,
-    isApart: () => apart.now,
+    lacksQuorum: () => apart.now,
     isGroupFull: (group) => fullGroups.has(group),
     bannedUntil: (id) => banned.get(id),
     dial: ({ id }) => {

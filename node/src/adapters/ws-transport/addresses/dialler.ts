@@ -43,7 +43,7 @@ export interface DiallerOptions {
   /** A validator of the chain, or a configured peer. */
   readonly isProtected: (peerId: string) => boolean;
   /** Whether this node is a validator that is linked to less than a quorum. */
-  readonly isApart: () => boolean;
+  readonly lacksQuorum: () => boolean;
   /** Whether this address group has reached its limit of outbound links to untrusted peers. */
   readonly isGroupFull: (group: string) => boolean;
   /** When a ban of the peer ends, or undefined. */
@@ -59,11 +59,11 @@ const HURRY_EVERY_MS = 1_000;
  * keeps a large network that is starting up from spending its CPU on dials to members that are not
  * up yet.
  */
-const APART_MS_PER_MISSING_PEER = 200;
+const NO_QUORUM_MS_PER_MISSING_PEER = 200;
 
 export class Dialler {
   readonly #options: DiallerOptions;
-  readonly #strangerDials: TokenBucket;
+  readonly #untrustedDials: TokenBucket;
   #timer: Timer | undefined;
   #dialing = 0;
   /** Outbound links, counted at each wake. */
@@ -76,7 +76,7 @@ export class Dialler {
     this.#options = options;
     const { strangerDialsPerSec, strangerDialsAtOnce } = options.limits;
     const nowMs = options.clock.monotonicMs();
-    this.#strangerDials = new TokenBucket(strangerDialsPerSec, strangerDialsAtOnce, nowMs);
+    this.#untrustedDials = new TokenBucket(strangerDialsPerSec, strangerDialsAtOnce, nowMs);
   }
 
   start(): void {
@@ -113,7 +113,7 @@ export class Dialler {
       this.#postpone(entry);
       entry.failures++;
     }
-    if (this.#options.isApart()) this.#hurry();
+    if (this.#options.lacksQuorum()) this.#hurry();
     this.wake();
   }
 
@@ -148,7 +148,7 @@ export class Dialler {
     this.#hurryFromMs = nowMs + HURRY_EVERY_MS;
     for (const entry of book.entries()) {
       if (!this.#isLost(entry)) continue;
-      const soonMs = nowMs + (limits.minBackoffMs * this.#below(256)) / 512;
+      const soonMs = nowMs + (limits.minBackoffMs * this.#randomBelow(256)) / 512;
       entry.nextDialMs = Math.min(entry.nextDialMs, soonMs);
     }
     this.wake();
@@ -156,10 +156,10 @@ export class Dialler {
 
   /** A protected peer that was linked before and is not now. */
   #isLost(entry: AddressEntry): boolean {
-    return this.#isSure(entry) && entry.lastLinkedMs > 0 && entry.linkedSinceMs === undefined;
+    return this.#isProtected(entry) && entry.lastLinkedMs > 0 && entry.linkedSinceMs === undefined;
   }
 
-  #isSure(entry: AddressEntry): boolean {
+  #isProtected(entry: AddressEntry): boolean {
     return entry.isConfigured || this.#options.isProtected(entry.address.id);
   }
 
@@ -171,13 +171,13 @@ export class Dialler {
     const { clock } = this.#options;
     this.#outbound = this.#options.outboundLinks();
     const nowMs = clock.monotonicMs();
-    const { sure, strangers, nextMs } = this.#due(nowMs);
+    const { sure, untrusted, nextMs } = this.#due(nowMs);
     for (const entry of sure.toSorted(longestDueFirst)) {
       // Without capacity, the dialler wakes again when a link or dial ends.
-      if (this.#hasRoom(this.#targetFor(entry))) this.#dial(entry);
+      if (this.#hasCapacity(this.#targetFor(entry))) this.#dial(entry);
     }
-    const strangersMs = this.#dialStrangers(strangers, nowMs);
-    const wakeMs = Math.min(nextMs, strangersMs);
+    const untrustedMs = this.#dialUntrusted(untrusted, nowMs);
+    const wakeMs = Math.min(nextMs, untrustedMs);
     if (wakeMs === Infinity || this.#timer !== undefined) return;
     this.#timer = clock.startTimer(wakeMs - nowMs, () => this.wake());
   }
@@ -186,36 +186,36 @@ export class Dialler {
   #due(nowMs: number) {
     const { book, isGroupFull } = this.#options;
     const sure: AddressEntry[] = [];
-    const strangers: AddressEntry[] = [];
+    const untrusted: AddressEntry[] = [];
     let nextMs = Infinity;
     for (const entry of book.entries()) {
       if (entry.linkedSinceMs !== undefined || entry.isDialing) continue;
-      if (!this.#hasRoom(this.#targetFor(entry))) continue;
+      if (!this.#hasCapacity(this.#targetFor(entry))) continue;
       const isAnchor = entry.isAnchor && entry.failures === 0;
-      const isSure = isAnchor || this.#isSure(entry);
+      const isSure = isAnchor || this.#isProtected(entry);
       if (!isSure && isGroupFull(entry.group)) continue;
       // A new address joins the back of the queue, because anyone can advertise new ones.
       entry.nextDialMs ||= nowMs;
       const atMs = this.#dueAt(entry);
       if (atMs > nowMs) nextMs = Math.min(nextMs, atMs);
-      else (isSure ? sure : strangers).push(entry);
+      else (isSure ? sure : untrusted).push(entry);
     }
-    return { sure, strangers, nextMs };
+    return { sure, untrusted, nextMs };
   }
 
   /**
    * Dials as many as the rate allows. Returns when the next may be dialled, or Infinity to wait for
    * an event.
    */
-  #dialStrangers(strangers: readonly AddressEntry[], nowMs: number): number {
-    const left = new Set(strangers);
-    while (left.size > 0 && this.#hasRoom(this.#options.limits.targetPeers)) {
-      const waitMs = this.#strangerDials.take(0, nowMs);
+  #dialUntrusted(untrusted: readonly AddressEntry[], nowMs: number): number {
+    const left = new Set(untrusted);
+    while (left.size > 0 && this.#hasCapacity(this.#options.limits.targetPeers)) {
+      const waitMs = this.#untrustedDials.take(0, nowMs);
       if (waitMs > 0) return nowMs + waitMs;
       const entry = this.#draw([...left]);
       if (entry === undefined) return Infinity;
       left.delete(entry);
-      this.#strangerDials.take(1, nowMs);
+      this.#untrustedDials.take(1, nowMs);
       this.#dial(entry);
     }
     return Infinity;
@@ -227,17 +227,17 @@ export class Dialler {
    */
   #draw(entries: readonly AddressEntry[]): AddressEntry | undefined {
     const tried = entries.filter(({ isTried }) => isTried);
-    const told = entries.filter(({ isTried }) => !isTried);
-    const takesTried = told.length === 0 || (tried.length > 0 && this.#below(2) === 0);
-    if (takesTried) return tried[this.#below(tried.length)];
-    const sources = [...new Set(told.map(({ source }) => source))];
-    const source = sources[this.#below(sources.length)];
-    const ofSource = told.filter((entry) => entry.source === source);
-    return ofSource[this.#below(ofSource.length)];
+    const learned = entries.filter(({ isTried }) => !isTried);
+    const takesTried = learned.length === 0 || (tried.length > 0 && this.#randomBelow(2) === 0);
+    if (takesTried) return tried[this.#randomBelow(tried.length)];
+    const sources = [...new Set(learned.map(({ source }) => source))];
+    const source = sources[this.#randomBelow(sources.length)];
+    const ofSource = learned.filter((entry) => entry.source === source);
+    return ofSource[this.#randomBelow(ofSource.length)];
   }
 
   /** A random number below `count`. */
-  #below(count: number): number {
+  #randomBelow(count: number): number {
     const [high = 0, low = 0] = this.#options.random.bytes(2);
     return ((high << 8) | low) % count;
   }
@@ -255,29 +255,29 @@ export class Dialler {
   /** The number of outbound links at which this address is no longer dialled. */
   #targetFor(entry: AddressEntry): number {
     const { limits, isValidator } = this.#options;
-    const isNeeded = isValidator ? this.#isSure(entry) : entry.isConfigured;
+    const isNeeded = isValidator ? this.#isProtected(entry) : entry.isConfigured;
     return isNeeded ? limits.maxOutbound : limits.targetPeers;
   }
 
-  #hasRoom(target: number): boolean {
+  #hasCapacity(target: number): boolean {
     const { limits } = this.#options;
     if (this.#dialing >= limits.maxDialing) return false;
     return this.#outbound + this.#dialing < Math.min(target, limits.maxOutbound);
   }
 
-  #apartBackoffMs(): number {
+  #noQuorumBackoffMs(): number {
     const { book, limits } = this.#options;
     const missing = [...book.entries()].filter(
-      (entry) => entry.linkedSinceMs === undefined && this.#isSure(entry),
+      (entry) => entry.linkedSinceMs === undefined && this.#isProtected(entry),
     );
-    const sharedMs = Math.min(limits.maxBackoffMs, missing.length * APART_MS_PER_MISSING_PEER);
+    const sharedMs = Math.min(limits.maxBackoffMs, missing.length * NO_QUORUM_MS_PER_MISSING_PEER);
     return Math.max(limits.maxApartBackoffMs, sharedMs);
   }
 
   #postpone(entry: AddressEntry): void {
-    const { clock, limits, random, isApart } = this.#options;
-    const sureMs = isApart() ? this.#apartBackoffMs() : limits.maxBackoffMs;
-    const mostMs = this.#isSure(entry) ? sureMs : limits.maxStrangerBackoffMs;
+    const { clock, limits, random, lacksQuorum } = this.#options;
+    const sureMs = lacksQuorum() ? this.#noQuorumBackoffMs() : limits.maxBackoffMs;
+    const mostMs = this.#isProtected(entry) ? sureMs : limits.maxStrangerBackoffMs;
     const ceilingMs = Math.min(mostMs, limits.minBackoffMs * 2 ** Math.min(entry.failures, 16));
     const [byte = 0] = random.bytes(1);
     entry.nextDialMs = clock.monotonicMs() + ceilingMs * (0.5 + byte / 512);

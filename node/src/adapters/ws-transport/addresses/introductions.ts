@@ -4,7 +4,7 @@
 
 import type { AddressEntry } from "./address-entry.ts";
 
-const MAX_STRANGERS_OF_GROUP = 4;
+const MAX_UNTRUSTED_OF_GROUP = 4;
 /** After this many consecutive failures an address is not shared, unless it is linked. */
 const FAILURES_TO_HIDE = 3;
 
@@ -18,27 +18,27 @@ export function worthTelling(
   first: number,
 ): readonly string[] {
   const sure: string[] = [];
-  const strangers: AddressEntry[] = [];
+  const untrusted: AddressEntry[] = [];
   for (const entry of entries) {
-    const isKnown = entry.isConfigured || entry.isTried || entry.isOwnWord;
+    const isKnown = entry.isConfigured || entry.isTried || entry.isSelfAdvertised;
     const isUp = entry.linkedSinceMs !== undefined || entry.failures < FAILURES_TO_HIDE;
     if (!isKnown || !isUp) continue;
     if (entry.isConfigured || isProtected(entry.address.id)) sure.push(entry.address.text);
-    else strangers.push(entry);
+    else untrusted.push(entry);
   }
   const start = sure.length === 0 ? 0 : first % sure.length;
-  return [...sure.slice(start), ...sure.slice(0, start), ...fewOfEachGroup(strangers)];
+  return [...sure.slice(start), ...sure.slice(0, start), ...fewOfEachGroup(untrusted)];
 }
 
 function fewOfEachGroup(entries: readonly AddressEntry[]): readonly string[] {
-  const told = new Map<string, number>();
+  const counts = new Map<string, number>();
   const isLinked = (entry: AddressEntry): number => (entry.linkedSinceMs === undefined ? 1 : 0);
   return entries
     .toSorted((a, b) => isLinked(a) - isLinked(b))
     .filter(({ group }) => {
-      const count = (told.get(group) ?? 0) + 1;
-      told.set(group, count);
-      return count <= MAX_STRANGERS_OF_GROUP;
+      const count = (counts.get(group) ?? 0) + 1;
+      counts.set(group, count);
+      return count <= MAX_UNTRUSTED_OF_GROUP;
     })
     .map(({ address }) => address.text);
 }

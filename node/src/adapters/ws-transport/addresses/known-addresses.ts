@@ -50,7 +50,7 @@ export class KnownAddresses {
   }
 
   /** Records addresses that a peer advertised. Returns "changed" if the book changed. */
-  told(
+  learn(
     addresses: readonly string[],
     fromPeerId: string,
     group: string,
@@ -69,10 +69,10 @@ export class KnownAddresses {
   }
 
   /** Records the address that a linked peer advertises for itself. */
-  ownWord(text: string | undefined, group: string): void {
+  selfAdvertised(text: string | undefined, group: string): void {
     if (text === undefined) return;
     const address = parsePeerAddress(text);
-    if (address.ok) this.book.ownWord(address.value, group);
+    if (address.ok) this.book.selfAdvertised(address.value, group);
   }
 
   /** The addresses to advertise to the next peer. */

@@ -15,7 +15,7 @@ import { parsePeerAddress } from "./peer-address.ts";
 const FORMAT = STORED_FORMATS.peers;
 const MAX_BYTES = 2 * 1024 * 1024;
 const MAX_ENTRIES = 2_048;
-const MAX_PLACES = 1_024;
+const MAX_PROTECTED_ADDRESSES = 1_024;
 const MAX_ANCHORS = 4;
 const WRITE_DELAY_MS = 30_000;
 
@@ -35,7 +35,7 @@ const AddressesSchema = z.strictObject({
     )
     .max(MAX_ENTRIES),
   /** Node id and IP address of protected peers. */
-  places: z.array(z.tuple([z.string().max(40), z.string().max(64)])).max(MAX_PLACES),
+  places: z.array(z.tuple([z.string().max(40), z.string().max(64)])).max(MAX_PROTECTED_ADDRESSES),
 });
 
 export interface SavedAddressesOptions {
@@ -102,7 +102,7 @@ export class SavedAddresses {
         lastLinkedMs: Math.round(entry.lastLinkedMs),
       })),
       places: places()
-        .slice(0, MAX_PLACES)
+        .slice(0, MAX_PROTECTED_ADDRESSES)
         .map(([id, ip]) => [id, ip]),
     };
   }

@@ -203,14 +203,14 @@ describe("protected peers", () => {
     const peers = new ProtectedPeers(["c".repeat(40)]);
     peers.follow([1, 2, 3, 4].map(key));
     const [self, second, third] = [1, 2, 3].map(idOfKey) as [string, string, string];
-    const isApart = (selfId: string, linked: readonly string[]) =>
-      peers.isApart(
+    const lacksQuorum = (selfId: string, linked: readonly string[]) =>
+      peers.lacksQuorum(
         selfId,
         linked.map((id) => ({ id })),
       );
-    expect(isApart(self, [second])).toBe(true);
-    expect(isApart(self, [second, third])).toBe(false);
-    expect(isApart("c".repeat(40), [])).toBe(false);
+    expect(lacksQuorum(self, [second])).toBe(true);
+    expect(lacksQuorum(self, [second, third])).toBe(false);
+    expect(lacksQuorum("c".repeat(40), [])).toBe(false);
   });
 
   it("are expected at their latest two addresses", () => {

@@ -80,7 +80,7 @@ export class PendingHandshakes {
     const ban = banOf(ip);
     if (ban?.by === "operator") return fail("PEER_BANNED", `${ban.target} is banned`);
     const isReserved = this.#hasReserved(ip);
-    if (!isReserved) this.#makeRoom(ip, ban !== undefined);
+    if (!isReserved) this.#evictFor(ip, ban !== undefined);
     const knownMs = isReserved || ip.isCluster ? this.#options.knownTimeoutMs?.() : undefined;
     const handshakeTimeoutMs = knownMs ?? limits.handshakeTimeoutMs;
     const deadline = clock.startTimer(handshakeTimeoutMs, () => {
@@ -131,7 +131,7 @@ export class PendingHandshakes {
   }
 
   /** Evicts the worst connection if a new one from this address would exceed a limit. */
-  #makeRoom(ip: IpGroups, isBanned: boolean): void {
+  #evictFor(ip: IpGroups, isBanned: boolean): void {
     const { maxPendingHandshakes, maxPendingPerIp } = this.#options.limits;
     const common = Array.from(this.#entries.values()).filter(({ isReserved }) => !isReserved);
     const ofAddress = common.filter((entry) => entry.ip.address === ip.address);

@@ -44,7 +44,7 @@ export class ProtectedPeers {
   }
 
   /** Whether this node is a validator that reaches less than a quorum, counting itself. */
-  isApart(selfId: string, linked: readonly { readonly id: string }[]): boolean {
+  lacksQuorum(selfId: string, linked: readonly { readonly id: string }[]): boolean {
     const reached = linked.filter(({ id }) => this.#validators.has(id)).length + 1;
     return this.#validators.has(selfId) && reached < quorumPower(this.#validators.size);
   }

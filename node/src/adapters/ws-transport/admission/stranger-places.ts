@@ -13,20 +13,20 @@ export interface Place {
 const BAD_SCORE = 25;
 
 /** The slot that a new link from `group` takes over, or undefined if it is refused. */
-export function placeToGive<P extends Place>(places: readonly P[], group: string): P | undefined {
+export function placeToGive<P extends Place>(slots: readonly P[], group: string): P | undefined {
   const sizes = new Map<string, number>();
-  for (const place of places) sizes.set(place.group, (sizes.get(place.group) ?? 0) + 1);
-  const sizeOf = (place: Place): number => sizes.get(place.group) ?? 0;
+  for (const slot of slots) sizes.set(slot.group, (sizes.get(slot.group) ?? 0) + 1);
+  const sizeOf = (slot: Place): number => sizes.get(slot.group) ?? 0;
   let worst: P | undefined;
-  for (const place of places) {
-    if (worst === undefined || isWorse(place, worst, sizeOf)) worst = place;
+  for (const slot of slots) {
+    if (worst === undefined || isWorse(slot, worst, sizeOf)) worst = slot;
   }
   if (worst === undefined) return undefined;
   const isDeserved = worst.score >= BAD_SCORE || sizeOf(worst) > (sizes.get(group) ?? 0);
   return isDeserved ? worst : undefined;
 }
 
-function isWorse(a: Place, b: Place, sizeOf: (place: Place) => number): boolean {
+function isWorse(a: Place, b: Place, sizeOf: (slot: Place) => number): boolean {
   const [aIsBad, bIsBad] = [a.score >= BAD_SCORE, b.score >= BAD_SCORE];
   if (aIsBad !== bIsBad) return aIsBad;
   if (aIsBad && a.score !== b.score) return a.score > b.score;

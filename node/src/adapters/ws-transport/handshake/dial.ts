@@ -95,7 +95,7 @@ export function dialPeer(
     });
     socket.on("error", (error) => failed(error.message));
   });
-  return { abort: () => giveUp("aborted", "given up") };
+  return { abort: () => giveUp("PEER_CLOSED", "aborted") };
 }
 
 function deadlineOfName(context: DialOptions, failed: (reason: string) => void): Timer {

@@ -18,11 +18,11 @@ const MAX_BYTES = 1_024;
 export class FirstFlight extends SocketFront {
   #leftBytes = MAX_BYTES;
   /** Whether a listener has replied to the first message, which holds no certificate. */
-  #isAnswered: boolean;
+  #hasReplied: boolean;
 
   constructor(socket: Socket, { isListener }: { readonly isListener: boolean }) {
     super(socket);
-    this.#isAnswered = !isListener;
+    this.#hasReplied = !isListener;
   }
 
   /** The handshake is done: lift the limit. */
@@ -31,13 +31,13 @@ export class FirstFlight extends SocketFront {
   }
 
   override _write(...parameters: Parameters<SocketFront["_write"]>): void {
-    this.#isAnswered = true;
+    this.#hasReplied = true;
     super._write(...parameters);
   }
 
-  protected override came(chunk: Buffer): void {
-    if (this.#isAnswered) this.#leftBytes -= chunk.length;
-    if (this.#leftBytes >= 0) this.hand(chunk);
+  protected override received(chunk: Buffer): void {
+    if (this.#hasReplied) this.#leftBytes -= chunk.length;
+    if (this.#leftBytes >= 0) this.passOn(chunk);
     else this.destroy(new Error("more than one certificate, or not a node's certificate"));
   }
 }

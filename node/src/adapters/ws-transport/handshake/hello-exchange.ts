@@ -42,7 +42,7 @@ export type HelloOutcome = Result<Hello, LinkEnd>;
 export function exchangeHello(options: HelloExchange, done: (outcome: HelloOutcome) => void): void {
   const { ws, socket, key, own } = options;
   const exported = socket.exportKeyingMaterial(EXPORTER_BYTES, EXPORTER_LABEL, Buffer.alloc(0));
-  const say = (protocolVersion: number): void =>
+  const send = (protocolVersion: number): void =>
     ws.send(encodeHello({ ...own, protocolVersion }, exported, options.sign), { binary: true });
   let settled = false;
   let received = 0;
@@ -76,7 +76,7 @@ export function exchangeHello(options: HelloExchange, done: (outcome: HelloOutco
         refuse(unwanted, "this node refuses the link");
         return;
       }
-      say(verified.value.protocolVersion);
+      send(verified.value.protocolVersion);
     }
     settle(ok(verified.value));
   };
@@ -95,5 +95,5 @@ export function exchangeHello(options: HelloExchange, done: (outcome: HelloOutco
     const reason = reasonOfError(error);
     settle(fail(reason === "PEER_CLOSED" ? "PEER_HANDSHAKE_FAILED" : reason, error.message));
   });
-  if (own.dialler) say(own.protocolVersion);
+  if (own.dialler) send(own.protocolVersion);
 }

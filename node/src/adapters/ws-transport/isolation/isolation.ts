@@ -109,7 +109,7 @@ export class Isolation implements Bans {
     if (isProtected) return "none";
     const nowMs = this.#options.clock.monotonicMs();
     const weight = this.#weightOf(ip);
-    this.#lied(ip, points);
+    this.#chargeGroup(ip, points);
     this.penaliseAddress(ip, points, reason);
     if (this.#scores.charge(peerId, points * weight, nowMs) < BAN_POINTS) return "none";
     this.#strike(peerId, FIRST_BAN_MS, { reason, grows: true, cause: "score" });
@@ -119,7 +119,7 @@ export class Isolation implements Bans {
   /** Bans for a proven violation. Repeats grow longer, except for a protected peer. */
   ban({ peerId, ip, isProtected }: Suspect, banMs: number, reason: string): void {
     if (!isProtected) {
-      this.#lied(ip, BAN_POINTS);
+      this.#chargeGroup(ip, BAN_POINTS);
       this.penaliseAddress(ip, BAN_POINTS, reason);
     }
     this.#strike(peerId, banMs, { reason, grows: !isProtected, cause: "protocol" });
@@ -215,13 +215,13 @@ export class Isolation implements Bans {
   /** The current weight of a dishonest message from this address group. */
   #weightOf(ip: IpGroups): number {
     if (ip.isCluster || ip.address === "") return 1;
-    const lies = this.#scores.of(liesOf(ip), this.#options.clock.monotonicMs());
-    return Math.min(MAX_WEIGHT, 1 + lies / POINTS_A_WEIGHT);
+    const groupScore = this.#scores.of(groupKeyOf(ip), this.#options.clock.monotonicMs());
+    return Math.min(MAX_WEIGHT, 1 + groupScore / POINTS_A_WEIGHT);
   }
 
-  #lied(ip: IpGroups, points: number): void {
+  #chargeGroup(ip: IpGroups, points: number): void {
     if (ip.isCluster || ip.address === "") return;
-    this.#scores.charge(liesOf(ip), points, this.#options.clock.monotonicMs());
+    this.#scores.charge(groupKeyOf(ip), points, this.#options.clock.monotonicMs());
   }
 
   #strike(
@@ -242,7 +242,7 @@ export class Isolation implements Bans {
   }
 }
 
-const liesOf = ({ group }: IpGroups): string => `lies of ${group}`;
+const groupKeyOf = ({ group }: IpGroups): string => `lies of ${group}`;
 
 function withoutStrikes({ target, by, sinceMs, untilMs, reason }: KeptBan): Ban {
   return { target, by, sinceMs, untilMs, reason };

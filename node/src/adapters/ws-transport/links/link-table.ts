@@ -38,7 +38,7 @@ interface Entry {
 export class LinkTable {
   readonly #options: LinkTableOptions;
   readonly #work: StrangerWork;
-  readonly #room = new StrangerRoom();
+  readonly #buffer = new StrangerRoom();
   readonly #entries = new Map<string, Entry>();
   /** Superseded links; a part of #links. */
   readonly #draining = new Set<Link>();
@@ -106,7 +106,7 @@ export class LinkTable {
     const settlement = this.#settlement(candidate);
     if (settlement === "refuse") return "PEER_DUPLICATE";
     const isSure = settlement !== undefined || this.#options.isProtected(candidate.peerId);
-    return isSure || this.#hasPlaceFor(candidate) ? undefined : "PEER_TOO_MANY";
+    return isSure || this.#hasSlotFor(candidate) ? undefined : "PEER_TOO_MANY";
   }
 
   /** Adds a link after its hello exchange. */
@@ -127,7 +127,7 @@ export class LinkTable {
       limits,
       events,
       work: this.#work.newShare(clock.monotonicMs()),
-      room: this.#room,
+      buffer: this.#buffer,
       isProtected: () => this.#options.isProtected(channel.peerId),
     });
     this.#links.add(link);
@@ -205,32 +205,32 @@ export class LinkTable {
   }
 
   /** Whether an untrusted peer gets an inbound slot. May evict another. */
-  #hasPlaceFor({ ip }: Candidate): boolean {
+  #hasSlotFor({ ip }: Candidate): boolean {
     const { maxInbound, maxPerIp, maxPerNetwork } = this.#options.limits;
-    const places = this.#strangers();
+    const slots = this.#untrustedSlots();
     const sharing = (of: "address" | "network"): number =>
-      places.filter(({ entry }) => entry.link.channel.ip[of] === ip[of]).length;
+      slots.filter(({ entry }) => entry.link.channel.ip[of] === ip[of]).length;
     if (!ip.isCluster && (sharing("address") >= maxPerIp || sharing("network") >= maxPerNetwork)) {
       return false;
     }
-    if (places.length < maxInbound) return true;
-    const given = placeToGive(places, ip.group);
+    if (slots.length < maxInbound) return true;
+    const given = placeToGive(slots, ip.group);
     if (given !== undefined) this.#remove(given.entry, "PEER_TOO_MANY");
     return given !== undefined;
   }
 
   /** Inbound links of peers that are neither validators nor configured. */
-  #strangers(): readonly (Place & { readonly entry: Entry })[] {
+  #untrustedSlots(): readonly (Place & { readonly entry: Entry })[] {
     const { isProtected, scoreOf } = this.#options;
-    const places: (Place & { readonly entry: Entry })[] = [];
+    const slots: (Place & { readonly entry: Entry })[] = [];
     for (const entry of this.#entries.values()) {
       const { channel } = entry.link;
       if (channel.outbound || isProtected(entry.peer.id)) continue;
       const { connectedAtMs } = entry.peer;
       const score = scoreOf(entry.peer.id);
-      places.push({ entry, group: channel.ip.group, score, connectedAtMs });
+      slots.push({ entry, group: channel.ip.group, score, connectedAtMs });
     }
-    return places;
+    return slots;
   }
 
   #enter(link: Link): void {

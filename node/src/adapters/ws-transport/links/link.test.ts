@@ -27,7 +27,7 @@ class FakeWs extends EventEmitter {
 /** A link whose frames take `workMs` each. */
 function openLink(
   workMs: number,
-  shared?: { clock: VirtualClock; work: StrangerWork; room?: StrangerRoom },
+  shared?: { clock: VirtualClock; work: StrangerWork; buffer?: StrangerRoom },
 ) {
   const clock = shared?.clock ?? new VirtualClock();
   const work = shared?.work ?? new StrangerWork(DEFAULT_PEER_LIMITS, clock.monotonicMs());
@@ -51,7 +51,7 @@ function openLink(
     clock,
     limits: DEFAULT_PEER_LIMITS,
     work: work.newShare(clock.monotonicMs()),
-    room: shared?.room ?? new StrangerRoom(),
+    buffer: shared?.buffer ?? new StrangerRoom(),
     isProtected: () => peer.isProtected,
     events: {
       frame: (_, frame) => {
@@ -130,7 +130,7 @@ describe("an untrusted peer's frames", () => {
     const shared = {
       clock,
       work: new StrangerWork(DEFAULT_PEER_LIMITS, 0),
-      room: new StrangerRoom(),
+      buffer: new StrangerRoom(),
     };
     const honest = openLink(0, shared);
     const validator = openLink(0, shared);

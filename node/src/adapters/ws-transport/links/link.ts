@@ -55,7 +55,7 @@ export interface LinkOptions {
   readonly limits: PeerLimits;
   readonly events: LinkEvents;
   readonly work: WorkShare;
-  readonly room: StrangerRoom;
+  readonly buffer: StrangerRoom;
   /** Whether the peer is protected; if so, its frames are never held. */
   readonly isProtected: () => boolean;
 }
@@ -64,7 +64,7 @@ export interface LinkOptions {
  * Blocks, snapshots and chunks are exempt from the work budget: unsolicited ones are dropped
  * cheaply.
  */
-const ANSWERS: ReadonlySet<number | undefined> = new Set([0x22, 0x24, 0x26]);
+const RESPONSES: ReadonlySet<number | undefined> = new Set([0x22, 0x24, 0x26]);
 /** No honest peer sends this many frames at once. */
 const MAX_HELD_FRAMES = 1_000;
 /**
@@ -82,7 +82,7 @@ export class Link {
   readonly #outbox: Outbox;
   readonly #budget: TokenBucket;
   readonly #work: WorkShare;
-  readonly #room: RoomPart;
+  readonly #buffer: RoomPart;
   readonly #isProtected: () => boolean;
   /** Frames held because their sender has used up its work budget; the socket is paused. */
   #held: Uint8Array[] = [];
@@ -101,7 +101,7 @@ export class Link {
     this.#limits = options.limits;
     this.#events = options.events;
     this.#work = options.work;
-    this.#room = options.room.newPart(() => this.#endsNoFrame());
+    this.#buffer = options.buffer.newPart(() => this.#endsNoFrame());
     this.#isProtected = options.isProtected;
     const nowMs = this.#clock.monotonicMs();
     this.#progress.atMs = nowMs;
@@ -211,7 +211,7 @@ export class Link {
       return;
     }
     this.#take(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
-    if (this.#held.length === 0) this.#room.emptied();
+    if (this.#held.length === 0) this.#buffer.emptied();
   };
 
   /**
@@ -222,7 +222,7 @@ export class Link {
     if (this.#ended) return;
     this.#charge(chunk.length + FRAME_COST_BYTES);
     if (this.#isProtected()) return;
-    this.#room.came(chunk.length + FRAME_COST_BYTES);
+    this.#buffer.received(chunk.length + FRAME_COST_BYTES);
     this.#pause(this.workWaitMs);
     this.worked(PIECE_MS);
   };
@@ -283,12 +283,12 @@ export class Link {
   }
 
   #waitMs(frame: Uint8Array): number {
-    const isFree = ANSWERS.has(frame[0]) || this.#isProtected();
+    const isFree = RESPONSES.has(frame[0]) || this.#isProtected();
     return isFree ? 0 : this.#work.waitMs(this.#clock.monotonicMs());
   }
 
   #hand(frame: Uint8Array): void {
-    if (ANSWERS.has(frame[0]) || this.#isProtected()) {
+    if (RESPONSES.has(frame[0]) || this.#isProtected()) {
       this.#events.frame(this, frame);
       return;
     }
@@ -309,7 +309,7 @@ export class Link {
       this.#held.shift();
       this.#hand(frame);
     }
-    this.#room.emptied();
+    this.#buffer.emptied();
     if (this.#resumeTimer === undefined) this.channel.ws.resume();
   };
 
@@ -349,7 +349,7 @@ export class Link {
     if (this.#ended) return;
     this.#ended = true;
     this.channel.socket.off("data", this.#onChunk);
-    this.#room.emptied();
+    this.#buffer.emptied();
     this.#dropHeld();
     this.#resumeTimer?.cancel();
     this.#graceTimer?.cancel();

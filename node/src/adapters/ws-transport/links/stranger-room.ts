@@ -19,7 +19,7 @@ export class StrangerRoom {
   newPart(giveUp: () => void): RoomPart {
     const part: Part = { bytes: 0, giveUp };
     return {
-      came: (bytes) => {
+      received: (bytes) => {
         this.#parts.add(part);
         part.bytes += bytes;
         this.#usedBytes += bytes;
@@ -45,7 +45,7 @@ export class StrangerRoom {
 
 export interface RoomPart {
   /** Adds received bytes. */
-  came(bytes: number): void;
+  received(bytes: number): void;
   /** Releases all of this link's bytes. */
   emptied(): void;
 }
