@@ -1,18 +1,18 @@
-// Reads a whole file, but no more than a bound: a device or a pipe can be without an end, and its size
-// says nothing. For files that a user names; what the node writes itself is read through disk.ts.
+// Reads a whole file up to a size limit, for paths that a user supplies: a device or pipe can be
+// endless, whatever size it reports.
 
 import { closeSync, constants, fstatSync, openSync, readSync } from "node:fs";
 
 const CHUNK_BYTES = 64 * 1024;
 
-/** @throws Error of the system, or where the file holds more than `maxBytes`. */
+/** @throws Error from the system, or if the file holds more than `maxBytes`. */
 export function readUpTo(path: string, maxBytes: number): Buffer {
   return readAll(openSync(path, "r"), maxBytes);
 }
 
 /**
- * As readUpTo(), and nothing but a plain file: a pipe that nobody writes to would hold up a running node.
- * @throws as readUpTo(), and Error where it is another kind of file.
+ * Like readUpTo(), for regular files only: a pipe without a writer would block a running node.
+ * @throws as readUpTo(), and Error for any other kind of file.
  */
 export function readPlainFile(path: string, maxBytes: number): Buffer {
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);

@@ -1,11 +1,13 @@
-// npm runs a script in the directory of the package, and says where it was called. Paths that are typed there are
-// meant from there: `npm run time-cli -- keys generate k.json` below the checkout's root left the key at the root.
-// Called first thing by the entries of timed and time-cli.
+// npm runs a script in the package's directory, but relative paths on the command line are meant
+// from where it was called: `npm run time-cli -- keys generate k.json` must write there.
 
-/** The scripts of package.json that are these programs. Under any other, e.g. the tests, the directory is right. */
+/**
+ * The npm scripts that run these programs. Under any other, such as the tests, the directory is
+ * right.
+ */
 const SCRIPTS: ReadonlySet<string | undefined> = new Set(["timed", "time-cli", "devnet"]);
 
-/** Undefined where the process is in the right directory. */
+/** Undefined if the process is already in the right directory. */
 export function callersDirectory(
   env: Readonly<Record<string, string | undefined>>,
 ): string | undefined {

@@ -1,11 +1,13 @@
-// The first process of a container is special: the kernel drops a signal for which it has no handler. A SIGTERM that
-// came while the program was still loading would be lost, and Kubernetes would wait its whole grace period. Called
-// first by timed.ts, time-cli.ts and the operator's main.ts.
+// The kernel drops signals to a container's PID 1 unless it has a handler. A SIGTERM that arrives
+// while the program is still loading would be lost, and Kubernetes would wait out the whole grace
+// period. So each program installs this handler first.
 
-/** What a shell reports of a process that SIGTERM has ended. */
+/** The exit code that a shell reports after SIGTERM. */
 const ENDED_BY_SIGTERM = 143;
 
-/** Makes SIGTERM end process 1, as it ends any other process, unless the program has a handler of its own by then. */
+/**
+ * Makes SIGTERM end PID 1 like any other process, unless the program has its own handler by then.
+ */
 export function obeySigtermAsFirstProcess(): void {
   if (process.pid !== 1) return;
   process.on("SIGTERM", () => {

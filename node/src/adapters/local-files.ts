@@ -1,6 +1,5 @@
-// Reads and writes files for the CLI and the devnet: text files up to a bound, new files with the mode that
-// the caller names and never over an existing one. Failures are CLI_FILE or CLI_FILE_EXISTS with path and
-// reason.
+// File access for command-line tools: bounded reads of text files, and new files that never
+// overwrite an existing one. Failures are CLI_FILE or CLI_FILE_EXISTS, with the path and reason.
 
 import { closeSync, fsyncSync, openSync, statSync, writeSync } from "node:fs";
 import { loadSeed } from "../crypto/key-file.ts";
@@ -47,7 +46,7 @@ export function writeNewFile(path: string, text: string, mode: number): void {
 /** The key pair of a key file. */
 export const readKeyFile = (path: string): KeyPair => orThrow(loadSeed(readText(path), path));
 
-/** Permission bits of a file that others than its owner have; 0 is as it should be. */
+/** A file's group and other permission bits; 0 if only its owner has access. */
 export function foreignAccess(path: string): number {
   try {
     return statSync(path).mode & 0o077;

@@ -1,6 +1,6 @@
-// What a line of the log looks like, in the node and in the operator: level, time, fields, message. Secrets
-// are redacted by field name, here and nowhere else, as a net below the rule that no field ever holds one.
-// Bytes are shown as hex, errors with their code and next step, bigints as decimal text.
+// The log line format of the node and the operator: level, time, fields, message. No field should
+// hold a secret; redaction by field name is a safety net. Bytes are logged as hex, bigints as
+// decimal text, and errors with their code and next step.
 
 import { type LoggerOptions, stdTimeFunctions } from "pino";
 import { toHex } from "../codec/hex.ts";
@@ -24,7 +24,7 @@ interface Coded extends Error {
   readonly details?: unknown;
 }
 
-/** An error of any program's catalogue: it needs no stack. */
+/** An error from any program's catalogue, which needs no stack. */
 const isCoded = (value: unknown): value is Coded =>
   value instanceof Error && "code" in value && "action" in value;
 
@@ -45,7 +45,7 @@ function loggable(value: unknown): unknown {
 export const loggableFields = (fields: object): Record<string, unknown> =>
   Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, loggable(value)]));
 
-/** Options for pino. `secretFields`: what else is never shown. */
+/** Options for pino. `secretFields` are additional fields to redact. */
 export function logFormat(level: string, secretFields: readonly string[] = []): LoggerOptions {
   const names = [...SECRET_FIELDS, ...secretFields];
   return {

@@ -1,10 +1,10 @@
-// One Ctrl-C can come as two signals: the terminal sends it to npm and to the program below it, and npm passes it
-// on. So what comes right after the first signal is the same wish, and only a later one means "at once". Used by
-// `timed run` and `timed devnet`.
+// One Ctrl-C can arrive as two signals: the terminal sends it to both npm and the program, and npm
+// forwards it. So a signal right after the first is the same request, and only a later one means
+// "exit now".
 
 const SAME_WISH_MS = 500;
 
-/** Call it on each signal: true where it is a second wish. */
+/** Call the returned function on each signal: true if it is a second request. */
 export function repeatedSignal(monotonicMs: () => number): () => boolean {
   let firstAtMs: number | undefined;
   return () => {

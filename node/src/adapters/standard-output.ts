@@ -1,6 +1,5 @@
-// Standard output that cannot be written. A reader that closed the pipe (`… | head`) wants no more, and that
-// is no failure. Anything else, as a full disk, is: what was asked for was not shown. For the entries of
-// both programs.
+// Detects unwritable standard output. A closed pipe (`… | head`) is not a failure. Anything else,
+// such as a full disk, is: the requested output was lost.
 
 /** Calls `lost` with the reason at the first write that fails. */
 export function onOutputLost(lost: (reason: string) => void): void {

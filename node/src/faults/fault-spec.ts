@@ -4,17 +4,17 @@
 import * as z from "zod";
 import { invariant } from "../types/errors.ts";
 
-/** The longest time that a fault lasts. The node ends it, whatever has become of the client that asked for it. */
+/** The longest that a fault lasts. The node ends it even if the client that started it is gone. */
 export const MAX_FAULT_MS = 3_600_000;
-/** Whoever watches a process takes it for dead when it stands still for longer. */
+/** A supervisor considers a process dead if it is paused for longer. */
 const MAX_PAUSE_MS = 60_000;
 export const MAX_SKEW_MS = 86_400_000;
-/** For the answer to a ping that measures a link: longer than the round trip of any network that a chain lives in. */
+/** How long a link probe waits for a pong: longer than the round trip of any realistic network. */
 export const PING_WAIT_MS = 3_000;
 export const MAX_DELAY_MS = 10_000;
-/** How soon TCP sends again what was lost, at the least; twice as long each time. */
+/** TCP's minimum retransmission timeout, which doubles with each retry. */
 export const SENT_AGAIN_MS = 200;
-/** Above it a link is as good as cut, and `partition` says that better. */
+/** Above this a link is effectively cut, which `partition` expresses better. */
 const MAX_LOSS_PERMILLE = 500;
 
 const whole = (minimum: number, maximum: number, what: string) =>
@@ -87,16 +87,18 @@ const Disk = z
     path: ["delayMs"],
   });
 
-/** The answer of `GET /disk`. */
+/** The response of `GET /disk`. */
 export const DiskState = z.object({
-  /** What the node found when it started. Damaged: its blocks, and of a validator also its write-ahead log. */
+  /**
+   * What the node found at startup. Damaged: its blocks and, for a validator, its write-ahead log.
+   */
   found: z.enum(["Empty", "Damaged", "Whole"]),
-  /** Blocks that it has not got back from its peers yet. */
+  /** Blocks not yet restored from peers. */
   lostBlocks: z.int(),
 });
 export type DiskState = z.output<typeof DiskState>;
 
-/** The answer of `GET /rounds`: when the node entered each round, by the true clock of its machine. */
+/** The response of `GET /rounds`: when the node entered each round, by its machine's real clock. */
 export const EnteredRounds = z.object({
   rounds: z.array(z.object({ height: z.int(), round: z.int(), atMs: z.number() })),
   nowMs: z.number(),
@@ -127,7 +129,7 @@ const Byzantine = z.strictObject({
   ]),
 });
 
-/** What each kind of fault takes. A further kind is a row here, and an effect in open-faults.ts. */
+/** Each kind's settings. A new kind needs a row here and an effect in open-faults.ts. */
 export const FAULT_KINDS = {
   network: Network,
   partition: Partition,
@@ -179,14 +181,17 @@ export const FaultRequestSchema = AnyFaults.extend({
 
 export type FaultRequest = z.output<typeof FaultRequestSchema>;
 
-/** A fault that a node has now, as it lists it. */
+/** An active fault, as the node lists it. */
 export interface ListedFault {
   readonly id: string;
   readonly fault: Fault;
   readonly startedAtMs: number;
   readonly endsAtMs: number;
-  /** How often it has acted so far: frames that it delayed, writes that it refused, and the like. */
+  /** How often it has taken effect: frames delayed, writes refused, and so on. */
   readonly hits: number;
-  /** Of `network` and `stress`: the hits by setting, such as `lossPermille`. `frames` is how many came by. */
+  /**
+   * For `network` and `stress`: hits by setting, such as `lossPermille`. `frames` counts all
+   * frames.
+   */
   readonly counts: Readonly<Record<string, number>>;
 }

@@ -92,10 +92,10 @@ it("gives a status that its own schema parses", async () => {
 it("renders the metrics once for concurrent scrapes", async () => {
   let open = (): void => {};
   mayText = new Promise((resolve) => (open = resolve));
-  const answers = Array.from({ length: 20 }, () => fetch(`${listener.url}/metrics`));
-  await expect.poll(() => askedForMetrics).toBe(answers.length);
+  const replies = Array.from({ length: 20 }, () => fetch(`${listener.url}/metrics`));
+  await expect.poll(() => askedForMetrics).toBe(replies.length);
   open();
-  for (const answer of answers) expect((await answer).status).toBe(200);
+  for (const reply of replies) expect((await reply).status).toBe(200);
   expect(texts).toBe(1);
 });
 

@@ -42,7 +42,7 @@ const transfer = (n: number): Transaction => ({
   witnesses: [{ publicKey: RICH.publicKey, signature: new Uint8Array(64) }],
 });
 
-interface Answer {
+interface Reply {
   readonly id: unknown;
   readonly result?: unknown;
   readonly error?: { code: number; message: string; data: { code: string; action: string } };
@@ -79,21 +79,21 @@ function sendText(body: string): Promise<string | undefined> {
   );
 }
 
-const call = async (method: string, params?: unknown): Promise<Answer> =>
-  (await send(JSON.stringify({ jsonrpc: "2.0", id: 1, method, params }))) as Answer;
+const call = async (method: string, params?: unknown): Promise<Reply> =>
+  (await send(JSON.stringify({ jsonrpc: "2.0", id: 1, method, params }))) as Reply;
 
 /** The result, which must fit the schema that the reference shows. */
 async function result(method: string, params?: unknown): Promise<Record<string, unknown>> {
-  const answer = await call(method, params);
-  expect(answer.error).toBeUndefined();
-  return methodNamed(method)?.result.parse(answer.result) as Record<string, unknown>;
+  const reply = await call(method, params);
+  expect(reply.error).toBeUndefined();
+  return methodNamed(method)?.result.parse(reply.result) as Record<string, unknown>;
 }
 
 async function error(method: string, params?: unknown): Promise<[number, string]> {
-  const answer = await call(method, params);
-  if (answer.error === undefined) throw new Error("expected an error");
-  expect(answer.error.data.action).not.toBe("");
-  return [answer.error.code, answer.error.data.code];
+  const reply = await call(method, params);
+  if (reply.error === undefined) throw new Error("expected an error");
+  expect(reply.error.data.action).not.toBe("");
+  return [reply.error.code, reply.error.data.code];
 }
 
 describe("JSON-RPC 2.0", () => {
@@ -181,9 +181,9 @@ describe("JSON-RPC 2.0", () => {
       calls++;
       return head();
     };
-    const answer = send('{"jsonrpc":"2.0","id":1,"method":"getblockcount"}');
+    const reply = send('{"jsonrpc":"2.0","id":1,"method":"getblockcount"}');
     gone.abort();
-    await answer;
+    await reply;
     expect(calls).toBe(0);
   });
 
@@ -246,8 +246,8 @@ describe("JSON-RPC 2.0", () => {
     for (const name of ["stop", "constructor", "__proto__", "toString", "x".repeat(10_000)]) {
       expect(await error(name)).toEqual([-32601, "RPC_METHOD_UNKNOWN"]);
     }
-    const answer = await call("getblockcont");
-    expect(answer.error?.message).toContain("did you mean getblockcount?");
+    const reply = await call("getblockcont");
+    expect(reply.error?.message).toContain("did you mean getblockcount?");
   });
 
   it("takes parameters by position and by name, and no others", async () => {
@@ -259,8 +259,8 @@ describe("JSON-RPC 2.0", () => {
   });
 
   it("explains that a height given as text must be a number", async () => {
-    const answer = JSON.stringify(await call("getblock", ["5"]));
-    expect(answer).toContain("expected a height as a number, or 64 hex digits");
+    const reply = JSON.stringify(await call("getblock", ["5"]));
+    expect(reply).toContain("expected a height as a number, or 64 hex digits");
   });
 
   it("refuses a body of very many values before it is read", async () => {
@@ -277,9 +277,9 @@ describe("JSON-RPC 2.0", () => {
     facts.head = () => {
       throw new Error("the disk is on fire");
     };
-    const answer = await call("getblockcount");
-    expect(answer.error).toMatchObject({ code: -32603, data: { code: "RPC_INTERNAL" } });
-    expect(JSON.stringify(answer)).not.toContain("fire");
+    const reply = await call("getblockcount");
+    expect(reply.error).toMatchObject({ code: -32603, data: { code: "RPC_INTERNAL" } });
+    expect(JSON.stringify(reply)).not.toContain("fire");
     expect(logged).toEqual(["RPC method failed"]);
   });
 
@@ -299,12 +299,12 @@ describe("JSON-RPC 2.0", () => {
     );
     await fc.assert(
       fc.asyncProperty(value, async (body) => {
-        const answers = [await send(body)].flat() as Answer[];
-        for (const answer of answers) {
-          if (answer === undefined) continue;
-          expect(answer).toMatchObject({ jsonrpc: "2.0" });
-          expect("result" in answer).not.toBe("error" in answer);
-          expect(answer.error?.code).not.toBe(-32603);
+        const replies = [await send(body)].flat() as Reply[];
+        for (const reply of replies) {
+          if (reply === undefined) continue;
+          expect(reply).toMatchObject({ jsonrpc: "2.0" });
+          expect("result" in reply).not.toBe("error" in reply);
+          expect(reply.error?.code).not.toBe(-32603);
         }
       }),
     );
@@ -509,11 +509,11 @@ describe("waitfortransaction", () => {
   const txid = toHex(txidOf(transfer(1).body));
 
   it("returns at the commit", async () => {
-    const answer = result("waitfortransaction", [txid]);
+    const reply = result("waitfortransaction", [txid]);
     await expect.poll(() => node.listeners.size).toBe(1);
     node.commit([]);
     node.commit([transfer(1)]);
-    expect(await answer).toMatchObject({ status: "final", finality: { height: 2 } });
+    expect(await reply).toMatchObject({ status: "final", finality: { height: 2 } });
     expect(node.listeners.size).toBe(0);
     expect(places).toBe(1);
   });
@@ -525,18 +525,18 @@ describe("waitfortransaction", () => {
 
   it("times out with -11, also when the client goes away", async () => {
     expect(await error("waitfortransaction", [txid, 1])).toEqual([-11, "RPC_TIMEOUT"]);
-    const answer = error("waitfortransaction", [txid, 120_000]);
+    const reply = error("waitfortransaction", [txid, 120_000]);
     await expect.poll(() => node.listeners.size).toBe(1);
     gone.abort();
-    expect(await answer).toEqual([-11, "RPC_TIMEOUT"]);
+    expect(await reply).toEqual([-11, "RPC_TIMEOUT"]);
     expect(node.listeners.size).toBe(0);
   });
 
   it("has distinct messages for a stopping node and an unknown transaction", async () => {
-    const answer = call("waitfortransaction", [txid, 120_000]);
+    const reply = call("waitfortransaction", [txid, 120_000]);
     await expect.poll(() => node.listeners.size).toBe(1);
     node.stopping.abort();
-    const { error: stopped } = await answer;
+    const { error: stopped } = await reply;
     expect(stopped).toMatchObject({ code: -28, data: { code: "RPC_STOPPING" } });
     expect(stopped?.message).not.toContain("ms");
     expect(node.listeners.size).toBe(0);

@@ -42,7 +42,7 @@ async function post(body: string | Uint8Array<ArrayBuffer>, headers: Record<stri
   const text = await response.text();
   return {
     status: response.status,
-    answer: (text === "" ? undefined : JSON.parse(text)) as unknown,
+    reply: (text === "" ? undefined : JSON.parse(text)) as unknown,
   };
 }
 
@@ -50,7 +50,7 @@ it("responds to a POST of any content type with JSON", async () => {
   for (const type of ["application/json", "text/plain", "application/x-www-form-urlencoded"]) {
     expect(await post(CALL, { "content-type": type })).toEqual({
       status: 200,
-      answer: { jsonrpc: "2.0", id: 1, result: 0 },
+      reply: { jsonrpc: "2.0", id: 1, result: 0 },
     });
   }
 });
@@ -58,7 +58,7 @@ it("responds to a POST of any content type with JSON", async () => {
 it("responds to notifications with 204", async () => {
   expect(await post('{"jsonrpc":"2.0","method":"uptime"}')).toEqual({
     status: 204,
-    answer: undefined,
+    reply: undefined,
   });
 });
 
@@ -111,7 +111,7 @@ it("aborts the oldest body in flight if the total is too large", async () => {
 it("refuses a body above the limit", async () => {
   expect(await post(" ".repeat(1025))).toMatchObject({
     status: 413,
-    answer: { id: null, error: { code: -32600, data: { code: "RPC_BODY_TOO_LARGE" } } },
+    reply: { id: null, error: { code: -32600, data: { code: "RPC_BODY_TOO_LARGE" } } },
   });
 });
 
@@ -120,11 +120,11 @@ it("refuses compressed bodies, unknown charsets and empty bodies", async () => {
   expect(await post(gzip, { "content-encoding": "gzip" })).toMatchObject({ status: 400 });
   expect(await post(CALL, { "content-type": "text/plain; charset=nope" })).toMatchObject({
     status: 400,
-    answer: { error: { code: -32700 } },
+    reply: { error: { code: -32700 } },
   });
   const latin1 = Uint8Array.from(Buffer.from(CALL.replace("1", '"\xe9"'), "latin1"));
-  expect(await post(latin1)).toMatchObject({ status: 400, answer: { error: { code: -32700 } } });
-  expect(await post("")).toMatchObject({ answer: { error: { code: -32700 } } });
+  expect(await post(latin1)).toMatchObject({ status: 400, reply: { error: { code: -32700 } } });
+  expect(await post("")).toMatchObject({ reply: { error: { code: -32700 } } });
 });
 
 it.each(["/", "/health"])("reports at %s whether the node is ready", async (path) => {
@@ -138,11 +138,11 @@ it.each(["/", "/health"])("reports at %s whether the node is ready", async (path
 
 it("formats batch responses for python-bitcoinrpc, and only for it", async () => {
   const python = { "user-agent": "AuthServiceProxy/0.1" };
-  expect((await post(`[${CALL}]`, python)).answer).toEqual([{ result: 0, error: null, id: 1 }]);
-  expect((await post(`[${Array(11).fill(CALL).join()}]`, python)).answer).toMatchObject([
+  expect((await post(`[${CALL}]`, python)).reply).toEqual([{ result: 0, error: null, id: 1 }]);
+  expect((await post(`[${Array(11).fill(CALL).join()}]`, python)).reply).toMatchObject([
     { error: { data: { code: "RPC_BATCH_TOO_LARGE" } } },
   ]);
-  expect((await post(`[${CALL}]`)).answer).toEqual([{ jsonrpc: "2.0", id: 1, result: 0 }]);
+  expect((await post(`[${CALL}]`)).reply).toEqual([{ jsonrpc: "2.0", id: 1, result: 0 }]);
 });
 
 it("explains what to do for other methods and paths", async () => {
@@ -167,7 +167,7 @@ it("frees the slot of a waiting client that disconnects", async () => {
   const gone = new AbortController();
   const waiting = fetch(listener.url, { method: "POST", body, signal: gone.signal });
   await expect.poll(() => node.listeners.size).toBe(1);
-  expect(await post(body)).toMatchObject({ answer: { error: { code: -12 } } });
+  expect(await post(body)).toMatchObject({ reply: { error: { code: -12 } } });
   gone.abort();
   await expect(waiting).rejects.toThrow();
   await expect.poll(() => node.listeners.size).toBe(0);
@@ -178,8 +178,8 @@ it("hands a broken invariant to the daemon", async () => {
     throw new InvariantError("x");
   };
   const gone = new AbortController();
-  const answer = fetch(listener.url, { method: "POST", body: CALL, signal: gone.signal });
+  const reply = fetch(listener.url, { method: "POST", body: CALL, signal: gone.signal });
   await expect.poll(() => crashes.length).toBe(1);
   gone.abort();
-  await expect(answer).rejects.toThrow();
+  await expect(reply).rejects.toThrow();
 });

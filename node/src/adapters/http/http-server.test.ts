@@ -42,12 +42,12 @@ describe("listenHttp", () => {
     const listener = await listen((_request, response) => {
       finish = () => response.end("late");
     }, local);
-    const answer = fetch(listener.url);
+    const reply = fetch(listener.url);
     await expect.poll(() => finish.toString()).toContain("late");
     const closed = listener.close(60_000);
     await expect(fetch(listener.url)).rejects.toThrow();
     finish();
-    expect(await (await answer).text()).toBe("late");
+    expect(await (await reply).text()).toBe("late");
     await closed;
   });
 
@@ -73,10 +73,10 @@ describe("listenHttp", () => {
       response.end(String(turns.length));
     }, local);
     const socket = await socketFrom("127.0.0.2", port);
-    let answers = "";
-    socket.on("data", (data) => (answers += data));
+    let replies = "";
+    socket.on("data", (data) => (replies += data));
     socket.write(REQUEST.repeat(100));
-    await expect.poll(() => answers).toContain("\r\n\r\n100");
+    await expect.poll(() => replies).toContain("\r\n\r\n100");
     expect(new Set(turns).size).toBe(100);
     socket.destroy();
   });
@@ -145,8 +145,8 @@ describe("listenHttp", () => {
     );
     const full = await Promise.all([2, 3, 4, 5].map((n) => socketFrom(`127.0.0.${n}`, port)));
     for (const socket of full) socket.pause().write(text);
-    const answer = await fetch(url);
-    expect((await answer.arrayBuffer()).byteLength).toBe(8 * 1024 * 1024);
+    const reply = await fetch(url);
+    expect((await reply.arrayBuffer()).byteLength).toBe(8 * 1024 * 1024);
     for (const socket of full) socket.destroy();
   });
 
@@ -161,11 +161,11 @@ describe("listenHttp", () => {
       },
       { ...local, maxConnections: 1 },
     );
-    const answer = fetch(url);
+    const reply = fetch(url);
     await expect.poll(() => hits).toBe(1);
     await expect(fetch(url)).rejects.toThrow();
     finish();
-    expect(await (await answer).text()).toBe("late");
+    expect(await (await reply).text()).toBe("late");
     expect(hits).toBe(1);
   });
 

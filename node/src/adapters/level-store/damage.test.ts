@@ -116,25 +116,22 @@ describe("LevelStore with a block that is lost", () => {
   it.each<[string, (db: Raw) => Promise<unknown>]>([
     ["missing", (db) => db.del(KEYS.block(30))],
     ["damaged", (db) => flipRecord(db, KEYS.block(30))],
-  ])(
-    "says so at its start, answers that it is not here, and takes it again: %s",
-    async (_, change) => {
-      const directory = await tampered(change);
-      const store = await openLevelStore({ directory });
-      expect(store.damage).toContain("1 blocks are lost, the highest of height 30");
-      expect([...store.holes()]).toEqual([30]);
-      expect(store.block(30)).toBeUndefined();
-      expect(store.block(31)).toEqual(blocks[30]);
-      await restore(store, storedOf(blocks[29] as CertifiedBlock));
-      expect([...store.holes()]).toEqual([]);
-      expect(store.block(30)).toEqual(blocks[29]);
-      await commit(store, nextCommit(store));
-      await close(store);
-      const again = await openLevelStore({ directory, audit: "full" });
-      expect([again.damage, again.head()?.height]).toEqual([undefined, BLOCKS + 1]);
-      await close(again);
-    },
-  );
+  ])("reports it at startup, treats it as missing, and restores it: %s", async (_, change) => {
+    const directory = await tampered(change);
+    const store = await openLevelStore({ directory });
+    expect(store.damage).toContain("1 blocks are lost, the highest of height 30");
+    expect([...store.holes()]).toEqual([30]);
+    expect(store.block(30)).toBeUndefined();
+    expect(store.block(31)).toEqual(blocks[30]);
+    await restore(store, storedOf(blocks[29] as CertifiedBlock));
+    expect([...store.holes()]).toEqual([]);
+    expect(store.block(30)).toEqual(blocks[29]);
+    await commit(store, nextCommit(store));
+    await close(store);
+    const again = await openLevelStore({ directory, audit: "full" });
+    expect([again.damage, again.head()?.height]).toEqual([undefined, BLOCKS + 1]);
+    await close(again);
+  });
 
   it("detects a block's missing index entries, and rewrites them", async () => {
     const wanted = storedOf(blocks[40] as CertifiedBlock);
@@ -188,7 +185,7 @@ describe("LevelStore that is rebuilt", () => {
     await expect(commit(store, { ...change, spent: [ghost] })).rejects.toThrow(/is missing/);
     await close(store);
     const again = await openLevelStore({ directory });
-    expect(again.damage).toContain("it could not be written to because of damage; written anew");
+    expect(again.damage).toContain("it could not be written to because of damage; rebuilt");
     await commit(again, change);
     await close(again);
     const third = await openLevelStore({ directory });

@@ -52,13 +52,13 @@ const signers: readonly [string, () => LastingSigner][] = [
 ];
 describe.each(signers)("%s signer: the guard", (_, newSigner) => {
   it("after forget(), signs nothing at or below the given or last signed height", () => {
-    for (const [told, floor] of [
+    for (const [given, floor] of [
       [9, 9],
       [3, 5],
     ] as const) {
       const signer = newSigner();
       signer.sign(request(5, 0, 2));
-      signer.forget(told);
+      signer.forget(given);
       expect([signer.last, signer.isLost, signer.minHeight]).toEqual([undefined, true, floor]);
       expect(signer.sign(request(floor, 9, 3))).toMatchObject({ code: "SIGN_REGRESSION" });
       expect(signer.sign(request(5, 0, 2))).toMatchObject({ code: "SIGN_REGRESSION" });

@@ -10,8 +10,8 @@ const HANDSHAKE_MS = 1_000;
 
 it("links to a peer whose name takes longer than a handshake may", async () => {
   // The delay is the fault under test. The test itself waits for the link.
-  const slow: LookupFunction = (_name, _options, answer) => {
-    setTimeout(() => answer(null, [{ address: "127.0.0.1", family: 4 }]), HANDSHAKE_MS + 200);
+  const slow: LookupFunction = (_name, _options, reply) => {
+    setTimeout(() => reply(null, [{ address: "127.0.0.1", family: 4 }]), HANDSHAKE_MS + 200);
   };
   const listener = await nodes.listening();
   const dialler = await nodes.node(2, {
@@ -35,19 +35,19 @@ it("gives up on a name that never resolves, and reports the name as the reason",
 });
 
 it("keeps dial slots free, whatever names an untrusted peer advertises for validators", async () => {
-  const [stranger, reachable] = [await nodes.listening(), await nodes.node(4)];
+  const [untrusted, reachable] = [await nodes.listening(), await nodes.node(4)];
   reachable.start();
   const dialler = await nodes.node(5, {
-    peers: [stranger.address],
+    peers: [untrusted.address],
     lookup: () => {},
     limits: { maxDialing: 2, nameTimeoutMs: 3_600_000 },
   });
   const absent = [identityOf(6), identityOf(7)];
   dialler.transport.protect([...absent, reachable.identity].map(({ nodeKey }) => nodeKey));
   dialler.start();
-  await until(() => dialler.transport.peers().length === 1, "the link to the stranger");
+  await until(() => dialler.transport.peers().length === 1, "the link to the untrusted peer");
   const dead = absent.map(({ nodeId }) => `${nodeId}@dead.example:24100`);
-  dialler.transport.learn(dead, stranger.identity.nodeId);
-  dialler.transport.learn([reachable.address], stranger.identity.nodeId);
+  dialler.transport.learn(dead, untrusted.identity.nodeId);
+  dialler.transport.learn([reachable.address], untrusted.identity.nodeId);
   await until(() => dialler.transport.peers().length === 2, "the link to the validator");
 });

@@ -23,7 +23,7 @@ describe("untrusted peers", () => {
   });
 
   /** A linked untrusted peer with a fresh key. */
-  const stranger = async (node: WsTestNode, localAddress: string, hello = helloOf()) => {
+  const untrusted = async (node: WsTestNode, localAddress: string, hello = helloOf()) => {
     const identity = openNodeIdentity(randomBytes(32));
     const peer = await rawPeer(node.transport.port, identity, hello, { localAddress });
     closers.push(() => peer.ws.terminate());
@@ -66,22 +66,22 @@ describe("untrusted peers", () => {
     );
     a.transport.protect(validators.map(({ identity }) => identity.nodeKey));
     for (let i = 0; i < 40; i++) {
-      await stranger(a, `127.0.${i + 1}.1`).catch(() => undefined);
+      await untrusted(a, `127.0.${i + 1}.1`).catch(() => undefined);
     }
     for (const validator of validators) validator.start();
     const isLinked = ({ id }: WsTestNode) => a.transport.peers().some((peer) => peer.id === id);
     await until(() => validators.every(isLinked), "all validators are linked");
-    for (let i = 40; i < 60; i++) await stranger(a, `127.0.${i + 1}.1`).catch(() => undefined);
+    for (let i = 40; i < 60; i++) await untrusted(a, `127.0.${i + 1}.1`).catch(() => undefined);
     expect(validators.every(isLinked)).toBe(true);
     expect(a.transport.peers().length).toBeLessThanOrEqual(3 + 8);
   });
 
   it("in a large group are evicted for an honest peer from another network", async () => {
     const a = await nodes.listening({ limits: { maxInbound: 6, maxPerNetwork: 1_000 } });
-    for (let i = 0; i < 5; i++) await stranger(a, `127.1.${i}.1`);
-    const youngest = await stranger(a, "127.1.5.1");
+    for (let i = 0; i < 5; i++) await untrusted(a, `127.1.${i}.1`);
+    const youngest = await untrusted(a, "127.1.5.1");
     const closed = closeCode(youngest.ws);
-    const honest = await stranger(a, "127.9.0.1");
+    const honest = await untrusted(a, "127.9.0.1");
     expect(await closed).toBe(4006);
     const ids = a.transport.peers().map(({ id }) => id);
     expect(ids).toContain(honest.identity.nodeId);
@@ -90,9 +90,9 @@ describe("untrusted peers", () => {
 
   it("have at most so many links with one network", async () => {
     const a = await nodes.listening({ limits: { maxPerNetwork: 3 } });
-    for (let i = 0; i < 3; i++) await stranger(a, `127.1.0.${i + 1}`);
-    await expect(stranger(a, "127.1.0.9")).rejects.toThrow();
-    await stranger(a, "127.1.1.9");
+    for (let i = 0; i < 3; i++) await untrusted(a, `127.1.0.${i + 1}`);
+    await expect(untrusted(a, "127.1.0.9")).rejects.toThrow();
+    await untrusted(a, "127.1.1.9");
     expect(a.transport.peers()).toHaveLength(4);
   });
 
@@ -114,14 +114,14 @@ describe("untrusted peers", () => {
   it("that break the rules of a frame with key after key get their address banned, not their neighbours", async () => {
     const a = await nodes.listening();
     for (let i = 0; i < 7; i++) {
-      const { ws } = await stranger(a, "127.1.0.1");
+      const { ws } = await untrusted(a, "127.1.0.1");
       const closed = closeCode(ws);
       ws.send("text");
       expect(await closed).toBe(4012);
     }
     expect(a.transport.bans.list()).toMatchObject([{ target: "127.1.0.1", by: "node" }]);
-    await expect(stranger(a, "127.1.0.1")).rejects.toThrow();
-    await stranger(a, "127.1.0.2");
+    await expect(untrusted(a, "127.1.0.1")).rejects.toThrow();
+    await untrusted(a, "127.1.0.2");
     expect(logged(a, "PEER_BANNED")).toMatchObject({ range: "127.1.0.1", lastsMs: 60_000 });
   });
 
@@ -129,8 +129,8 @@ describe("untrusted peers", () => {
     const dataDir = mkdtempSync(join(tmpdir(), "bans-"));
     closers.push(() => rmSync(dataDir, { recursive: true, force: true }));
     const a = await nodes.listening({ dataDir });
-    const { ws } = await stranger(a, "127.1.0.1");
-    const other = await stranger(a, "127.2.0.1");
+    const { ws } = await untrusted(a, "127.1.0.1");
+    const other = await untrusted(a, "127.2.0.1");
     const closed = closeCode(ws);
     expect(a.transport.bans.set("127.1.0.0/16", 60_000, "mine")).toMatchObject({ ok: true });
     expect(await closed).toBe(BANNED);
@@ -138,14 +138,14 @@ describe("untrusted peers", () => {
     expect(a.transport.peers()[0]?.id).toBe(other.identity.nodeId);
     await a.stop();
     const again = await nodes.listening({ dataDir });
-    await expect(stranger(again, "127.1.0.7")).rejects.toThrow();
+    await expect(untrusted(again, "127.1.0.7")).rejects.toThrow();
     expect(again.transport.bans.clear()).toBe(1);
-    await stranger(again, "127.1.0.7");
+    await untrusted(again, "127.1.0.7");
   });
 
   it("that are dishonest are banned, and keep their links until then", async () => {
     const a = await nodes.listening();
-    const { ws, identity } = await stranger(a, "127.1.0.1");
+    const { ws, identity } = await untrusted(a, "127.1.0.1");
     const closed = closeCode(ws);
     for (let i = 0; i < 2; i++) a.transport.accuse(identity.nodeId, 30, "a lie");
     expect(a.transport.peers()).toHaveLength(1);
@@ -171,7 +171,7 @@ describe("untrusted peers", () => {
     const a = await nodes.listening({
       limits: { toldAtOnce: 128, toldPerSec: 1, strangerDialsAtOnce: 8 },
     });
-    const { ws, identity } = await stranger(a, "127.1.0.1");
+    const { ws, identity } = await untrusted(a, "127.1.0.1");
     const closed = closeCode(ws);
     let frames = 0;
     while (!a.transport.bans.list().some(({ target }) => target === identity.nodeId)) {

@@ -132,11 +132,11 @@ describe("ws transport against what the network brings", () => {
 
     it("signed by another key than TLS proved is refused", async () => {
       const a = await nodes.listening();
-      const stranger = identityOf(51);
+      const untrusted = identityOf(51);
       const socket = await rawTls(a.transport.port, identityOf(50));
       const ws = await rawWebSocket(socket);
       const closed = closeCode(ws);
-      ws.send(encodeHello(helloOf(), exportedOf(socket), (message) => stranger.sign(message)));
+      ws.send(encodeHello(helloOf(), exportedOf(socket), (message) => untrusted.sign(message)));
       expect(await closed).toBe(4004);
     });
 
@@ -353,7 +353,10 @@ describe("ws transport against what the network brings", () => {
       const closed = closeCode(ws);
       ws.send(new Uint8Array(MAX_FRAME_BYTES + 1).fill(0x11));
       expect(await closed).toBe(1009);
-      await until(() => a.events.reasons.includes("PEER_FRAME_TOO_LARGE"), "told");
+      await until(
+        () => a.events.reasons.includes("PEER_FRAME_TOO_LARGE"),
+        "the reason is reported",
+      );
       expect(a.events.frames).toEqual([]);
     });
 
@@ -366,7 +369,7 @@ describe("ws transport against what the network brings", () => {
       const closed = closeCode(ws);
       ws.send(frame);
       expect(await closed).toBe(4012);
-      await until(() => a.events.reasons.includes("PEER_MALFORMED"), "told");
+      await until(() => a.events.reasons.includes("PEER_MALFORMED"), "the reason is reported");
       expect(a.events.frames).toEqual([]);
     });
 
@@ -435,7 +438,7 @@ describe("ws transport against what the network brings", () => {
       await until(() => a.transport.peers().length === 1, "the first is linked");
       const second = await nodes.node(3, { peers: [a.address] });
       second.start();
-      await until(() => logged(second, "PEER_TOO_MANY") !== undefined, "the second is told");
+      await until(() => logged(second, "PEER_TOO_MANY") !== undefined, "the second is refused");
       expect(a.transport.peers().map(({ id }) => id)).toEqual([first.id]);
       const third = await nodes.node(4, { peers: [a.address] });
       third.start();
@@ -556,7 +559,7 @@ describe("ws transport against what the network brings", () => {
         const other = all.find((candidate) => candidate.id === id);
         return other?.transport.peers().find((peer) => peer.id === node.id)?.outbound === !outbound;
       });
-    await until(() => all.every(agrees), "both sides agree who dialled the link that stands");
+    await until(() => all.every(agrees), "both sides agree who dialled the link that is kept");
     for (const { events } of all) {
       expect(new Set(events.lines).size).toBe(size - 1);
       expect(events.reasons).toEqual([]);

@@ -114,12 +114,12 @@ it("getevidence shows the proof as long as its block is kept", async () => {
   const facts = factsWith(50, [{ convictedAt: 5 }, {}, { convictedAt: 6 }]);
   const block = (height: number) => (height === 5 ? { block: { evidence } } : undefined);
   const store = { ...facts.store, block } as unknown as NodeFacts["store"];
-  const answer = (params: object) => ask({ ...facts, store }, "getevidence", params);
+  const reply = (params: object) => ask({ ...facts, store }, "getevidence", params);
   const proof = { kind: "doublePrecommit", height: 3, round: 1 };
   const keyAt = (i: number) => toHex(walletOf(i).key.publicKey);
   const first = { publicKey: keyAt(0), convictedAt: 5, proof };
-  expect(await answer({})).toMatchObject([first, { publicKey: keyAt(2), convictedAt: 6 }]);
-  expect(await answer({ publicKey: keyAt(1) })).toEqual([]);
+  expect(await reply({})).toMatchObject([first, { publicKey: keyAt(2), convictedAt: 6 }]);
+  expect(await reply({ publicKey: keyAt(1) })).toEqual([]);
   // The key that signed twice was replaced before the conviction.
   const former = { publicKey: key.publicKey, until: 4 };
   const rotated = { ...factsWith(50, [{}, { convictedAt: 5, former }]), store };

@@ -44,9 +44,9 @@ function openBook(limits: Partial<BookLimits> = {}) {
 
 describe("learned addresses", () => {
   it("fill at most a sixteenth of the book from one network", () => {
-    const told = fc.record({ id: fc.integer({ min: 1, max: 5_000 }), host: fc.ipV4() });
+    const learned = fc.record({ id: fc.integer({ min: 1, max: 5_000 }), host: fc.ipV4() });
     fc.assert(
-      fc.property(fc.array(told, { minLength: 200, maxLength: 2_000 }), (addresses) => {
+      fc.property(fc.array(learned, { minLength: 200, maxLength: 2_000 }), (addresses) => {
         const { book, texts } = openBook();
         for (const { id, host } of addresses) book.learn(addressOf(id, host), "198.51.0.0/16");
         expect(texts().length).toBeLessThanOrEqual(64);
@@ -95,7 +95,7 @@ describe("learned addresses", () => {
     const { book, fail, texts } = openBook();
     book.configure(addressOf(1));
     book.learn(addressOf(2), "teller");
-    book.learn(addressOf(1, "evil"), "liar");
+    book.learn(addressOf(1, "evil"), "attacker");
     expect(texts()).toEqual([addressOf(1).text, addressOf(2).text]);
     fail(1, 20);
     expect(book.learn(addressOf(1, "moved"), "teller")).toBe(false);
@@ -105,8 +105,8 @@ describe("learned addresses", () => {
   it("are kept beside a false address for the same node, and used when that fails", () => {
     const { book, validators, fail, texts } = openBook();
     validators.add(idOf(1));
-    book.learn(addressOf(1, "evil"), "liar");
-    expect(book.learn(addressOf(1, "worse"), "liar")).toBe(false);
+    book.learn(addressOf(1, "evil"), "attacker");
+    expect(book.learn(addressOf(1, "worse"), "attacker")).toBe(false);
     expect(book.learn(addressOf(1, "right"), "teller")).toBe(true);
     expect(texts()).toEqual([addressOf(1, "evil").text]);
     fail(1, 1);
@@ -177,19 +177,20 @@ describe("advertised addresses", () => {
     book.learn(addressOf(41), "teller");
     prove(41, "203.0.0.0/16");
     fail(2, 3);
-    const tell = (first: number) =>
+    const shared = (first: number) =>
       worthTelling(book.entries(), (id) => validators.has(id), first).map((text) =>
         Number.parseInt(text.slice(0, 40), 16),
       );
-    expect(tell(0)).toEqual([1, 10, 11, 12, 13, 41]);
+    expect(shared(0)).toEqual([1, 10, 11, 12, 13, 41]);
   });
 
   it("rotate among validators if not all fit", () => {
     const { book, validators } = openBook();
     for (let i = 1; i <= 3; i++) validators.add(idOf(i));
     for (let i = 1; i <= 3; i++) book.selfAdvertised(addressOf(i), "group");
-    const tell = (first: number) => worthTelling(book.entries(), (id) => validators.has(id), first);
-    expect(tell(64)).toEqual([2, 3, 1].map((number) => addressOf(number).text));
+    const shared = (first: number) =>
+      worthTelling(book.entries(), (id) => validators.has(id), first);
+    expect(shared(64)).toEqual([2, 3, 1].map((number) => addressOf(number).text));
   });
 });
 
@@ -279,7 +280,13 @@ describe("the address book on disk", () => {
 
   it("holds no more than the book takes, whoever wrote it", () => {
     const path = newPath();
-    const about = { source: "liar", group: "g", isTried: true, isAnchor: true, lastLinkedMs: 0 };
+    const about = {
+      source: "attacker",
+      group: "g",
+      isTried: true,
+      isAnchor: true,
+      lastLinkedMs: 0,
+    };
     const addresses = Array.from({ length: 500 }, (_, i) => ({
       address: addressOf(i + 1).text,
       ...about,

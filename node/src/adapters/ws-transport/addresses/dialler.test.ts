@@ -29,7 +29,7 @@ function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false) {
   const dials: { readonly id: string; readonly atMs: number }[] = [];
   const linked = new Set<string>();
   const banned = new Map<string, number>();
-  const answer = new Map<string, boolean>();
+  const succeeds = new Map<string, boolean>();
   const dialler = new Dialler({
     book,
     clock,
@@ -43,7 +43,7 @@ function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false) {
     bannedUntil: (id) => banned.get(id),
     dial: ({ id }) => {
       dials.push({ id, atMs: clock.monotonicMs() });
-      const result = answer.get(id) ?? answer.get("all");
+      const result = succeeds.get(id) ?? succeeds.get("all");
       if (result === undefined) return;
       clock.startTimer(1, () => {
         if (result) {
@@ -67,7 +67,7 @@ function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false) {
     dials,
     linked,
     banned,
-    answer,
+    succeeds,
     dialler,
     lose,
   };
@@ -96,10 +96,10 @@ describe("dialler", () => {
   ])(
     "of $who links with $links of 20 validators, and no untrusted peer",
     ({ isValidator, links }) => {
-      const { clock, book, validators, linked, answer, dialler } = openDialler({}, isValidator);
+      const { clock, book, validators, linked, succeeds, dialler } = openDialler({}, isValidator);
       for (let i = 1; i <= 20; i++) validators.add(idOf(i));
       for (let i = 1; i <= 30; i++) book.learn(addressOf(i, `host-${i}`), `source ${i}`);
-      answer.set("all", true);
+      succeeds.set("all", true);
       dialler.start();
       clock.runUntil(60_000);
       expect(linked.size).toBe(links);
@@ -108,9 +108,9 @@ describe("dialler", () => {
   );
 
   it("retries a configured peer for ever, from 0.25 s to 10 s with jitter", () => {
-    const { clock, book, dials, answer, dialler } = openDialler();
+    const { clock, book, dials, succeeds, dialler } = openDialler();
     book.configure(addressOf(1));
-    answer.set("all", false);
+    succeeds.set("all", false);
     dialler.start();
     clock.runUntil(600_000);
     for (const [i, waitMs] of waits(dials).entries()) {
@@ -124,9 +124,9 @@ describe("dialler", () => {
   });
 
   it("does not dial what is linked, and slows down on a link that keeps breaking", () => {
-    const { clock, book, dials, linked, answer, dialler, lose } = openDialler();
+    const { clock, book, dials, linked, succeeds, dialler, lose } = openDialler();
     book.configure(addressOf(1));
-    answer.set("all", true);
+    succeeds.set("all", true);
     dialler.start();
     clock.advance(100_000);
     expect(dials).toHaveLength(1);
@@ -145,12 +145,12 @@ describe("dialler", () => {
   });
 
   it("dials learned addresses up to the target, configured ones beyond it, up to maxOutbound", () => {
-    const { clock, book, linked, answer, dialler } = openDialler({
+    const { clock, book, linked, succeeds, dialler } = openDialler({
       targetPeers: 4,
       maxOutbound: 10,
     });
     for (let i = 1; i <= 40; i++) book.learn(addressOf(i, `host-${i}`), "teller");
-    answer.set("all", true);
+    succeeds.set("all", true);
     dialler.start();
     clock.advance(10_000);
     expect(linked.size).toBe(4);
@@ -165,18 +165,18 @@ describe("dialler", () => {
   });
 
   it("redials lost peers at once when the first returns, and then backs off again", () => {
-    const { clock, book, dials, linked, answer, dialler, lose } = openDialler();
+    const { clock, book, dials, linked, succeeds, dialler, lose } = openDialler();
     const lost = [1, 2, 3, 4, 5, 6].map(idOf);
     for (let i = 1; i <= 7; i++) book.configure(addressOf(i));
-    answer.set("all", true);
-    answer.set(idOf(7), false);
+    succeeds.set("all", true);
+    succeeds.set(idOf(7), false);
     dialler.start();
     clock.advance(20_000);
-    for (const id of lost) answer.set(id, false);
+    for (const id of lost) succeeds.set(id, false);
     for (const id of lost) lose(id);
     clock.advance(60_000);
     // All wait for 5 to 10 s between two dials. Number 6 stays down, number 7 never was up.
-    for (const id of lost.slice(0, 5)) answer.set(id, true);
+    for (const id of lost.slice(0, 5)) succeeds.set(id, true);
     const dialsOf = (number: number): number =>
       dials.filter(({ id }) => id === idOf(number)).length;
     while (linked.size === 0) clock.next();
@@ -190,14 +190,14 @@ describe("dialler", () => {
   });
 
   it("dials validators and configured peers every second while it reaches no quorum, and only these", () => {
-    const { clock, book, dials, validators, apart, answer, dialler, lose } = openDialler();
+    const { clock, book, dials, validators, apart, succeeds, dialler, lose } = openDialler();
     for (let i = 1; i <= 3; i++) book.configure(addressOf(i));
     validators.add(idOf(4));
     for (const i of [4, 5]) book.learn(addressOf(i), "teller");
-    answer.set("all", true);
+    succeeds.set("all", true);
     dialler.start();
     clock.advance(20_000);
-    answer.set("all", false);
+    succeeds.set("all", false);
     lose(idOf(1));
     clock.advance(60_000);
     // Its next dial is due in 5 to 10 s, and another link goes.
@@ -211,18 +211,18 @@ describe("dialler", () => {
       expect(Math.max(...waits(times))).toBeLessThanOrEqual(1_001);
       expect(times.length).toBeLessThan(130);
     }
-    const strangers = dials.filter(({ id, atMs }) => id === idOf(5) && atMs >= cutMs);
-    expect(strangers.length).toBeLessThan(10);
+    const untrusted = dials.filter(({ id, atMs }) => id === idOf(5) && atMs >= cutMs);
+    expect(untrusted.length).toBeLessThan(10);
   });
 
   it("dials fewer than ten missing validators a second in a large set, and each of them within 10 s", () => {
-    const { clock, book, dials, validators, apart, answer, dialler } = openDialler({}, true);
+    const { clock, book, dials, validators, apart, succeeds, dialler } = openDialler({}, true);
     for (let i = 1; i <= 49; i++) {
       validators.add(idOf(i));
       book.configure(addressOf(i));
     }
     apart.now = true;
-    answer.set("all", false);
+    succeeds.set("all", false);
     dialler.start();
     clock.advance(20_000);
     const before = dials.length;
@@ -236,12 +236,12 @@ describe("dialler", () => {
   });
 
   it("is not driven by a peer whose link keeps breaking", () => {
-    const { clock, book, dials, linked, answer, dialler, lose } = openDialler();
+    const { clock, book, dials, linked, succeeds, dialler, lose } = openDialler();
     for (const i of [1, 2]) book.configure(addressOf(i));
-    answer.set("all", true);
+    succeeds.set("all", true);
     dialler.start();
     clock.advance(20_000);
-    answer.set(idOf(1), false);
+    succeeds.set(idOf(1), false);
     lose(idOf(1));
     clock.advance(60_000);
     const before = dials.length;
@@ -268,13 +268,13 @@ describe("dialler", () => {
   });
 
   it("dials untrusted peers at a bounded rate, however many are known, and validators at once", () => {
-    const { clock, book, validators, dials, answer, dialler } = openDialler({
+    const { clock, book, validators, dials, succeeds, dialler } = openDialler({
       targetPeers: 64,
       maxDialing: 1_000,
       strangerDialsPerSec: 2,
       strangerDialsAtOnce: 10,
     });
-    answer.set("all", false);
+    succeeds.set("all", false);
     dialler.start();
     for (let i = 1; i <= 600; i++) book.learn(addressOf(i, `host-${i}`), `teller-${i % 100}`);
     dialler.wake();
@@ -291,10 +291,13 @@ describe("dialler", () => {
   });
 
   it("gives a source of many addresses no more dials than a source of few", () => {
-    const { clock, book, dials, answer, dialler } = openDialler({ targetPeers: 64, maxDialing: 1 });
+    const { clock, book, dials, succeeds, dialler } = openDialler({
+      targetPeers: 64,
+      maxDialing: 1,
+    });
     for (let i = 1; i <= 64; i++) book.learn(addressOf(i, `host-${i}`), "loud");
     for (let i = 101; i <= 104; i++) book.learn(addressOf(i, `host-${i}`), "quiet");
-    answer.set("all", false);
+    succeeds.set("all", false);
     dialler.start();
     clock.advance(4_000);
     const quiet = new Set([101, 102, 103, 104].map(idOf));
@@ -340,9 +343,9 @@ describe("dialler", () => {
   });
 
   it("does nothing before start and after stop", () => {
-    const { clock, book, dials, answer, dialler } = openDialler();
+    const { clock, book, dials, succeeds, dialler } = openDialler();
     book.configure(addressOf(1));
-    answer.set("all", false);
+    succeeds.set("all", false);
     dialler.wake();
     clock.advance(1_000);
     expect(dials).toEqual([]);

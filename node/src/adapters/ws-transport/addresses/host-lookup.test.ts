@@ -4,28 +4,28 @@ import { peerLookups } from "./host-lookup.ts";
 
 describe("host lookup", () => {
   it("resolves one name at a time, in order, and returns each its own result", async () => {
-    const asked: { readonly name: string; readonly answer: () => void }[] = [];
+    const asked: { readonly name: string; readonly reply: () => void }[] = [];
     const slow: LookupFunction = (name, _, callback) => {
-      asked.push({ name, answer: () => callback(null, `ip of ${name}`, 4) });
+      asked.push({ name, reply: () => callback(null, `ip of ${name}`, 4) });
     };
     const lookup = peerLookups(slow)(true);
-    const answers: unknown[] = [];
-    for (const name of ["a", "b", "c"]) lookup(name, {}, (_, address) => answers.push(address));
+    const replies: unknown[] = [];
+    for (const name of ["a", "b", "c"]) lookup(name, {}, (_, address) => replies.push(address));
     expect(asked.map(({ name }) => name)).toEqual(["a"]);
-    for (const number of [0, 1, 2]) asked[number]?.answer();
-    expect(answers).toEqual(["ip of a", "ip of b", "ip of c"]);
+    for (const number of [0, 1, 2]) asked[number]?.reply();
+    expect(replies).toEqual(["ip of a", "ip of b", "ip of c"]);
   });
 
   it("does not ask for the names of dials that ended while they waited", () => {
-    const asked: { readonly name: string; readonly answer: () => void }[] = [];
+    const asked: { readonly name: string; readonly reply: () => void }[] = [];
     const lookups = peerLookups((name, _, callback) => {
-      asked.push({ name, answer: () => callback(null, "192.0.2.1", 4) });
+      asked.push({ name, reply: () => callback(null, "192.0.2.1", 4) });
     });
     const ended = new Set<string>();
     for (const name of ["a", "b", "c", "d"])
       lookups(true, () => ended.has(name))(name, {}, () => {});
     ended.add("b").add("c");
-    asked[0]?.answer();
+    asked[0]?.reply();
     expect(asked.map(({ name }) => name)).toEqual(["a", "d"]);
   });
 

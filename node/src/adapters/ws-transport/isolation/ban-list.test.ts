@@ -6,12 +6,12 @@ import { BanList } from "./ban-list.ts";
 
 const DAY_MS = 86_400_000;
 const idOf = (number: number): string => number.toString(16).padStart(40, "0");
-const told = (nowMs: number) => ({ reason: "a fault", nowMs, grows: true });
+const detailsAt = (nowMs: number) => ({ reason: "a fault", nowMs, grows: true });
 const ip = (text: string): readonly number[] => parseIp(text) ?? [];
 
 /** How long the ban of a strike at `nowMs` lasts. */
 const strikeMs = (bans: BanList, baseMs: number, nowMs: number): number =>
-  (bans.strike(idOf(1), baseMs, told(nowMs))?.untilMs ?? 0) - nowMs;
+  (bans.strike(idOf(1), baseMs, detailsAt(nowMs))?.untilMs ?? 0) - nowMs;
 
 describe("automatic bans", () => {
   it("last four times as long each time, up to a day, and are forgotten a day after their end", () => {
@@ -37,10 +37,10 @@ describe("automatic bans", () => {
 
   it("are never shortened by a repeat, and never replace a manual ban", () => {
     const bans = new BanList();
-    bans.strike(idOf(1), 3_600_000, told(0));
-    expect(bans.strike(idOf(1), 1, { ...told(10), grows: false })?.untilMs).toBe(3_600_000);
+    bans.strike(idOf(1), 3_600_000, detailsAt(0));
+    expect(bans.strike(idOf(1), 1, { ...detailsAt(10), grows: false })?.untilMs).toBe(3_600_000);
     bans.set("10.0.0.0/8", 1_000, { reason: "mine", nowMs: 0 });
-    expect(bans.strike("10.0.0.0/8", 60_000, told(10))).toMatchObject({ by: "operator" });
+    expect(bans.strike("10.0.0.0/8", 60_000, detailsAt(10))).toMatchObject({ by: "operator" });
     expect(bans.list(10)).toHaveLength(2);
     expect(bans.ofAddress(ip("10.1.2.3"), 1_000)).toBeUndefined();
   });
@@ -62,7 +62,7 @@ describe("manual bans", () => {
 
   it("are refused with a code if the target or duration is invalid", () => {
     const bans = new BanList();
-    const set = (target: string, durationMs: number) => bans.set(target, durationMs, told(0));
+    const set = (target: string, durationMs: number) => bans.set(target, durationMs, detailsAt(0));
     for (const target of ["", "host", "abc", "10.0.0.0/33", idOf(1).slice(1)]) {
       expect(set(target, 1), target).toMatchObject({ ok: false, code: "BAN_TARGET_INVALID" });
     }
@@ -75,7 +75,7 @@ describe("manual bans", () => {
 
   it("are lifted one by one, or all at once", () => {
     const bans = new BanList();
-    for (const target of ["10.0.0.1", "10.0.0.2", idOf(1)]) bans.set(target, 1_000, told(0));
+    for (const target of ["10.0.0.1", "10.0.0.2", idOf(1)]) bans.set(target, 1_000, detailsAt(0));
     expect(bans.lift("::ffff:10.0.0.1")).toEqual({ ok: true, value: true });
     expect(bans.lift("10.0.0.1")).toEqual({ ok: true, value: false });
     expect(bans.clear(0)).toBe(2);
@@ -104,8 +104,8 @@ describe("the ban list", () => {
         for (const { id, byOperator, stepMs } of strikes) {
           nowMs += stepMs;
           const target = idOf(id);
-          if (!byOperator) bans.strike(target, 60_000, told(nowMs));
-          else if (bans.set(target, MAX_BAN_MS, told(nowMs)).ok) wanted.add(target);
+          if (!byOperator) bans.strike(target, 60_000, detailsAt(nowMs));
+          else if (bans.set(target, MAX_BAN_MS, detailsAt(nowMs)).ok) wanted.add(target);
         }
         expect(bans.size).toBeLessThanOrEqual(MAX_BANS);
         for (const target of wanted) expect(bans.ofNode(target, nowMs)?.by).toBe("operator");
@@ -116,10 +116,10 @@ describe("the ban list", () => {
 
   it("refuses a manual ban if it is full of manual bans", () => {
     const bans = new BanList();
-    for (let i = 0; i < MAX_BANS; i++) bans.set(idOf(i), 1_000, told(0));
-    expect(bans.set(idOf(MAX_BANS), 1_000, told(0))).toMatchObject({ code: "BANS_FULL" });
-    expect(bans.strike(idOf(MAX_BANS), 1_000, told(0))).toBeUndefined();
+    for (let i = 0; i < MAX_BANS; i++) bans.set(idOf(i), 1_000, detailsAt(0));
+    expect(bans.set(idOf(MAX_BANS), 1_000, detailsAt(0))).toMatchObject({ code: "BANS_FULL" });
+    expect(bans.strike(idOf(MAX_BANS), 1_000, detailsAt(0))).toBeUndefined();
     // Expired ones are evicted.
-    expect(bans.set(idOf(MAX_BANS), 1_000, told(1_000))).toMatchObject({ ok: true });
+    expect(bans.set(idOf(MAX_BANS), 1_000, detailsAt(1_000))).toMatchObject({ ok: true });
   });
 });

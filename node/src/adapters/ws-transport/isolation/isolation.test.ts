@@ -120,13 +120,13 @@ describe("a dishonest peer", () => {
 
   it("is banned sooner if its neighbours were dishonest, whatever its key and address", () => {
     const { isolation } = openIsolation();
-    const lies = (number: number, ip: string): number => {
+    const offences = (number: number, ip: string): number => {
       for (let count = 1; ; count++) if (lie(isolation, number, ip) === "ban") return count;
     };
-    const counts = [1, 2, 3].map((number) => lies(number, `198.51.${number}.7`));
+    const counts = [1, 2, 3].map((number) => offences(number, `198.51.${number}.7`));
     expect(counts).toEqual([3, 2, 2]);
     // Of another provider.
-    expect(lies(9, "203.0.113.7")).toBe(3);
+    expect(offences(9, "203.0.113.7")).toBe(3);
   });
 
   it("of the cluster's own range has no neighbours", () => {
@@ -136,13 +136,16 @@ describe("a dishonest peer", () => {
   });
 
   it("never gets a neighbour banned that is caught once, or that is only slow", () => {
-    const liars = fc.array(fc.tuple(fc.nat(60), fc.nat(250), fc.integer({ min: 1, max: 100 })), {
-      maxLength: 200,
-    });
+    const offenders = fc.array(
+      fc.tuple(fc.nat(60), fc.nat(250), fc.integer({ min: 1, max: 100 })),
+      {
+        maxLength: 200,
+      },
+    );
     fc.assert(
-      fc.property(liars, (lies) => {
+      fc.property(offenders, (offences) => {
         const { isolation, clock } = openIsolation();
-        for (const [number, third, points] of lies) {
+        for (const [number, third, points] of offences) {
           clock.advance(100);
           lie(isolation, number, `198.51.${third}.7`, points);
         }
