@@ -57,7 +57,7 @@ spec:
               type: object
               properties:
                 networkRef:
-                  description: "In a cluster: the network, in the same namespace. Without it: the only one there"
+                  description: "Cluster only: the network, in the same namespace. Defaults to the only network there"
                   type: object
                   properties:
                     name:
@@ -68,11 +68,11 @@ spec:
                     - name
                 abort:
                   default: false
-                  description: "In a cluster: set it to end the faults and the run. A schedule makes no runs while it
+                  description: "Cluster only: clears the faults and ends the run. A schedule creates no runs while it
                     is set"
                   type: boolean
                 schedule:
-                  description: "In a cluster: this object does not run, but makes a run at these times"
+                  description: "Cluster only: this object does not run itself, but creates a run at these times"
                   type: object
                   properties:
                     cron:
@@ -81,14 +81,15 @@ spec:
                       description: Minute, hour, day of the month, month and day of the week, as numbers, in UTC
                     concurrency:
                       default: Forbid
-                      description: "While an earlier run is not over. Forbid: none is added. Allow: it waits for its turn"
+                      description: "What happens while an earlier run is active. Forbid: no run is created. Allow: the new
+                        run waits"
                       type: string
                       enum:
                         - Forbid
                         - Allow
                     historyLimit:
                       default: 5
-                      description: So many finished runs are kept with their reports, of each verdict
+                      description: Number of finished runs of each verdict that are kept with their reports
                       type: integer
                       minimum: 1
                       maximum: 100
@@ -96,16 +97,16 @@ spec:
                     - cron
                 seed:
                   default: 1
-                  description: Chooses the targets
+                  description: Seed for the choice of targets
                   type: integer
                   minimum: 0
                 allowQuorumLoss:
                   default: false
-                  description: Faults may take more than the network tolerates
+                  description: Allows faults that affect more voting power than the network tolerates
                   type: boolean
                 baseline:
                   default: 10s
-                  description: Watched before the first fault
+                  description: Observation time before the first fault
                   type: string
                   maxLength: 24
                   pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
@@ -113,7 +114,8 @@ spec:
                     ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
                 deadline:
                   default: 15m
-                  description: No step begins that would end later. In a cluster it also waits so long for its turn
+                  description: No step starts that would end after this time. In a cluster, also the longest wait for
+                    the permit
                   type: string
                   maxLength: 24
                   pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
@@ -127,31 +129,31 @@ spec:
                       type: integer
                       minimum: 1
                       maximum: 2000
-                      description: Payments a second, whatever the network does
+                      description: Payments per second, regardless of how the network responds
                     accounts:
                       default: 20
-                      description: Who pay each other
+                      description: Number of accounts that pay each other
                       type: integer
                       minimum: 2
                       maximum: 1000
                     conflictingPermille:
                       default: 0
-                      description: Payments that come with another one of the same coin
+                      description: Payments per thousand that are sent with a second payment of the same coin
                       type: integer
                       minimum: 0
                       maximum: 1000
                     invalidPermille:
                       default: 0
-                      description: Payments with a false signature, besides
+                      description: Payments per thousand with an invalid signature
                       type: integer
                       minimum: 0
                       maximum: 500
                     burst:
-                      description: More payments, besides the even rate
+                      description: Bursts of payments on top of the constant rate
                       type: object
                       properties:
                         every:
-                          description: From one burst to the next
+                          description: Interval between bursts
                           type: string
                           maxLength: 24
                           pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
@@ -161,7 +163,7 @@ spec:
                           type: integer
                           minimum: 1
                           maximum: 2000
-                          description: How many are due at once
+                          description: Payments per burst
                       required:
                         - every
                         - payments
@@ -187,7 +189,8 @@ spec:
                         maximum: 1000
                     required:
                       - name
-                  description: "Where the validators stand. Without it: evenly in the regions of the latency map"
+                  description: Regions of the validators. Defaults to an even spread over the regions of the latency
+                    map
                 steps:
                   minItems: 1
                   maxItems: 32
@@ -209,14 +212,14 @@ spec:
                           ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
                       repeat:
                         default: 1
-                        description: How often it is run; the targets are chosen anew each time
+                        description: Number of runs of the step; the targets are chosen again each time
                         type: integer
                         minimum: 1
                         maximum: 1000
                       change:
-                        description: "Made while the faults last. The step ends when it is done, which must be within `for`.
-                          Rollout: all members restart in turn. Join: one more validator. Leave: the
-                          one that joined last goes"
+                        description: "A change made while the faults are active. The step ends when the change completes,
+                          which must be within `for`. Rollout: all members restart in turn. Join:
+                          adds a validator. Leave: removes the one that joined last"
                         type: string
                         enum:
                           - Rollout
@@ -234,13 +237,13 @@ spec:
                               properties:
                                 role:
                                   default: Validator
-                                  description: Among whom it chooses. Full nodes are chosen by members, count or all
+                                  description: Role of the members to choose from. Full nodes can be selected by members, count or all
                                   type: string
                                   enum:
                                     - Validator
                                     - FullNode
                                 regions:
-                                  description: Chooses only among the members of these regions
+                                  description: Restricts the choice to members in these regions
                                   maxItems: 16
                                   type: array
                                   items:
@@ -248,7 +251,7 @@ spec:
                                     minLength: 1
                                     maxLength: 32
                                 members:
-                                  description: Exactly these
+                                  description: Names of the members
                                   minItems: 1
                                   maxItems: 256
                                   type: array
@@ -256,23 +259,24 @@ spec:
                                     type: string
                                     maxLength: 32
                                 count:
-                                  description: So many, by the seed
+                                  description: Number of members, chosen by the seed
                                   type: integer
                                   minimum: 1
                                   maximum: 256
                                 powerPercent:
-                                  description: At most this share of the voting power, by the seed
+                                  description: Members with at most this share of the voting power, chosen by the seed
                                   type: integer
                                   minimum: 1
                                   maximum: 100
                                 size:
-                                  description: "By the seed: as much power as may fail (f), or the least that stops the chain"
+                                  description: The most voting power that may fail (f), or the least that halts the chain, chosen by
+                                    the seed
                                   type: string
                                   enum:
                                     - MaxTolerated
                                     - MinBreaking
                                 leader:
-                                  description: Who leads when the fault begins
+                                  description: The leader when the fault starts
                                   type: string
                                   enum:
                                     - Current
@@ -286,9 +290,9 @@ spec:
                                     (has(self.size) ? 1 : 0) + (has(self.leader) ? 1 : 0) +
                                     (has(self.all) ? 1 : 0) == 1"
                                   message: needs exactly one of members, count, powerPercent, size, leader, all
-                              description: Whom the fault hits
+                              description: The members that the fault is applied to
                             process:
-                              description: The targets are away until the step is over
+                              description: The targets are down until the step ends
                               type: object
                               properties:
                                 action:
@@ -297,23 +301,22 @@ spec:
                                     - Kill
                                     - PodDelete
                                     - Pause
-                                  description: "Kill: ended by SIGKILL. PodDelete: stopped in order, by SIGTERM. Pause: it stands
-                                    still"
+                                  description: "Kill: SIGKILL. PodDelete: graceful stop by SIGTERM. Pause: the process is frozen"
                               required:
                                 - action
                             network:
-                              description: The targets' links are bad
+                              description: Degrades the targets' links
                               type: object
                               properties:
                                 delay:
-                                  description: Time that each message takes longer
+                                  description: Delay added to each message
                                   type: string
                                   maxLength: 24
                                   pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
                                     ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
                                     ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
                                 jitter:
-                                  description: The delay varies by so much, up and down
+                                  description: Maximum deviation from the delay, in either direction
                                   type: string
                                   maxLength: 24
                                   pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
@@ -349,7 +352,7 @@ spec:
                                     - Ingress
                                     - Both
                             latency:
-                              description: What the targets send takes as long as between their regions
+                              description: Delays the targets' outgoing messages by the latency between regions
                               type: object
                               properties:
                                 preset:
@@ -359,7 +362,7 @@ spec:
                                   enum:
                                     - aws-13
                                 links:
-                                  description: Each replaces what the preset or an earlier link says of its regions
+                                  description: Each link overrides the preset and earlier links between its regions
                                   maxItems: 256
                                   type: array
                                   items:
@@ -376,27 +379,27 @@ spec:
                                         maxLength: 32
                                         description: Region of the receiver
                                       delay:
-                                        description: One way
+                                        description: One-way delay
                                         type: string
                                         maxLength: 24
                                         pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
                                           ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
                                           ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
                                       jitter:
-                                        description: The delay varies by so much, up and down
+                                        description: Maximum deviation from the delay, in either direction
                                         type: string
                                         maxLength: 24
                                         pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
                                           ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
                                           ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
                                       lossPermille:
-                                        description: Packets that are sent again
+                                        description: Packets per thousand that are lost and retransmitted
                                         type: integer
                                         minimum: 1
                                         maximum: 500
                                       symmetric:
                                         default: true
-                                        description: The way back is the same
+                                        description: Also applies in the opposite direction
                                         type: boolean
                                     required:
                                       - from
@@ -427,7 +430,7 @@ spec:
                               type: object
                               properties:
                                 skew:
-                                  description: The targets' clocks are ahead by so much, or behind
+                                  description: Offset of the targets' clocks; negative values set them back
                                   type: string
                                   maxLength: 24
                                   pattern: ^-?(0[hms] ?)*([1-9][0-9]{0,9}
@@ -436,7 +439,7 @@ spec:
                               required:
                                 - skew
                             disk:
-                              description: The targets' disks are bad
+                              description: Disk faults on the targets
                               type: object
                               properties:
                                 action:
@@ -446,11 +449,11 @@ spec:
                                     - Full
                                     - Wipe
                                     - Damage
-                                  description: "Full: the node ends at its next write, and is started again when the step is over.
-                                    Wipe, Damage: it is killed, and starts with no data, or with a
-                                    bad block and a bad log"
+                                  description: "Full: the node exits at its next write and restarts after the step. Wipe, Damage: it
+                                    is killed and restarts with no data, or with a corrupt block and
+                                    log"
                                 delay:
-                                  description: "With Slow: time that each durable write takes longer"
+                                  description: "For Slow: delay added to each durable write"
                                   type: string
                                   maxLength: 24
                                   pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
@@ -459,14 +462,15 @@ spec:
                               required:
                                 - action
                             dns:
-                              description: The targets cannot look up peers. It acts only while they dial one by name
+                              description: The targets cannot resolve peer names. Has an effect only while they dial a peer by
+                                name
                               type: object
                               properties:
                                 action:
                                   type: string
                                   enum:
                                     - Fail
-                                  description: No name has an address
+                                  description: Every lookup fails
                               required:
                                 - action
                             stress:
@@ -484,7 +488,7 @@ spec:
                                   maximum: 68719476736
                                   description: Memory that is taken away
                             byzantine:
-                              description: The targets lie
+                              description: The targets behave as Byzantine validators
                               type: object
                               properties:
                                 behaviour:
@@ -497,13 +501,14 @@ spec:
                                     - Nil
                                     - InvalidProposal
                                     - FalseHeight
-                                  description: Equivocate and DoubleVote get it ejected for good; Nil and InvalidProposal can
+                                  description: Equivocate and DoubleVote get the target ejected permanently; Nil and InvalidProposal
+                                    may
                               required:
                                 - behaviour
                             via:
-                              description: "In a cluster: Chaos Mesh makes the fault in the kernel, and not the nodes. For a
-                                partition from the Rest in Both directions, or a delay of the
-                                Egress"
+                              description: "Cluster only: Chaos Mesh injects the fault in the kernel instead of the nodes.
+                                Supports a partition from the Rest in Both directions, or an Egress
+                                delay (experimental)"
                               type: string
                               enum:
                                 - ChaosMesh
@@ -516,20 +521,20 @@ spec:
                                 (has(self.stress) ? 1 : 0) + (has(self.byzantine) ? 1 : 0) == 1"
                               message: needs exactly one of process, network, latency, partition, clock, disk, dns, stress,
                                 byzantine
-                        description: All at the same time
+                        description: Faults that are active at the same time
                     required:
                       - name
                       - for
                       - faults
-                  description: One after the other
+                  description: Steps, run in order
                 recovery:
-                  description: After each step
+                  description: Recovery required after each step
                   default:
                     within: 60s
                   type: object
                   properties:
                     within:
-                      description: All members are back, and the chain goes on
+                      description: Time for all members to recover and for the chain to resume
                       type: string
                       maxLength: 24
                       pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
@@ -538,7 +543,7 @@ spec:
                   required:
                     - within
                 slo:
-                  description: Service levels; the run is Failed where one does not hold
+                  description: Service level objectives; the run is Failed if one is missed
                   default:
                     noProgress: 15s
                     catchUp: 60s
@@ -546,21 +551,21 @@ spec:
                   type: object
                   properties:
                     blockIntervalP99:
-                      description: From one block to the next, 99 of 100
+                      description: 99th percentile of the block interval
                       type: string
                       maxLength: 24
                       pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
                         ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
                         ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
                     finalityP50:
-                      description: From sending a payment to its finality, half of them
+                      description: Median time from sending a payment to its finality
                       type: string
                       maxLength: 24
                       pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
                         ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
                         ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
                     finalityP99:
-                      description: The same, 99 of 100
+                      description: 99th percentile of the time from sending a payment to its finality
                       type: string
                       maxLength: 24
                       pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
@@ -583,7 +588,7 @@ spec:
                         ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
                     catchUp:
                       default: 60s
-                      description: Until a member is back after its fault
+                      description: Longest time for a member to recover after a fault
                       type: string
                       maxLength: 24
                       pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
@@ -591,7 +596,7 @@ spec:
                         ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
                     lostTransactions:
                       default: 0
-                      description: Payments that were taken and never final
+                      description: Allowed number of payments that were accepted but never became final
                       type: integer
                       minimum: 0
               required:
@@ -673,14 +678,14 @@ spec:
                   properties:
                     index:
                       type: integer
-                      description: Its place, from 0 on
+                      description: Its index, starting at 0
                     name:
                       type: string
                       maxLength: 1024
                       description: Its name
                     repetition:
                       type: integer
-                      description: Which run of the step, from 1 on
+                      description: Repetition of the step, starting at 1
                   required:
                     - index
                     - name
@@ -697,7 +702,7 @@ spec:
                         description: Name of the step
                       repetition:
                         type: integer
-                        description: Which run of the step, from 1 on
+                        description: Repetition of the step, starting at 1
                       kind:
                         type: string
                         maxLength: 1024
@@ -717,7 +722,7 @@ spec:
                         enum:
                           - SafeAndLive
                           - SafeMayHalt
-                        description: Whether blocks must go on during the step
+                        description: Whether the chain must make progress during the step
                     required:
                       - step
                       - repetition
@@ -725,7 +730,7 @@ spec:
                       - members
                       - power
                       - predicted
-                  description: Whom the newest faults hit
+                  description: Targets of the most recent faults
                 injection:
                   maxItems: 64
                   type: array
@@ -738,7 +743,7 @@ spec:
                         description: Name of the step
                       repetition:
                         type: integer
-                        description: Which run of the step, from 1 on
+                        description: Repetition of the step, starting at 1
                       kind:
                         type: string
                         maxLength: 1024
@@ -775,7 +780,7 @@ spec:
                       - after
                       - bit
                       - cleared
-                  description: The proof of the newest faults
+                  description: Measured effects of the most recent faults
                 down:
                   maxItems: 256
                   type: array
@@ -791,7 +796,7 @@ spec:
                         enum:
                           - Kill
                           - PodDelete
-                        description: How its pod is ended
+                        description: How its pod is stopped
                     required:
                       - member
                       - action
@@ -809,7 +814,7 @@ spec:
                     rollouts:
                       type: integer
                       minimum: 0
-                      description: Rollouts that were asked for so far
+                      description: Rollouts requested so far
                     guests:
                       type: integer
                       minimum: 0
@@ -841,21 +846,21 @@ spec:
                           - Pass
                           - Fail
                           - NotMeasured
-                        description: Whether it held
+                        description: Result of the check
                       observed:
                         type: string
                         maxLength: 1024
-                        description: What was seen
+                        description: Observed value
                       limit:
                         type: string
                         maxLength: 1024
-                        description: What is allowed
+                        description: Allowed value
                     required:
                       - name
                       - result
                       - observed
                       - limit
-                  description: What the verdict rests on
+                  description: The checks behind the verdict
                 reportRef:
                   type: object
                   properties:

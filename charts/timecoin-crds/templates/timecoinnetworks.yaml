@@ -3873,7 +3873,7 @@ spec:
                       enum:
                         - aws-13
                     links:
-                      description: Each replaces what the preset or an earlier link says of its regions
+                      description: Each link overrides the preset and earlier links between its regions
                       maxItems: 256
                       type: array
                       items:
@@ -3890,27 +3890,27 @@ spec:
                             maxLength: 32
                             description: Region of the receiver
                           delay:
-                            description: One way
+                            description: One-way delay
                             type: string
                             maxLength: 24
                             pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
                               ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
                               ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
                           jitter:
-                            description: The delay varies by so much, up and down
+                            description: Maximum deviation from the delay, in either direction
                             type: string
                             maxLength: 24
                             pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
                               ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
                               ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
                           lossPermille:
-                            description: Packets that are sent again
+                            description: Packets per thousand that are lost and retransmitted
                             type: integer
                             minimum: 1
                             maximum: 500
                           symmetric:
                             default: true
-                            description: The way back is the same
+                            description: Also applies in the opposite direction
                             type: boolean
                         required:
                           - from
@@ -3936,7 +3936,8 @@ spec:
                             maximum: 1000
                         required:
                           - name
-                      description: "Where the validators stand. Without it: evenly in the regions of the latency map"
+                      description: Regions of the validators. Defaults to an even spread over the regions of the latency
+                        map
                 chaos:
                   description: What experiments may do. None runs unless the genesis has faultInjection
                   default:
@@ -4387,7 +4388,7 @@ spec:
                             enum:
                               - Kill
                               - PodDelete
-                            description: How its pod is ended
+                            description: How its pod is stopped
                         required:
                           - member
                           - action
@@ -4405,7 +4406,7 @@ spec:
                         rollouts:
                           type: integer
                           minimum: 0
-                          description: Rollouts that were asked for so far
+                          description: Rollouts requested so far
                         guests:
                           type: integer
                           minimum: 0

@@ -1,4 +1,4 @@
-// Like Promise.all, but it fails only when all work has ended. Otherwise a fault could begin after it was cleared.
+// Like Promise.all, but rejects only after all work has settled. Otherwise a fault could start after it was cleared.
 
 export async function allOf(work: readonly Promise<void>[]): Promise<void> {
   await Promise.allSettled(work);

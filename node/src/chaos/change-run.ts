@@ -1,5 +1,5 @@
-// Follows the rollout, join or leave of a step until it is done, or until the step's time is over. The faults of the
-// step last all the while. Called by experiment-run.ts.
+// Follows the rollout, join or leave of a step until it completes or the step times out. The step's faults stay active
+// throughout.
 
 import type { ChaosNetwork, RunClock } from "./chaos-network.ts";
 import type { Change } from "./plan/changes.ts";
@@ -7,7 +7,7 @@ import { downBy, type Hit } from "./plan/prediction.ts";
 import type { ChangeFacts } from "./verdict/observations.ts";
 import type { Watcher } from "./watcher.ts";
 
-const LOOK_MS = 250;
+const POLL_MS = 250;
 
 export interface ChangeContext {
   readonly network: ChaosNetwork;
@@ -37,7 +37,7 @@ export async function runChange(change: Change, context: ChangeContext): Promise
       const next = await running.advance(isSettled, leftMs());
       if (next.made !== progress.made) sinceMs = watcher.nowMs();
       progress = next;
-      await clock.sleep(LOOK_MS, stop);
+      await clock.sleep(POLL_MS, stop);
     }
     return { change, ...progress, isFinished: false };
   } finally {

@@ -1,5 +1,5 @@
-// All that an experiment may do with a network, and learn of it. Running nodes are one (live/), and so is the twin that
-// the tests run on.
+// The interface between an experiment and its network. live/ implements it for running nodes; the tests use an
+// in-memory fake.
 
 import type { EnteredRounds } from "../faults/fault-spec.ts";
 import type { Change } from "./plan/changes.ts";
@@ -11,29 +11,28 @@ import type { Reading } from "./verdict/reading.ts";
 
 export interface MemberStatus {
   readonly height: number;
-  /** It has caught up, and nothing keeps it from signing. */
+  /** The member has caught up and nothing prevents it from signing. */
   readonly isReady: boolean;
-  /** It is a validator, and has a link to each other one. */
+  /** The member is a validator and is connected to every other validator. */
   readonly hasAllLinks: boolean;
-  /** Validator keys in its last certificates. */
+  /** Validator keys in the member's most recent certificates. */
   readonly signers: readonly string[];
-  /** Validator keys that evidence in its chain has convicted. */
+  /** Validator keys ejected by evidence in the member's chain. */
   readonly ejected: readonly string[];
 }
 
-/** Payments that are being offered. */
 export interface RunningLoad {
-  /** Offers no more, and gives what is on its way so long to become final. */
+  /** Stops sending, then waits up to `drainMs` for pending payments to become final. */
   stop(drainMs: number): Promise<LoadFacts>;
 }
 
 export interface LoadPlan {
   readonly load: Load;
-  /** The time that payments are told in. */
+  /** The clock for payment timestamps. */
   readonly nowMs: () => number;
 }
 
-/** How far a change is, in steps of its own: members that have restarted, for example. */
+/** Progress of a change in its own units, such as the number of restarted members. */
 export interface ChangeProgress {
   readonly made: number;
   readonly wanted: number;
@@ -41,40 +40,40 @@ export interface ChangeProgress {
 
 export interface RunningChange {
   /**
-   * Called again and again. `isSettled`: all members that should run have signed since the last progress.
-   * `leftMs`: so long the step lasts at most from now on.
+   * Polled until the change completes. `isSettled`: every member that should be running has signed since the last
+   * progress. `leftMs`: the time remaining in the step.
    */
   advance(isSettled: boolean, leftMs: number): Promise<ChangeProgress>;
-  /** Nothing more of it is begun. */
+  /** Starts no further part of the change. */
   end(): void;
 }
 
 export interface ChaosNetwork {
-  /** As they are now: a change may add one, or take one away. */
+  /** The current members. A change may add or remove one. */
   readonly members: readonly Member[];
-  /** Undefined where the member does not answer. */
+  /** Undefined if the member does not respond. */
   status(member: Member): Promise<MemberStatus | undefined>;
-  /** Validator key of the current leader, as reported by a member that answers. */
+  /** Validator key of the current leader, as reported by the first member that responds. */
   leader(): Promise<string | undefined>;
-  /** Begins a fault for a step of this length. */
+  /** Injects a fault for a step that lasts `forMs`. */
   inject(hit: Hit, forMs: number): Promise<void>;
-  /** Ends it; also one that did not begin. */
+  /** Removes the fault. Safe to call if it was never injected. */
   clear(hit: Hit): Promise<void>;
-  /** Begins a change beside these faults, which are in already. */
+  /** Starts a change while these faults are active. */
   beginChange(change: Change, hits: readonly Hit[]): Promise<RunningChange>;
-  /** What shows of it now. */
+  /** Measures the fault's current effect. */
   measure(hit: Hit): Promise<Reading>;
-  /** What a member has noted of its rounds since its start; undefined where it does not answer. */
+  /** The rounds that a member has entered since it started; undefined if it does not respond. */
   rounds(member: Member): Promise<EnteredRounds | undefined>;
   /** Resolves once the first payment is about to be offered. */
   startLoad(plan: LoadPlan): Promise<RunningLoad>;
-  /** Members that ended although no fault told them to, and how. */
+  /** Members that exited without a fault causing it, and how they exited. */
   crashes(): readonly string[];
-  /** The blocks above a height, of all members. */
+  /** Every member's blocks above a height. */
   chain(aboveHeight: number): Promise<ChainFacts>;
 }
 
-/** Time for the runner: the machine's, or one that a test moves. */
+/** The runner's clock: the system clock, or a fake one in tests. */
 export interface RunClock {
   nowMs(): number;
   /** Returns early once `stop` is aborted. */

@@ -1,4 +1,4 @@
-// The file of an experiment, and where its report goes: the same for time-cli and for kubectl timecoin.
+// Reads an experiment file and names its report directory, for both time-cli and kubectl timecoin.
 
 import { basename, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -9,15 +9,13 @@ import { type Experiment, experimentOf, parseExperiment } from "./plan/parse-exp
 export { REPORT_FILES } from "./verdict/report-files.ts";
 export type { Experiment };
 
-/** `chaos-reports/leader-crash-20261222T100000123Z`: with milliseconds, as several may be started at once. */
+/** Example: `chaos-reports/leader-crash-20261222T100000123Z`. Milliseconds keep concurrent runs apart. */
 export function reportDirectory(name: string, startedAt: string): string {
   const time = startedAt.replaceAll(/[-:.]/g, "");
   return join("chaos-reports", `${name}-${time}`);
 }
 
-/**
- * An experiment in YAML, or in a module that exports `experiment`: the object, or a function that makes it of the seed.
- */
+/** Reads YAML, or a module that exports `experiment`: an object, or a function from the seed to an object. */
 export async function readExperiment(file: string, seed: number | undefined): Promise<Experiment> {
   const experiment = await read(file, seed);
   if (experiment.spec.schedule === undefined) return experiment;

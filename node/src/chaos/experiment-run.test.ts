@@ -118,7 +118,7 @@ describe("an experiment", () => {
     const target = { members: ["node-2"] };
     const faults = [{ target, byzantine: { behaviour: "DoubleVote" } } as const];
     const { seen } = await run({ steps: [{ ...CRASH, faults }] }, { failsReadings: [2, 3] });
-    expect(seen).toMatchObject({ steps: [], liars: ["node-2"] });
+    expect(seen).toMatchObject({ steps: [], byzantineMembers: ["node-2"] });
   });
 
   it("takes no signature from before a halt as a sign that a member is back", async () => {
@@ -229,14 +229,14 @@ describe.each(["Wipe", "Damage"] as const)("a disk fault %s", (action) => {
   it("does not begin while a copy of the chain is missing", async () => {
     const { verdict, log } = await run({ steps }, { lacksOne: true });
     expect(log).toEqual([]);
-    expect(verdict.reasons.join()).toContain("node-4 did not show the newest block");
+    expect(verdict.reasons.join()).toContain("node-4 did not report the latest block");
   });
 
   it("hits no more than may fail, liars included, whatever the experiment allows", async () => {
     const liar = { target: { count: 1 }, byzantine: { behaviour: "FalseHeight" } } as const;
     for (const faults of [[{ ...harm, target: { count: 2 } }], [harm, harm], [harm, liar]]) {
       const refused = run({ steps: [{ ...short, faults }], allowQuorumLoss: true });
-      await expect(refused).rejects.toThrow("2 of 4 votes would lose data or lie");
+      await expect(refused).rejects.toThrow("2 of 4 votes would lose data or be Byzantine");
     }
   });
 });

@@ -1,6 +1,6 @@
-// Runs an experiment on a network: watches it undisturbed, lets the faults of each step come and go, and waits after
-// each step until all members are back, so that two steps never add up. Whatever happens, every fault is ended. The
-// verdict is made elsewhere, from what was observed.
+// Runs an experiment: observes a baseline, then injects and clears the faults of each step. After each step it waits
+// until all members have recovered, so that the effects of two steps never add up. Every fault is cleared, whatever
+// happens. The result is a set of observations, which verdict/ judges.
 
 import { formatDuration } from "../types/duration.ts";
 import { CodedError, orThrow, reasonOf } from "../types/errors.ts";
@@ -29,13 +29,13 @@ import { injectionOf } from "./verdict/proof.ts";
 import type { Reading } from "./verdict/reading.ts";
 import { Watcher } from "./watcher.ts";
 
-const LOOK_MS = 50;
-/** Nothing of a fault shows any more after so long. */
+const POLL_MS = 50;
+/** A cleared fault must have no measurable effect after this long. */
 const CLEARED_WITHIN_MS = 20_000;
-/** Twice the longest wait of a node between two dials. */
+/** Twice a node's maximum redial backoff. */
 const LINKED_WITHIN_MS = 20_000;
-const MEASURE_AGAIN_MS = 1_000;
-const TRIES_BEFORE = 5;
+const REMEASURE_MS = 1_000;
+const BASELINE_ATTEMPTS = 5;
 
 export interface BegunStep extends Pick<StepFacts, "name" | "repetition" | "prediction"> {
   readonly index: number;
@@ -57,7 +57,7 @@ export interface RunOptions {
   readonly spec: ExperimentSpec;
   readonly network: ChaosNetwork;
   readonly clock: RunClock;
-  /** Ends all faults, and the run. A reason that is a text stands in the verdict. */
+  /** Clears all faults and ends the run. A string reason appears in the verdict. */
   readonly stop: AbortSignal;
   readonly say: (line: string) => void;
   readonly listener?: StepListener;
@@ -74,8 +74,8 @@ class ExperimentRun {
   readonly #watcher: Watcher;
   readonly #steps: StepFacts[] = [];
   #cutShort: string | undefined;
-  #liars: readonly Member[] = [];
-  /** Faults have begun, and the facts of their step are not complete. */
+  #byzantineMembers: readonly Member[] = [];
+  /** Faults were injected, and the step has not been recorded yet. */
   #isInStep = false;
 
   constructor(options: RunOptions) {
@@ -103,7 +103,7 @@ class ExperimentRun {
       head: watcher.head,
       heights: watcher.heights,
       steps: this.#steps,
-      liars: this.#liars.map(({ name }) => name),
+      byzantineMembers: this.#byzantineMembers.map(({ name }) => name),
       crashes: network.crashes(),
       chain: await network.chain((watcher.head[0]?.height ?? 1) - 1),
       load,
@@ -132,7 +132,7 @@ class ExperimentRun {
         } catch (error) {
           if (!(error instanceof CodedError)) throw error;
           this.#cutShort = `step ${step.name} could not be run: ${reasonOf(error)}`;
-          // Whoever is still away by its faults would be held against the network.
+          // Wait for members that the faults took down, or their absence would count against the network.
           await this.#untilBack(this.#watcher.nowMs());
           return;
         }
@@ -140,7 +140,7 @@ class ExperimentRun {
     }
   }
 
-  /** Why this step must not begin. */
+  /** Why this step must not start, if there is a reason. */
   #reasonToEnd(next: Step): string | undefined {
     const { spec, stop } = this.#options;
     if (stop.aborted) return whyStopped(stop);
@@ -160,7 +160,7 @@ class ExperimentRun {
     const { name } = step;
     const { members } = network;
     const leader = await network.leader();
-    // Checked again: the validators may be others than when the run began.
+    // Checked again, because the validator set may have changed since the run began.
     const hits = orThrow(checkedHits(step, repetition, { spec, members, leader }));
     const prediction = predict(hits, members);
     if (step.faults.some(harmsData)) await this.#requireAllCopies();
@@ -171,13 +171,13 @@ class ExperimentRun {
       step.change === undefined ? `${formatDuration(step.for)} of` : `a ${step.change} under`;
     say(`${name}${turn}: ${what} faults at ${names.join(", ")}`);
     listener?.began({ index: spec.steps.indexOf(step), name, repetition, hits, prediction });
-    this.#liars = targetsOf(hits.filter(({ fault }) => ejectsTargets(fault)));
+    this.#byzantineMembers = targetsOf(hits.filter(({ fault }) => ejectsTargets(fault)));
     this.#isInStep = true;
     const { during, ...held } = await this.#hold(step, hits, prediction);
     const backMs = await this.#untilBack(held.endedAtMs);
     const injections = await this.#proofs(hits, before, during);
     const isAway = (member: Member) =>
-      this.#liars.includes(member) || backMs[member.name] === undefined;
+      this.#byzantineMembers.includes(member) || backMs[member.name] === undefined;
     await this.#untilLinked(network.members.filter((member) => !isAway(member)));
     const oneWayMs = Math.max(...during.map(({ rttMs }) => rttMs || 0)) / 2;
     const facts = { name, repetition, prediction, ...held, injections, oneWayMs, backMs };
@@ -186,7 +186,7 @@ class ExperimentRun {
     return facts;
   }
 
-  /** From the start of the faults to their end. */
+  /** Injects the faults, keeps them active for the step, and clears them. */
   async #hold(step: Step, hits: readonly Hit[], prediction: Prediction) {
     const { network } = this.#options;
     const watcher = this.#watcher;
@@ -214,7 +214,10 @@ class ExperimentRun {
     }
   }
 
-  /** Removing a pod can take a minute, so that comes first. The other faults have a time limit, which would run meanwhile. */
+  /**
+   * Removing a pod can take a minute, so that comes first. The other faults have a time to live, which would run down
+   * meanwhile.
+   */
   async #inject(hits: readonly Hit[], forMs: number): Promise<void> {
     const { network, stop } = this.#options;
     for (const part of [hits.filter(beginsSlowly), hits.filter((hit) => !beginsSlowly(hit))]) {
@@ -223,22 +226,25 @@ class ExperimentRun {
     }
   }
 
-  /** No data is harmed unless every member has just shown the newest block. */
+  /** Data is wiped or damaged only if every member has just reported the latest block. */
   async #requireAllCopies(): Promise<void> {
     const backMs = await this.#untilBack(this.#watcher.nowMs());
     const away = Object.keys(backMs).filter((name) => backMs[name] === undefined);
     if (away.length === 0) return;
-    const reason = `${away.join(", ")} did not show the newest block, so no disk is harmed`;
+    const reason = `${away.join(", ")} did not report the latest block, so no disk is wiped or damaged`;
     throw new CodedError("CHAOS_FAULT", reason);
   }
 
-  /** How long each member took; all are waited for, as a fault may hit more than its targets. A liar is back, or ejected. */
+  /**
+   * Returns each member's recovery time. Waits for all members, because a fault can affect more than its targets. An
+   * ejected Byzantine validator counts as settled.
+   */
   async #untilBack(sinceMs: number): Promise<StepFacts["backMs"]> {
     const { spec, stop, network } = this.#options;
     const { members } = network;
     const isSettled = (member: Member): boolean =>
       this.#watcher.isBackSince(member, sinceMs) ||
-      (this.#liars.includes(member) && this.#watcher.isEjected(member));
+      (this.#byzantineMembers.includes(member) && this.#watcher.isEjected(member));
     const backMs: Record<string, number | undefined> = {};
     for (const { name } of members) backMs[name] = undefined;
     const isAway = ({ name }: { readonly name: string }): boolean => backMs[name] === undefined;
@@ -247,12 +253,12 @@ class ExperimentRun {
       for (const member of members.filter(isAway))
         if (isSettled(member)) backMs[member.name] = passedMs;
       if (passedMs > spec.recovery.within) break;
-      await this.#sleep(LOOK_MS);
+      await this.#sleep(POLL_MS);
     }
     return backMs;
   }
 
-  /** A restarted member signs before all its links stand. A link that is still missing would add to the next fault. */
+  /** A restarted member signs before it has reconnected to every peer. A missing link would add to the next fault. */
   async #untilLinked(members: readonly Member[]): Promise<void> {
     const { stop, say } = this.#options;
     const endMs = this.#watcher.nowMs() + LINKED_WITHIN_MS;
@@ -263,11 +269,11 @@ class ExperimentRun {
         const names = lacking().map(({ name }) => name);
         return say(`going on, although a link to a validator is missing at ${names.join(", ")}`);
       }
-      await this.#sleep(LOOK_MS);
+      await this.#sleep(POLL_MS);
     }
   }
 
-  /** Links that were cut are made anew, and evidence finds its block: that takes a moment. */
+  /** Polls, because cut links need time to reconnect and evidence needs time to reach a block. */
   async #proofs(
     hits: readonly Hit[],
     before: readonly Reading[],
@@ -277,13 +283,13 @@ class ExperimentRun {
     const sinceMs = this.#watcher.nowMs();
     for (;;) {
       const after = await this.#measure(hits);
-      const injections = hits.map((hit, place) =>
+      const injections = hits.map((hit, position) =>
         injectionOf(
           hit,
           {
-            before: readingAt(before, place),
-            during: readingAt(during, place),
-            after: readingAt(after, place),
+            before: readingAt(before, position),
+            during: readingAt(during, position),
+            after: readingAt(after, position),
           },
           predict(hits, network.members),
         ),
@@ -293,19 +299,21 @@ class ExperimentRun {
       const isOver = stop.aborted || this.#watcher.nowMs() - sinceMs >= limitMs;
       const isProved = injections.every(({ hasBitten, isCleared }) => hasBitten && isCleared);
       if (isOver || (isProved && isHealed)) return injections;
-      await this.#sleep(MEASURE_AGAIN_MS);
+      await this.#sleep(REMEASURE_MS);
     }
   }
 
-  /** On a busy machine a sound member misses a question now and then. One that stays silent makes the run Inconclusive. */
+  /**
+   * On a busy machine a healthy member sometimes misses a request. One that never responds makes the run Inconclusive.
+   */
   async #measureBefore(hits: readonly Hit[]): Promise<readonly Reading[]> {
     for (let tries = 1; ; tries++) {
       const readings = await this.#measure(hits);
-      const allAnswer = hits.every(
-        (hit, place) => readings[place]?.answering === hit.members.length,
+      const allRespond = hits.every(
+        (hit, position) => readings[position]?.answering === hit.members.length,
       );
-      if (allAnswer || tries === TRIES_BEFORE) return readings;
-      await this.#sleep(MEASURE_AGAIN_MS);
+      if (allRespond || tries === BASELINE_ATTEMPTS) return readings;
+      await this.#sleep(REMEASURE_MS);
     }
   }
 
@@ -313,14 +321,14 @@ class ExperimentRun {
     return Promise.all(hits.map((hit) => this.#measureOne(hit)));
   }
 
-  /** @throws CodedError where the admin API of a target misses two questions in a row. */
+  /** @throws CodedError if a target's admin API fails twice in a row. */
   async #measureOne(hit: Hit): Promise<Reading> {
     const { network } = this.#options;
     try {
       return await network.measure(hit);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
-      await this.#sleep(MEASURE_AGAIN_MS);
+      await this.#sleep(REMEASURE_MS);
       return await network.measure(hit);
     }
   }
@@ -330,8 +338,8 @@ class ExperimentRun {
   }
 }
 
-function readingAt(readings: readonly Reading[], place: number): Reading {
-  const reading = readings[place];
-  if (reading === undefined) throw new RangeError(`there is no reading ${place}`);
+function readingAt(readings: readonly Reading[], position: number): Reading {
+  const reading = readings[position];
+  if (reading === undefined) throw new RangeError(`there is no reading ${position}`);
   return reading;
 }

@@ -1,5 +1,5 @@
-// `time-cli load`: offers payments to running nodes at an even rate, and reports how they fared. It states its cost
-// before it pays, and returns what is left of its coins. Loaded only when it is called.
+// `time-cli load`: sends payments to running nodes at a constant rate and reports the outcome. It prints the cost
+// before it spends anything, and returns the remaining coins. Imported lazily.
 
 import { readKeyFile } from "../adapters/local-files.ts";
 import { usualFeeLimit } from "../cli/build-transfer.ts";
@@ -21,29 +21,29 @@ export { stopOnSignals } from "../devnet/stop-on-signals.ts";
 const RETURN_MS = 120_000;
 
 export interface LoadRunOptions {
-  /** dryRun: only states the cost. recover: only returns what an earlier run has left. */
+  /** dryRun only prints the cost. recover only returns the coins left by an earlier run. */
   readonly mode: "run" | "dryRun" | "recover";
   readonly allowsMainnet: boolean;
   readonly maxFee: Satoshi | undefined;
   readonly load: Load;
-  /** RPC of the nodes that take payments; the first one also makes the coins. */
+  /** RPC URLs of the nodes that receive payments. The first also receives the funding transactions. */
   readonly urls: readonly [string, ...string[]];
   readonly keyFile: string;
   readonly durationMs: number;
   readonly drainMs: number;
   readonly seed: number;
-  /** Ends the load before its time. */
+  /** Ends the load early. */
   readonly stop: AbortSignal;
-  /** Ends all waiting, also for the return of the coins. */
+  /** Aborts all waiting, including the return of the coins. */
   readonly now: AbortSignal;
   readonly say: (line: string) => void;
 }
 
-/** The same network, with a note of each block and when it was first read. */
-function noted(network: LoadNetwork, nowMs: () => number) {
+/** Wraps a network to record each block and when it was first read. */
+function recorded(network: LoadNetwork, nowMs: () => number) {
   const head: HeightSeen[] = [];
   const contents: BlockContent[] = [];
-  const noting: LoadNetwork = {
+  const recording: LoadNetwork = {
     memberCount: network.memberCount,
     submit: (member, transactions) => network.submit(member, transactions),
     async finalSince(height) {
@@ -55,32 +55,32 @@ function noted(network: LoadNetwork, nowMs: () => number) {
       return since;
     },
   };
-  return { noting, head, chain: { contents } };
+  return { recording, head, chain: { contents } };
 }
 
 type LoadSummary = ReturnType<typeof loadSummary>;
 
 /** Amounts are in TIME. */
 interface Cost {
-  /** The most that all fees can add up to. */
+  /** Upper bound on the sum of all fees. */
   readonly maxFee: string;
-  /** On the accounts of the load while it runs. */
+  /** Held by the load's accounts while it runs. */
   readonly parked: string;
 }
 
 export interface LoadResult {
   readonly shown: Partial<LoadSummary & Cost> & {
-    /** What an earlier run had left. */
+    /** Coins left by an earlier run. */
     readonly recovered?: string;
     readonly returned?: string;
     /** What this run has cost. */
     readonly fee?: string;
   };
-  /** Why the coins are not back; the figures of the load are valid all the same. */
+  /** Why the coins were not returned. The load's figures are still valid. */
   readonly failure?: CodedError;
 }
 
-/** Returns coins until the user insists on stopping, or the time is over. */
+/** Returns coins until the second stop signal or the timeout. */
 const giveBack = (funds: LoadFunds, count: number, { now }: LoadRunOptions): Promise<Satoshi> =>
   funds.giveBack(count, AbortSignal.any([now, AbortSignal.timeout(RETURN_MS)]));
 
@@ -106,16 +106,16 @@ async function offer(
 ): Promise<LoadSummary> {
   const startMs = SYSTEM_CLOCK.nowMs();
   const nowMs = (): number => SYSTEM_CLOCK.nowMs() - startMs;
-  const { noting, ...seen } = noted(new RpcLoadNetwork(urls.map((url) => () => url)), nowMs);
+  const { recording, ...seen } = recorded(new RpcLoadNetwork(urls.map((url) => () => url)), nowMs);
   say("making coins");
-  const running = await funds.start(plan, noting, nowMs);
+  const running = await funds.start(plan, recording, nowMs);
   say(`${load.ratePerSecond} payments a second for ${durationMs / 1_000} s`);
   await SYSTEM_CLOCK.sleep(durationMs, stop);
   const facts = await running.stop(drainMs, now);
   return loadSummary({ ...seen, endedAtMs: nowMs() }, facts);
 }
 
-/** Whatever becomes of the load, its coins are returned. */
+/** Returns the coins even if the load fails. */
 async function offerAndReturn(
   funds: LoadFunds,
   plan: FundingPlan,
@@ -125,7 +125,7 @@ async function offerAndReturn(
   options.say("returning the coins");
   const [back] = await Promise.allSettled([giveBack(funds, options.load.accounts, options)]);
   if (offered.status === "rejected") {
-    // A payment that makes coins may become final after the accounts were found empty.
+    // A funding transaction may become final after the accounts were found empty.
     options.say("the load failed; time-cli load --recover returns any coins that are left");
     throw offered.reason;
   }

@@ -1,5 +1,5 @@
-// The view changes of one step, from the validators' notes of their rounds. A restart erases a node's notes, so during
-// a change they are collected again and again. Called by experiment-run.ts.
+// Measures the view changes of one step from the validators' round history. A restart erases that history, so it is
+// collected repeatedly during a change.
 
 import { quorumPower } from "../crypto/certificate.ts";
 import type { ChaosNetwork, RunClock } from "./chaos-network.ts";
@@ -14,7 +14,7 @@ export interface RoundWatchOptions {
   readonly network: ChaosNetwork;
   readonly watcher: Watcher;
   readonly clock: RunClock;
-  /** They are not asked. */
+  /** These members are not queried. */
   readonly down: readonly Member[];
 }
 
@@ -25,14 +25,14 @@ export class RoundWatch {
   /** By node, height and round. */
   readonly #entries = new Map<string, RoundEntry>();
 
-  /** Made before the faults of the step begin. */
+  /** Construct before the step's faults are injected. */
   constructor(options: RoundWatchOptions) {
     this.#options = options;
     this.#startHeight = options.watcher.headHeight;
     this.#startPower = powerOf(options.network.members);
   }
 
-  /** Collects until the work is over, and gives its result. */
+  /** Collects until `work` settles, and returns its result. */
   async during<T>(work: Promise<T>): Promise<T> {
     const over = new AbortController();
     const follow = async (): Promise<void> => {
@@ -45,28 +45,28 @@ export class RoundWatch {
     return result;
   }
 
-  /** At the end of the step, while its faults last. */
+  /** Call at the end of the step, while its faults are still active. */
   async facts(): Promise<Pick<StepFacts, "viewChangesMs" | "openRoundMs" | "roundsUntold">> {
     const { network, watcher } = this.#options;
-    const answers = await this.#collect();
+    const responses = await this.#collect();
     const entries = [...this.#entries.values()];
     const quorum = quorumPower(Math.min(this.#startPower, powerOf(network.members)));
     const undecided = entries.filter(({ height }) => height === watcher.headHeight + 1);
     const sinceMs = openSinceMs(undecided, quorum);
-    const times = answers.flatMap(({ nowMs }) => nowMs ?? []);
+    const times = responses.flatMap(({ nowMs }) => nowMs ?? []);
     const isOpen = sinceMs !== undefined && times.length > 0;
     return {
       viewChangesMs: viewChangesOf(entries, quorum).map(({ tookMs }) => tookMs),
       openRoundMs: isOpen ? Math.max(0, Math.min(...times) - sinceMs) : 0,
-      roundsUntold: answers.filter(({ nowMs }) => nowMs === undefined).map(({ name }) => name),
+      roundsUntold: responses.filter(({ nowMs }) => nowMs === undefined).map(({ name }) => name),
     };
   }
 
-  /** Asks each validator that should run; `nowMs` is its time, and undefined where it has not answered. */
+  /** Queries each validator that should be running. `nowMs` is its clock, or undefined if it did not respond. */
   #collect() {
     const { network, down } = this.#options;
-    const asked = network.members.filter((member) => member.power > 0 && !down.includes(member));
-    const ask = async (member: Member, node: number) => {
+    const running = network.members.filter((member) => member.power > 0 && !down.includes(member));
+    const collectFrom = async (member: Member, node: number) => {
       const { rounds = [], nowMs } = (await network.rounds(member)) ?? {};
       for (const note of rounds.filter(({ height }) => height > this.#startHeight)) {
         const key = `${node} ${note.height} ${note.round}`;
@@ -74,6 +74,6 @@ export class RoundWatch {
       }
       return { name: member.name, nowMs };
     };
-    return Promise.all(asked.map(ask));
+    return Promise.all(running.map(collectFrom));
   }
 }

@@ -1,5 +1,5 @@
-// `time-cli chaos run`: from the file of an experiment to the folder with its report. Loaded only when it is called:
-// time-cli itself stays small.
+// `time-cli chaos run`: runs an experiment file and writes the report directory. Imported lazily, to keep time-cli's
+// startup fast.
 
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
@@ -12,9 +12,9 @@ import { REPORT_FILES, reportFilesOf } from "./verdict/report-files.ts";
 export interface ChaosRunOptions {
   readonly file: string;
   readonly validators: number;
-  /** Instead of the experiment's own. */
+  /** Overrides the experiment's seed. */
   readonly seed: number | undefined;
-  /** Folder of the report; a new one below chaos-reports if absent. */
+  /** The report directory; a new one under chaos-reports if absent. */
   readonly out: string | undefined;
   readonly timedEntry: string;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -28,7 +28,7 @@ export interface ChaosRunResult {
   readonly directory: string;
 }
 
-/** The command that runs it again, as the user calls this program. */
+/** The command that repeats this run, in the form in which the user invoked the program. */
 function replayOf({ file, validators, env }: ChaosRunOptions, seed: number): string {
   const program = env.npm_lifecycle_event === "time-cli" ? "npm run -s time-cli --" : "time-cli";
   const path = relative(".", file);
@@ -39,8 +39,8 @@ function replayOf({ file, validators, env }: ChaosRunOptions, seed: number): str
 const DEVNET = "devnet";
 
 /**
- * This run may end without a verdict. Then nobody must take an earlier Passed for its result. A report that is not
- * Passed has a folder `devnet` beside it. It stays, and no run begins there.
+ * This run may end without a verdict, and an earlier Passed report must not be mistaken for its result. A report that
+ * did not pass has a `devnet` directory beside it; it is kept, and the run is refused.
  */
 function removePassedReport(directory: string): void {
   if (existsSync(join(directory, DEVNET))) return;
@@ -48,7 +48,7 @@ function removePassedReport(directory: string): void {
     rmSync(file);
 }
 
-/** @throws CodedError of the file, the experiment or the devnet; a verdict is never an error. */
+/** @throws CodedError for the file, the experiment or the devnet. A Failed verdict is not an error. */
 export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult> {
   const { validators, timedEntry, env, randomBytes, say } = options;
   if (options.out !== undefined) removePassedReport(options.out);
@@ -64,7 +64,7 @@ export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult
     const seen = await runOnDevnet({ ...network, say, signals });
     const { report, files } = reportFilesOf(run, spec, seen);
     for (const file of REPORT_FILES) writeFileSync(join(directory, file), files[file]);
-    // The logs are of use only where something went wrong.
+    // The logs are needed only after a failure.
     if (report.outcome === "Passed") removeDevnet(devnet);
     return { report, directory };
   } finally {

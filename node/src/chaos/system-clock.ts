@@ -1,4 +1,4 @@
-// The time of this machine, for runs and loads.
+// The system clock, for runs and loads.
 
 import { setTimeout as sleepFor } from "node:timers/promises";
 import type { RunClock } from "./chaos-network.ts";

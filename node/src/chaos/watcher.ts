@@ -1,20 +1,20 @@
-// Looks at all members over and over while an experiment runs, and remembers when each had which height. The looks are
-// spread over the members, so that a block is seen soon after its first member has it, whatever their number.
+// Polls all members during an experiment and records their heights. Polls are staggered, so that a new block is seen
+// quickly in a network of any size.
 
 import type { ChaosNetwork, MemberStatus, RunClock } from "./chaos-network.ts";
 import type { Member } from "./plan/member.ts";
 import type { HeightSeen } from "./verdict/observations.ts";
 
 /**
- * Between two looks at one member. Asking costs the machine that the members run on, and a large network needs all of
- * it. Examples: 100 ms for 4 members, 320 ms for 16, and 2.5 s for 50, which is one look every 50 ms.
+ * Interval between two polls of one member. Polling uses CPU that a large network needs. Examples: 100 ms for 4
+ * members, 320 ms for 16, and 2.5 s for 50, which is one poll every 50 ms.
  */
 const periodMsOf = (members: number): number => Math.max(100, 20 * members, members ** 2);
 
 /** `/status` lists the signers of the last three blocks. */
 const RECENT_BLOCKS = 3;
 
-interface Look extends MemberStatus {
+interface Sample extends MemberStatus {
   readonly atMs: number;
 }
 
@@ -25,10 +25,10 @@ export class Watcher {
   readonly #clock: RunClock;
   readonly #startMs: number;
   readonly #over = new AbortController();
-  readonly #last = new Map<string, Look>();
-  /** The members that have shown all their links at some time. */
+  readonly #last = new Map<string, Sample>();
+  /** The members that have been fully connected at some point. */
   readonly #hadAllLinks = new Set<string>();
-  /** By validator key: another member has its signature of this height, or of a later one. */
+  /** By validator key: another member has its signature for this height or a later one. */
   readonly #signedAt = new Map<string, number>();
   readonly #following: Promise<void>[] = [];
 
@@ -39,12 +39,12 @@ export class Watcher {
     this.followNew();
   }
 
-  /** Begins to look at the members that have joined. */
+  /** Starts polling the members that have joined. */
   followNew(): void {
-    for (const [place, member] of this.#network.members.entries()) {
+    for (const [position, member] of this.#network.members.entries()) {
       if (member.name in this.heights) continue;
       this.heights[member.name] = [];
-      this.#following.push(this.#follow(member, place));
+      this.#following.push(this.#follow(member, position));
     }
   }
 
@@ -53,30 +53,30 @@ export class Watcher {
     return this.#clock.nowMs() - this.#startMs;
   }
 
-  /** The highest block that any member has shown. */
+  /** The highest height that any member has reported. */
   get headHeight(): number {
     return this.head.at(-1)?.height ?? 0;
   }
 
-  /** It has the newest block, the chain has gone on since then, and another member has seen it sign. */
+  /** The member has the latest block, the chain has advanced since `sinceMs`, and another member has seen it sign. */
   isBackSince(member: Member, sinceMs: number): boolean {
-    const look = this.#last.get(member.name);
+    const sample = this.#last.get(member.name);
     const before = this.head.findLast(({ atMs }) => atMs <= sinceMs)?.height ?? 0;
-    if (look === undefined || look.atMs <= sinceMs || !look.isReady) return false;
+    if (sample === undefined || sample.atMs <= sinceMs || !sample.isReady) return false;
     const needsNoWitness = member.power === 0 || this.#network.members.length === 1;
-    // One more block may have been decided before the fault, and not been seen.
+    // One more block may have been decided before the fault without being seen.
     const signs = needsNoWitness || (this.#signedAt.get(member.publicKey) ?? 0) > before + 1;
-    return signs && look.height > before && look.height >= this.headHeight - 1;
+    return signs && sample.height > before && sample.height >= this.headHeight - 1;
   }
 
-  /** As another member says. */
+  /** According to another member. */
   isEjected({ name, publicKey }: Member): boolean {
     return [...this.#last].some(
-      ([teller, look]) => teller !== name && look.ejected.includes(publicKey),
+      ([reporter, sample]) => reporter !== name && sample.ejected.includes(publicKey),
     );
   }
 
-  /** It has had a link to each validator, and lacks one now. */
+  /** The member was connected to every validator, and no longer is. */
   lacksLink({ name }: Member): boolean {
     return this.#hadAllLinks.has(name) && this.#last.get(name)?.hasAllLinks === false;
   }
@@ -91,19 +91,19 @@ export class Watcher {
     await Promise.all(this.#following);
   }
 
-  async #follow(member: Member, place: number): Promise<void> {
+  async #follow(member: Member, position: number): Promise<void> {
     const { signal } = this.#over;
     const members = this.#network.members.length;
     const periodMs = periodMsOf(members);
-    await this.#clock.sleep((periodMs * place) / members, signal);
+    await this.#clock.sleep((periodMs * position) / members, signal);
     while (!signal.aborted) {
       const status = await this.#network.status(member);
-      if (status !== undefined) this.#see(member, status);
+      if (status !== undefined) this.#record(member, status);
       await this.#clock.sleep(periodMs, signal);
     }
   }
 
-  #see({ name, publicKey }: Member, status: MemberStatus): void {
+  #record({ name, publicKey }: Member, status: MemberStatus): void {
     const atMs = this.nowMs();
     const { height } = status;
     this.#last.set(name, { ...status, atMs });

@@ -51,8 +51,8 @@ it.each([
   ["makes only", [step([{ ...via, partition: { from: "AllButNeighbours" } }])]],
   ["makes only", [step([{ ...via, network: { delay: "1ms" } }])]],
   ["makes only", [step([{ ...via, network: { ...SLOW.network, lossPermille: 1 } }])]],
-  ["of its own", [step([SLOW], { change: "Rollout" })]],
-  ["of its own", [step([CUT, { target: { count: 1 }, process: { action: "Pause" } }])]],
+  ["its own step", [step([SLOW], { change: "Rollout" })]],
+  ["its own step", [step([CUT, { target: { count: 1 }, process: { action: "Pause" } }])]],
   ["cannot be measured", [step([CUT, { ...CUT, via: undefined }])]],
   ["a Join", [step([{ ...SLOW, via: undefined }], { name: "b", change: "Join" }), step([CUT])]],
 ])("refuses what Chaos Mesh would make otherwise than it is written: %s", (words, steps) => {

@@ -1,5 +1,6 @@
-// Faults that Chaos Mesh makes (docs/adr/0066). The runner lists those that it wants, the operator keeps an object for
-// each, and its next requests tell what Chaos Mesh says. That only starts the step: the proof is measured as always.
+// Faults injected by Chaos Mesh (docs/adr/0066). The runner lists the faults it wants, the operator maintains one
+// object for each, and its later requests carry the state that Chaos Mesh reports. That state only starts the step: the
+// effect is still measured like that of any other fault.
 
 import { CodedError } from "../../types/errors.ts";
 import type { RunClock } from "../chaos-network.ts";
@@ -8,18 +9,18 @@ import { type ExperimentSpec, meshFaultsOf } from "../plan/experiment.ts";
 import type { Hit } from "../plan/prediction.ts";
 import { MESH_WAIT_MS, type MeshState, type MeshWish } from "../plan/runner-protocol.ts";
 
-const LOOK_MS = 100;
+const POLL_MS = 100;
 
 export interface MeshFaultsOptions {
-  /** The faults of its hits are the very objects of this spec. */
+  /** Faults are looked up in this spec by identity, so hits must refer to its objects. */
   readonly spec: ExperimentSpec;
   readonly clock: RunClock;
-  /** Stops the run. It is aborted here where Chaos Mesh does not act: that is no failure of the network. */
+  /** Aborted here if Chaos Mesh does not act, because that is not a failure of the network. */
   readonly stop: AbortController;
 }
 
 export class MeshFaults implements OutsideFaults {
-  /** As the operator saw them last. */
+  /** As last observed by the operator. */
   states: readonly MeshState[] = [];
   readonly #options: MeshFaultsOptions;
   readonly #wishes = new Map<Hit, MeshWish>();
@@ -46,7 +47,7 @@ export class MeshFaults implements OutsideFaults {
     if (wish !== undefined) await this.#until(wish.serial, "end", (state) => state === undefined);
   }
 
-  /** A run that is stopped waits for nothing: the operator deletes the objects. */
+  /** A stopped run does not wait: the operator deletes the objects. */
   async #until(serial: number, what: string, holds: (state?: MeshState) => boolean): Promise<void> {
     const { clock, stop } = this.#options;
     const endMs = clock.nowMs() + MESH_WAIT_MS;
@@ -54,12 +55,12 @@ export class MeshFaults implements OutsideFaults {
       const state = this.states.find((one) => one.serial === serial);
       if (holds(state)) return;
       if (clock.nowMs() > endMs) {
-        const words = state?.problem ? ` (${state.problem})` : "";
-        const reason = `a fault via Chaos Mesh was not seen to ${what} within ${MESH_WAIT_MS / 1_000} s${words}. Check that Chaos Mesh and the operator run, and see kubectl events`;
+        const problem = state?.problem ? ` (${state.problem})` : "";
+        const reason = `a fault via Chaos Mesh was not seen to ${what} within ${MESH_WAIT_MS / 1_000} s${problem}. Check that Chaos Mesh and the operator run, and see kubectl events`;
         stop.abort(reason);
         throw new CodedError("CHAOS_FAULT", reason);
       }
-      await clock.sleep(LOOK_MS, stop.signal);
+      await clock.sleep(POLL_MS, stop.signal);
     }
   }
 }

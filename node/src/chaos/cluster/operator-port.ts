@@ -1,4 +1,4 @@
-// The one port of the runner, where the operator calls (plan/runner-protocol.ts).
+// The runner's only port, which the operator polls (plan/runner-protocol.ts).
 
 import { once } from "node:events";
 import type { Server } from "node:http";
@@ -9,13 +9,13 @@ import { RUNNER_PORT, type RunnerAnswer, RunnerRequest } from "../plan/runner-pr
 const MAX_REQUEST_BYTES = 256 * 1024;
 
 export async function openOperatorPort(
-  answer: (request: RunnerRequest) => RunnerAnswer,
+  respond: (request: RunnerRequest) => RunnerAnswer,
 ): Promise<Server> {
   const server = createServer((request, response) => {
     const isBounded = Number(request.headers["content-length"]) <= MAX_REQUEST_BYTES;
     if (!isBounded) return void response.writeHead(413).end();
     json(request)
-      .then((body) => response.end(JSON.stringify(answer(RunnerRequest.parse(body)))))
+      .then((body) => response.end(JSON.stringify(respond(RunnerRequest.parse(body)))))
       .catch(() => response.writeHead(400).end());
   });
   await once(server.listen(RUNNER_PORT), "listening");

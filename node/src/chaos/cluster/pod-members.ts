@@ -1,5 +1,5 @@
-// The members of a network as pods. The runner cannot touch a pod: it lists who must be down and what must change,
-// the operator does it, and the operator's next requests show whether it has happened (docs/adr/0041).
+// Network members as pods. The runner has no access to the Kubernetes API: it lists the members that must be down and
+// the change to make, the operator acts, and its later requests show the result (docs/adr/0041).
 
 import { CodedError } from "../../types/errors.ts";
 import type { RunClock } from "../chaos-network.ts";
@@ -10,36 +10,36 @@ import type { Member } from "../plan/member.ts";
 import type { Changes, HeldDown, RunnerRequest } from "../plan/runner-protocol.ts";
 
 const NEVER = new AbortController().signal;
-const LOOK_MS = 100;
-/** For the cluster to remove or make a pod. */
+const POLL_MS = 100;
+/** Time allowed for the cluster to remove or create a pod. */
 const POD_MS = 90_000;
-/** The longest that a node stands still. SIGKILL comes long before. */
+/** Upper bound on how long a node stays frozen. SIGKILL arrives much earlier. */
 const FREEZE_MS = 60_000;
-/** A paused node cannot be woken. It wakes so long after its step, which leaves time to measure it. */
+/** A paused node cannot be woken from outside. It resumes this long after its step, which leaves time to measure it. */
 const PAUSE_MARGIN_MS = 3_000;
 
 export interface PodMembersOptions {
   readonly names: readonly string[];
-  /** Makes a node stand still for so long. */
+  /** Freezes a node for `forMs`. */
   readonly freeze: (name: string, forMs: number) => Promise<void>;
   readonly clock: RunClock;
-  /** Stops the run. It is aborted here where the cluster spoils the experiment. */
+  /** Aborted here if the cluster interferes with the experiment. */
   readonly stop: AbortController;
 }
 
 export class PodMembers implements MemberHost {
   readonly crashes: string[] = [];
   guests: readonly Member[] = [];
-  /** Undefined before the first one. */
+  /** Undefined before the first change. */
   changes: Changes | undefined;
   readonly #options: PodMembersOptions;
   readonly #down = new Map<string, HeldDown[number]["action"]>();
-  /** Told to crash, and not yet seen to. */
+  /** Members that are expected to crash and have not yet. */
   readonly #crashing = new Set<string>();
-  /** Whose pod the open rollout has removed. It does so once for each. */
+  /** Members whose pod the current rollout has removed. It removes each pod once. */
   readonly #rolled = new Set<string>();
   #pods: RunnerRequest["pods"] | undefined;
-  /** Undefined where an older operator does not tell. */
+  /** Undefined if the operator is too old to report it. */
   #withoutReplica: RunnerRequest["withoutReplica"];
 
   constructor(options: PodMembersOptions) {
@@ -54,13 +54,13 @@ export class PodMembers implements MemberHost {
     return this.#pods?.[name]?.address;
   }
 
-  /** Takes the pods as the operator sees them now. What happened before the first look does not count. */
-  see({ pods, withoutReplica, validators = [] }: Omit<RunnerRequest, "order">): void {
+  /** Records the pods that the operator reports. Restarts before the first report are ignored. */
+  observe({ pods, withoutReplica, validators = [] }: Omit<RunnerRequest, "order">): void {
     const known = this.#pods ?? pods;
     this.#pods = pods;
     this.#withoutReplica = withoutReplica;
     const open = this.changes?.open;
-    if (open === "Join" || open === "Leave") this.#seeGuests(validators);
+    if (open === "Join" || open === "Leave") this.#observeGuests(validators);
     const guests = open === "Leave" ? [] : this.guests.map(({ name }) => name);
     for (const name of [...this.#options.names, ...guests].filter((one) => !this.#down.has(one))) {
       const [before, now] = [known[name], pods[name]];
@@ -68,15 +68,15 @@ export class PodMembers implements MemberHost {
         if (open === "Rollout" && !this.#rolled.has(name)) this.#rolled.add(name);
         else this.#options.stop.abort(`the pod of ${name} was deleted, and not by this experiment`);
       } else if (now !== undefined && now.ends > (before?.ends ?? 0)) {
-        // The kubelet would start it again at once.
+        // Hold it down, or the kubelet would restart it immediately.
         if (this.#crashing.delete(name)) this.#down.set(name, "PodDelete");
         else this.crashes.push(`${name} ${now.lastEnd}`);
       }
     }
   }
 
-  /** A guest stays one until its pod is gone, too. */
-  #seeGuests(validators: NonNullable<RunnerRequest["validators"]>): void {
+  /** A validator that has left remains a guest until its pod is gone. */
+  #observeGuests(validators: NonNullable<RunnerRequest["validators"]>): void {
     const kept = this.guests.filter(
       ({ name }) => this.#pods?.[name] !== undefined || validators.some((one) => one.name === name),
     );
@@ -86,14 +86,14 @@ export class PodMembers implements MemberHost {
   }
 
   async beginChange(open: Change): Promise<HostedChange> {
-    // The operator must never count on a member that is about to go.
+    // Wait first, so that the operator never counts on a member that is about to be removed.
     for (const name of this.#down.keys()) await this.#untilPod(name, "removed");
     const { rollouts = 0, guests = 0 } = this.changes ?? {};
-    const asked = {
+    const requested = {
       rollouts: rollouts + Number(open === "Rollout"),
       guests: guests + Number(open === "Join") - Number(open === "Leave"),
     };
-    this.changes = { ...asked, open };
+    this.changes = { ...requested, open };
     this.#rolled.clear();
     const before = Object.entries(this.#pods ?? {});
     return {
@@ -102,7 +102,7 @@ export class PodMembers implements MemberHost {
           .filter(([name, { uid }]) => (this.#pods?.[name]?.uid ?? uid) !== uid)
           .map(([name]) => name),
       end: () => {
-        this.changes = asked;
+        this.changes = requested;
       },
     };
   }
@@ -118,7 +118,7 @@ export class PodMembers implements MemberHost {
 
   async bringBack(name: string): Promise<void> {
     if (!this.#down.has(name)) return;
-    // Also where the run is stopped: a frozen process must not be left behind.
+    // Wait even if the run was stopped: a frozen process must not be left behind.
     await this.#untilPod(name, "removed");
     this.#down.delete(name);
     await this.#untilPod(name, "made");
@@ -128,17 +128,20 @@ export class PodMembers implements MemberHost {
     const { clock } = this.#options;
     const endMs = clock.nowMs() + CRASH_MS;
     this.#crashing.add(name);
-    while (this.#crashing.has(name) && clock.nowMs() < endMs) await clock.sleep(LOOK_MS, NEVER);
+    while (this.#crashing.has(name) && clock.nowMs() < endMs) await clock.sleep(POLL_MS, NEVER);
     if (!this.#crashing.delete(name)) await this.#untilPod(name, "removed");
   }
 
-  /** The operator evicts a pod before it takes the replica away. In between, rarely, Kubernetes can make a new pod, which is deleted again. */
+  /**
+   * The operator evicts a pod before it removes the replica. Rarely, Kubernetes creates a new pod in between, which is
+   * then deleted too.
+   */
   #hasPodBeen(name: string, wanted: "removed" | "made"): boolean {
     if (this.#pods?.[name] !== undefined) return wanted === "made";
     return wanted === "removed" && (this.#withoutReplica?.includes(name) ?? true);
   }
 
-  /** A cluster that does not act is no failure of the network, so it stops the run. */
+  /** A cluster that does not act is not a failure of the network, so a timeout stops the run. */
   async #untilPod(name: string, wanted: "removed" | "made"): Promise<void> {
     const { clock, stop } = this.#options;
     const endMs = clock.nowMs() + POD_MS;
@@ -148,7 +151,7 @@ export class PodMembers implements MemberHost {
         stop.abort(reason);
         throw new CodedError("CHAOS_FAULT", reason);
       }
-      await clock.sleep(LOOK_MS, NEVER);
+      await clock.sleep(POLL_MS, NEVER);
     }
   }
 }

@@ -1,5 +1,5 @@
-// `time-cli chaos job`: the runner of a TimeCoinChaos object (docs/adr/0041). It does nothing before the operator has
-// called, and stops when the operator no longer does. It keeps its result until the operator has stored it.
+// `time-cli chaos job`: the runner of a TimeCoinChaos object (docs/adr/0041). It starts on the operator's first
+// request, stops if the requests cease, and keeps its result until the operator has stored it.
 
 import { isIPv6 } from "node:net";
 import { join } from "node:path";
@@ -28,15 +28,15 @@ import { reportFilesOf } from "../verdict/report-files.ts";
 import { MeshFaults } from "./mesh-faults.ts";
 import { openOperatorPort } from "./operator-port.ts";
 import { PodMembers } from "./pod-members.ts";
-import { ProgressNotes, resultOf } from "./run-progress.ts";
+import { ProgressTracker, resultOf } from "./run-progress.ts";
 
-/** Longer than a change of the operator's leader takes. */
+/** Longer than an operator leader failover. */
 const SILENCE_MS = 60_000;
-/** A NetworkPolicy takes a moment to know a new pod. */
+/** A NetworkPolicy takes a moment to admit a new pod. */
 const REACH_MS = 30_000;
-/** A halted chain cannot return the coins of the load, and must not hold up the result. */
+/** A halted chain cannot return the load's coins, and must not delay the result. */
 const RETURN_MS = 10_000;
-const REACH_AGAIN_MS = 500;
+const REACH_RETRY_MS = 500;
 const REFUSALS: ReadonlySet<string> = new Set(["CHAOS_EXPERIMENT", "CHAOS_TARGET", "CHAOS_QUORUM"]);
 
 function errorOf(error: unknown): NonNullable<RunnerAnswer["error"]> {
@@ -53,7 +53,7 @@ export class ClusterRunner {
   readonly #members: readonly Member[];
   readonly #faults: NodeFaults;
   readonly #pods: PodMembers;
-  readonly #notes = new ProgressNotes();
+  readonly #tracker = new ProgressTracker();
   readonly #stop = new AbortController();
   /** Undefined before the run. */
   #mesh: MeshFaults | undefined;
@@ -83,7 +83,7 @@ export class ClusterRunner {
     });
   }
 
-  /** Resolves when the operator has the result, or after SIGTERM once the faults are ended. */
+  /** Resolves when the operator has stored the result, or after SIGTERM once the faults are cleared. */
   async serve(): Promise<void> {
     const [called, dismissed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const stop = this.#stop;
@@ -98,12 +98,12 @@ export class ClusterRunner {
       silence = setTimeout(() => stop.abort("the operator no longer calls"), SILENCE_MS).unref();
       if (order !== "Run") stop.abort("spec.abort was set");
       if (order === "Exit") dismissed.resolve();
-      this.#pods.see(members);
+      this.#pods.observe(members);
       if (this.#mesh !== undefined) this.#mesh.states = mesh;
       called.resolve();
       const { down, changes } = this.#pods;
       return {
-        progress: this.#notes.progress,
+        progress: this.#tracker.progress,
         down,
         changes,
         mesh: this.#mesh?.wishes,
@@ -142,9 +142,9 @@ export class ClusterRunner {
     });
     const replay = `kubectl -n ${namespace} get tcx ${name} -o yaml | kubectl replace --force -f -`;
     const run = { name, seed: spec.seed, startedAt: new Date().toISOString(), replay };
-    const told = { stop: this.#stop.signal, say: this.#say, listener: this.#notes };
+    const hooks = { stop: this.#stop.signal, say: this.#say, listener: this.#tracker };
     try {
-      const seen = await runExperiment({ spec, network, clock, ...told });
+      const seen = await runExperiment({ spec, network, clock, ...hooks });
       return resultOf(reportFilesOf(run, spec, seen));
     } finally {
       await network.returnLoadCoins(AbortSignal.timeout(RETURN_MS)).catch((error: unknown) => {
@@ -153,7 +153,7 @@ export class ClusterRunner {
     }
   }
 
-  /** Every member must answer before the run. What a runner that died has left there is ended. */
+  /** Waits until every member responds, and clears faults left by a runner that crashed. */
   async #reachAll(): Promise<void> {
     const { signal } = this.#stop;
     const endMs = clock.nowMs() + REACH_MS;
@@ -163,7 +163,7 @@ export class ClusterRunner {
         return;
       } catch (error) {
         if (signal.aborted || clock.nowMs() > endMs) throw error;
-        await clock.sleep(REACH_AGAIN_MS, signal);
+        await clock.sleep(REACH_RETRY_MS, signal);
       }
     }
   }

@@ -1,4 +1,4 @@
-// A run as the operator is told of it: the steps so far, and the result.
+// The run as reported to the operator: the steps so far, and the result.
 
 import type { BegunStep, StepListener } from "../experiment-run.ts";
 import { kindOf } from "../plan/experiment.ts";
@@ -13,7 +13,7 @@ import {
 import type { StepFacts } from "../verdict/observations.ts";
 import type { ReportFiles } from "../verdict/report-files.ts";
 
-export class ProgressNotes implements StepListener {
+export class ProgressTracker implements StepListener {
   progress: RunProgress = { resolved: [], injection: [] };
 
   began({ index, name, repetition, hits, prediction }: BegunStep): void {
@@ -37,13 +37,13 @@ export class ProgressNotes implements StepListener {
     if (change !== undefined) {
       const { change: kind, made, wanted, isFinished: cleared } = change;
       const during = `${made} of ${wanted}`;
-      const told = {
+      const readings = {
         metric: "steps made under the faults",
         before: `0 of ${wanted}`,
         during,
         after: during,
       };
-      rows.push({ step, repetition, kind, ...told, bit: made > 0, cleared });
+      rows.push({ step, repetition, kind, ...readings, bit: made > 0, cleared });
     }
     const injection = [...this.progress.injection, ...rows].slice(-MAX_ROWS);
     this.progress = { ...this.progress, injection };
@@ -58,7 +58,7 @@ function injectedOf(steps: readonly StepFacts[]): RunResult["injected"] {
   return injections.every(({ isCleared }) => isCleared) ? "AllBit" : "NotCleared";
 }
 
-/** The operator reads no answer above its limit, and the verdict must reach it. */
+/** The operator rejects an oversized response, and the verdict must still reach it. */
 const bounded = ([name, text]: readonly [string, string]) =>
   text.length <= MAX_ANSWER_BYTES / 4
     ? [name, text]

@@ -1,5 +1,5 @@
-// An experiment on a network of its own: made for it, and gone afterwards. Its files lie in the folder of the report,
-// so that the logs are at hand where something went wrong.
+// Runs an experiment on a temporary devnet. The devnet's files are in the report directory, so that the logs are at
+// hand after a failure.
 
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
@@ -44,16 +44,16 @@ const AMOUNT = "10000000";
 export interface DevnetRunOptions extends StarterOptions {
   readonly spec: ExperimentSpec;
   readonly validators: number;
-  /** Where the devnet's files go; it does not exist yet. */
+  /** Directory for the devnet's files. It must not exist yet. */
   readonly directory: string;
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   readonly say: (line: string) => void;
   readonly signals: Pick<StopSignals, "stop" | "now">;
-  /** Stands between the run and its network, to try whether a verdict can fail. */
+  /** Wraps the network, so that a benchmark can test whether the verdict detects a planted failure. */
   readonly mutate?: (network: ChaosNetwork) => ChaosNetwork;
 }
 
-/** One by one: the recursive mkdirSync of Node never returns where a file system answers ENOENT, as /proc does. */
+/** One level at a time: Node's recursive mkdirSync never returns if a file system reports ENOENT, as /proc does. */
 function makeParents(path: string): void {
   const parent = dirname(path);
   if (existsSync(parent)) return;
@@ -61,12 +61,12 @@ function makeParents(path: string): void {
   try {
     mkdirSync(parent);
   } catch (error) {
-    // Another run may have been first.
+    // Another run may have created it first.
     if (!existsSync(parent)) throw error;
   }
 }
 
-/** Only a new folder: it is removed after a run that Passed, with all that is in it. */
+/** The directory must be new, because a run that passes deletes it with its contents. */
 function makeFolder(directory: string): void {
   try {
     makeParents(directory);
@@ -80,7 +80,7 @@ function makeFolder(directory: string): void {
   throw new CodedError("CLI_FILE_EXISTS", `${directory} exists, perhaps from an earlier run`);
 }
 
-/** A DNS fault needs names to act on. The only one that every machine has is localhost, so the nodes share that. */
+/** A DNS fault needs peers that are dialled by name. Only localhost exists everywhere, so all nodes share it. */
 const needsNames = ({ steps }: ExperimentSpec): boolean =>
   steps.some(({ faults }) => faults.some(({ dns }) => dns !== undefined));
 
@@ -138,7 +138,7 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
   }
 }
 
-/** Pipelines publish the folder of a report. */
+/** Pipelines publish the report directory, so it must not contain keys. */
 function removeSecrets(directory: string, { nodes, accounts }: DevnetPlan): void {
   const { validatorKey, nodeKey, adminToken, accountKey } = devnetPaths(directory);
   const files = [
@@ -149,9 +149,9 @@ function removeSecrets(directory: string, { nodes, accounts }: DevnetPlan): void
 }
 
 /**
- * Makes the network, runs the experiment, and ends every process.
- * @throws CodedError CHAOS_EXPERIMENT, CHAOS_TARGET, CHAOS_QUORUM, DEVNET_NO_BLOCK, PORT_IN_USE,
- * CLI_FILE and CLI_FILE_EXISTS of the directory.
+ * Creates the network, runs the experiment, and stops every process.
+ * @throws CodedError CHAOS_EXPERIMENT, CHAOS_TARGET, CHAOS_QUORUM, DEVNET_NO_BLOCK or PORT_IN_USE; CLI_FILE or
+ * CLI_FILE_EXISTS for the directory.
  */
 export async function runOnDevnet(options: DevnetRunOptions): Promise<Observations> {
   const { spec, validators, directory, say } = options;
@@ -170,7 +170,7 @@ export async function runOnDevnet(options: DevnetRunOptions): Promise<Observatio
     needsNames(spec) ? "shared" : undefined,
   );
   try {
-    // Names decide who is hit; the keys come later.
+    // Targets are chosen by name, so the plan can be checked before the keys exist.
     const members = nodes.map(({ name }) => ({ name, publicKey: name, nodeId: name, power: 1 }));
     orThrow(checkPlan(spec, inRegions(spec, members)));
     const plan = writePlan(options, nodes);
@@ -185,6 +185,5 @@ export async function runOnDevnet(options: DevnetRunOptions): Promise<Observatio
   }
 }
 
-/** Removes the network's files. */
 export const removeDevnet = (directory: string): void =>
   rmSync(directory, { recursive: true, force: true });

@@ -82,18 +82,24 @@ async function rpcAt(
 
 it("reads the blocks of a member that has them all, although the first one is behind", async () => {
   const urls = [await rpcAt(3), await rpcAt(5), await rpcAt(4)];
-  const places = twinMembers(3).map((member, place) => ({ member, url: urls[place] ?? "" }));
-  const { contents, members } = await new ChainReader(genesis, twinMembers(3)).read(places, 1);
+  const positions = twinMembers(3).map((member, position) => ({
+    member,
+    url: urls[position] ?? "",
+  }));
+  const { contents, members } = await new ChainReader(genesis, twinMembers(3)).read(positions, 1);
   expect(contents.map(({ txids }) => txids)).toEqual([["tx 2"], ["tx 3"], ["tx 4"], ["tx 5"]]);
   expect(members.map(({ state }) => state.height)).toEqual([3, 5, 4]);
 });
 
 it("counts what a conviction has burned, for the members that have its block", async () => {
   const urls = [await rpcAt(3), await rpcAt(5)];
-  const places = twinMembers(2).map((member, place) => ({ member, url: urls[place] ?? "" }));
+  const positions = twinMembers(2).map((member, position) => ({
+    member,
+    url: urls[position] ?? "",
+  }));
   const reader = new ChainReader(genesis, twinMembers(2));
   await reader.startFrom(await rpcAt(1));
-  const { members, startCoins } = await reader.read(places, 1);
+  const { members, startCoins } = await reader.read(positions, 1);
   expect([startCoins, ...members.map(({ state }) => state.coins)]).toEqual([1000n, 1000n, 1000n]);
 });
 
@@ -105,8 +111,8 @@ it("counts nothing as burned where a validator of the genesis has no bond", asyn
     return JSON.parse(text) as unknown;
   };
   const url = await rpcAt(5, 0n, unbonded);
-  const places = twinMembers(1).map((member) => ({ member, url }));
-  const { members } = await new ChainReader(genesis, twinMembers(1)).read(places, 1);
+  const positions = twinMembers(1).map((member) => ({ member, url }));
+  const { members } = await new ChainReader(genesis, twinMembers(1)).read(positions, 1);
   expect(members.map(({ state }) => state.coins)).toEqual([0n]);
 });
 
@@ -138,37 +144,40 @@ it.each([1, 6, 7, 8])(
   "allows one reward for a new slot and no satoshi more, from height %i",
   async (from) => {
     const urls = [await rpcAt(6), await rpcAt(8), await rpcAt(8, parameters.slotReward + 1n)];
-    const places = twinMembers(3).map((member, place) => ({ member, url: urls[place] ?? "" }));
+    const positions = twinMembers(3).map((member, position) => ({
+      member,
+      url: urls[position] ?? "",
+    }));
     const reader = new ChainReader(genesis, twinMembers(3));
     await reader.startFrom(await rpcAt(from));
-    const { members, startCoins } = await reader.read(places, from);
+    const { members, startCoins } = await reader.read(positions, from);
     expect(members.map(({ state }) => state.coins - startCoins)).toEqual([0n, 0n, 1n]);
   },
 );
 
 const KEYS = [1, 2, 3, 4, 5].map((seed) => openSigningKey(new Uint8Array(32).fill(seed)));
-const VALIDATORS = twinMembers(5).map((member, place) => ({
+const VALIDATORS = twinMembers(5).map((member, position) => ({
   ...member,
-  publicKey: toHex(KEYS[place]?.publicKey ?? new Uint8Array()),
+  publicKey: toHex(KEYS[position]?.publicKey ?? new Uint8Array()),
 }));
 
 /** The fifth validator votes at heights 2 and 3. The member always claims a set of four. */
 const signedBy =
-  (places: readonly number[]): typeof answerTo =>
+  (positions: readonly number[]): typeof answerTo =>
   (question, head, reward) => {
     const answer = answerTo(question, head, reward);
     if (question.method === "getvalidators") {
-      const members = VALIDATORS.map(({ publicKey }, place) => ({
+      const members = VALIDATORS.map(({ publicKey }, position) => ({
         publicKey,
         bond: { satoshi: "0" },
-        ...(place === 4 ? { from: 2, until: 4 } : { from: 1 }),
+        ...(position === 4 ? { from: 2, until: 4 } : { from: 1 }),
       }));
       return { height: head, members };
     }
     if (question.method !== "getcommit") return answer;
     const commit = answer as { height: number; round: number; blockhash: string };
     const vote = { ...commit, type: PRECOMMIT, blockHash: fromHex(commit.blockhash, 32) } as const;
-    const signers = KEYS.filter((_, place) => places.includes(place)).map((key) => ({
+    const signers = KEYS.filter((_, position) => positions.includes(position)).map((key) => ({
       publicKey: toHex(key.publicKey),
       signature: toHex(key.sign(voteSignBytes(genesisHashOf(genesis), vote))),
     }));
@@ -183,8 +192,8 @@ it.each([
   [[0, 1, 2, 4], 4, [true, false, false, true]],
 ])(
   "judges the signers %j by the set of each height, of %i known",
-  async (places, known, certified) => {
-    const url = await rpcAt(4, 0n, signedBy(places));
+  async (positions, known, certified) => {
+    const url = await rpcAt(4, 0n, signedBy(positions));
     const reader = new ChainReader(genesis, VALIDATORS.slice(0, known));
     const { members } = await reader.read(
       twinMembers(1).map((member) => ({ member, url })),
@@ -204,7 +213,10 @@ it.each([
   ],
 ])("gives up on a member that %s", async (_what, head, answer) => {
   const urls = [await rpcAt(head, 0n, answer), await rpcAt(5)];
-  const places = twinMembers(2).map((member, place) => ({ member, url: urls[place] ?? "" }));
-  const { members } = await new ChainReader(genesis, twinMembers(2)).read(places, 1);
+  const positions = twinMembers(2).map((member, position) => ({
+    member,
+    url: urls[position] ?? "",
+  }));
+  const { members } = await new ChainReader(genesis, twinMembers(2)).read(positions, 1);
   expect(members.map(({ member }) => member.name)).toEqual(["node-2"]);
 });

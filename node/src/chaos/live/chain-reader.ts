@@ -1,5 +1,5 @@
-// Reads what every member holds at the end of a run: its blocks with their certificates, and its state. A member's
-// word is not enough for a certificate: the signatures are verified here.
+// Reads every member's blocks, certificates and state at the end of a run. Members are not trusted: certificate
+// signatures are verified here.
 
 import * as z from "zod";
 import { fromHex, toHex } from "../../codec/hex.ts";
@@ -39,9 +39,9 @@ const Block = z.object({
 });
 type Block = z.output<typeof Block>;
 
-/** A reward is shared by the signatures in earlier blocks, and the first of those are in block 2. */
+/** Rewards are shared according to the signatures in earlier blocks, and block 2 is the first to contain any. */
 const FIRST_PAYING_HEIGHT = 3;
-/** For a member that is behind, the rewards of so many blocks before the run are looked up. */
+/** For a lagging member, rewards are looked up at most this many blocks before the run. */
 const MAX_LAG_BLOCKS = 1_000;
 const BLOCKS_AT_ONCE = 1_000;
 const STATE_TRIES = 100;
@@ -63,17 +63,16 @@ const Validators = z.object({
 interface State extends StateFact {
   /** By validator key. */
   readonly bonds: ReadonlyMap<string, bigint>;
-  /** The chain's list: each votes from one height on, and no more at another. */
+  /** The chain's validator list, with the heights at which each starts and stops voting. */
   readonly terms: z.output<typeof Validators>["members"];
 }
 
-/** Where a member is asked. */
 export interface MemberUrl {
   readonly member: Member;
   readonly url: string;
 }
 
-/** The questions of a method for all heights from one to another. One by one, because a member may claim any height. */
+/** One request per height. Generated lazily, because a member may claim any height. */
 function* heights(method: string, from: number, to: number): Generator<Question> {
   for (let height = from; height <= to; height++) yield { method, params: [height] };
 }
@@ -86,18 +85,18 @@ const contentOf = ({ height, stateroot, tx, evidence }: Block): BlockContent => 
 });
 
 export class ChainReader {
-  /** The coins when the run began, and the bonds among them. */
+  /** Total coins at the start of the run, and the bonds among them. */
   #start: Pick<State, "height" | "coins" | "bonds">;
   readonly #genesis: Genesis;
   readonly #genesisHash: Uint8Array;
   readonly #validators = new Set<string>();
-  /** Members hold mostly the same signatures. */
+  /** Cache: members hold mostly the same signatures. */
   readonly #verified = new Map<string, boolean>();
 
-  /** @param validators who vote when the run begins. */
+  /** @param validators the validator set at the start of the run. */
   constructor(genesis: Genesis, validators: readonly Member[]) {
     const coins = genesis.allocations.reduce((sum, { amount }) => sum + amount, 0n);
-    // Without an owner nobody has locked a bond, so a conviction burns nothing.
+    // A validator without an owner has locked no bond, so ejecting it burns nothing.
     const unbonded = genesis.validators.filter(({ owner }) => owner === undefined);
     const bonds = new Map(unbonded.map(({ publicKey }) => [toHex(publicKey), 0n]));
     this.#start = { height: 0, coins, bonds };
@@ -106,33 +105,33 @@ export class ChainReader {
     this.admit(validators);
   }
 
-  /** Only the signatures of admitted validators count, whoever else a member's list names. */
+  /** Only signatures of admitted validators count, whatever validator list a member reports. */
   admit(validators: readonly Member[]): void {
     for (const { publicKey } of validators) this.#validators.add(publicKey);
   }
 
-  /** For a chain with a past: rewards have added to the genesis's coins, and convictions have burned some. */
+  /** For an existing chain, where rewards and burns have changed the supply since genesis. */
   async startFrom(url: string): Promise<void> {
     this.#start = await this.#state(url);
   }
 
-  /** Members that do not answer have no row. */
+  /** Members that do not respond are omitted. */
   async read(members: readonly MemberUrl[], aboveHeight: number): Promise<ChainFacts> {
     const read = await Promise.all(
       members.map((one) => this.#membersFacts(one, aboveHeight + 1).catch(() => undefined)),
     );
-    const answering = read.flatMap((facts) => facts ?? []);
-    const last = Math.max(0, ...answering.map(({ state }) => state.height));
-    // A member that is behind does not have all of them.
-    const whole = answering.find(({ state }) => state.height === last);
+    const responding = read.flatMap((facts) => facts ?? []);
+    const last = Math.max(0, ...responding.map(({ state }) => state.height));
+    // Read the blocks from a member at the highest height; a lagging one lacks some.
+    const whole = responding.find(({ state }) => state.height === last);
     const source = members.find(({ member }) => member === whole?.member);
     const begin = Math.min(this.#start.height, aboveHeight);
-    const lowest = Math.min(begin, ...answering.map(({ state }) => state.height));
+    const lowest = Math.min(begin, ...responding.map(({ state }) => state.height));
     const first = Math.max(1, lowest, begin - MAX_LAG_BLOCKS);
     const blocks =
       source === undefined ? [] : await askAll(source.url, heights("getblock", first, last), Block);
     const contents = blocks.filter(({ height }) => height > aboveHeight).map(contentOf);
-    const counted = answering.map(({ state, ...facts }) => {
+    const counted = responding.map(({ state, ...facts }) => {
       const minted = this.#minted(blocks, state.height) - this.#minted(blocks, this.#start.height);
       const coins = state.coins + this.#burned(contents, state) - minted;
       return { ...facts, state: { ...state, coins } };
@@ -140,23 +139,26 @@ export class ChainReader {
     return { contents, members: counted, startCoins: this.#start.coins };
   }
 
-  /** The rewards that the genesis allows these blocks, up to a height: one for each block that begins a slot. */
+  /** The rewards that the genesis allows up to a height: one for each block that starts a reward slot. */
   #minted(blocks: readonly Block[], upTo: number): bigint {
     const { timeMs, parameters } = this.#genesis;
     const slots = blocks.map((block) =>
       Math.floor((block.timeMs - timeMs) / parameters.rewardSlotMs),
     );
     const paying = blocks.filter(
-      ({ height }, place) =>
-        place > 0 &&
+      ({ height }, position) =>
+        position > 0 &&
         height >= FIRST_PAYING_HEIGHT &&
         height <= upTo &&
-        slots[place] !== slots[place - 1],
+        slots[position] !== slots[position - 1],
     );
     return BigInt(paying.length) * parameters.slotReward;
   }
 
-  /** By the convictions of the run, up to this state. One that has joined since the start locked the bond of its tier. */
+  /**
+   * Coins burned by ejections during the run, up to this state. A validator that joined during the run locked the bond
+   * of its tier.
+   */
   #burned(contents: readonly BlockContent[], { height: upTo, bonds: left }: State): bigint {
     const { validatorBond } = this.#genesis.parameters;
     const lockedBy = (key: string): bigint =>
@@ -176,7 +178,7 @@ export class ChainReader {
     const state = await this.#state(url);
     const blocks: BlockFact[] = [];
     for (let first = from; first <= state.height; first += BLOCKS_AT_ONCE) {
-      // Otherwise a liar could invent blocks for ever.
+      // Otherwise a Byzantine member could invent blocks forever.
       if (first > from && blocks.at(-1)?.isCertified !== true)
         throw new CodedError("RPC_BAD_ANSWER", `${url}: block ${first - 1} has no certificate`);
       const last = Math.min(state.height, first + BLOCKS_AT_ONCE - 1);
@@ -193,24 +195,24 @@ export class ChainReader {
   ): Promise<readonly BlockFact[]> {
     const commits = await askAll(url, heights("getcommit", from, to), Commit);
     const hashes = await askAll(url, heights("getblockhash", from, to), z.string());
-    return commits.map((commit, place): BlockFact => {
-      const hash = hashes[place] ?? "";
-      const isAsked = commit.height === from + place && commit.blockhash === hash;
-      const isCertified = isAsked && this.#isQuorum(commit, state);
+    return commits.map((commit, position): BlockFact => {
+      const hash = hashes[position] ?? "";
+      const isRequested = commit.height === from + position && commit.blockhash === hash;
+      const isCertified = isRequested && this.#isQuorum(commit, state);
       const signers = commit.signers.map(({ publicKey }) => publicKey);
       return { height: commit.height, hash, isCertified, round: commit.round, signers };
     });
   }
 
-  /** Both answers must be of one block; where one came between them, they are asked again. */
+  /** Both responses must describe the same height; retries if a block was committed between them. */
   async #state(url: string): Promise<State> {
     for (let tries = 0; tries < STATE_TRIES; tries++) {
       const questions = ["getblockchaininfo", "getvalidators"].map((method) => ({
         method,
         params: [],
       }));
-      const answers = await askAll(url, questions, z.unknown());
-      const [info, validators] = [Info.parse(answers[0]), Validators.parse(answers[1])];
+      const results = await askAll(url, questions, z.unknown());
+      const [info, validators] = [Info.parse(results[0]), Validators.parse(results[1])];
       if (info.blocks !== validators.height) continue;
       const locked = validators.members.reduce((sum, { bond }) => sum + bond.satoshi, 0n);
       const coins = info.supply.satoshi + info.feePot.satoshi + locked;
@@ -231,7 +233,7 @@ export class ChainReader {
     );
   }
 
-  /** Of the set of that height. Every validator has one vote. */
+  /** Checks against the validator set at the commit's height. Every validator has one vote. */
   #isQuorum({ height, round, blockhash, validators, signers }: Commit, { terms }: State): boolean {
     const message = voteSignBytes(this.#genesisHash, {
       type: PRECOMMIT,

@@ -1,5 +1,5 @@
-// A network of running nodes as experiments see it, on this machine or in a cluster. Their host kills and pauses them.
-// Everything else goes through the nodes' status, RPC and admin ports.
+// ChaosNetwork for running nodes, on this machine or in a cluster. The host kills and pauses them; everything else uses
+// the nodes' status, RPC and admin ports.
 
 import * as z from "zod";
 import { boundedText } from "../../cli/rpc-client.ts";
@@ -39,14 +39,14 @@ import {
 import type { NodeFaults } from "./node-faults.ts";
 
 const STATUS_TIMEOUT_MS = 1_000;
-/** As much as the operator reads of it. */
+/** The same limit as the operator's. */
 const MAX_STATUS_BYTES = 256 * 1024;
-/** A frozen member, or the address of a pod that is gone, answers nothing. The payment then goes to the next one. */
+/** A frozen member, or the address of a deleted pod, never responds. The payment then goes to the next member. */
 const LOAD_TIMEOUT_MS = 2_000;
-/** Many members on one machine answer late. A timeout saves them no work, and the next request needs a new connection. */
+/** Many members on one machine respond slowly. Timing out saves them no work, and costs a new connection. */
 const TIMEOUT_MS_PER_MEMBER = 200;
 
-/** The order to wipe or damage a disk must still hold when a slow cluster has made the new pod. */
+/** The instruction to wipe or damage a disk must outlive the time a slow cluster needs to create the new pod. */
 const START_MS = 120_000;
 
 const Consensus = z.object({ leader: z.string() });
@@ -59,20 +59,20 @@ export interface LiveOptions {
   /** The keys of the funded account. */
   readonly keys: KeyPair;
   readonly faults: NodeFaults;
-  /** Only a cluster has them. */
+  /** Only in a cluster. */
   readonly outside?: OutsideFaults;
 }
 
-async function ofThoseThatAnswer<T>(
+async function fromResponding<T>(
   members: readonly Member[],
-  ask: (name: string) => Promise<T>,
+  request: (name: string) => Promise<T>,
 ): Promise<readonly T[]> {
-  const answers = await Promise.allSettled(members.map(({ name }) => ask(name)));
-  return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+  const results = await Promise.allSettled(members.map(({ name }) => request(name)));
+  return results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
 }
 
 export class LiveNetwork implements ChaosNetwork {
-  /** Without the guests. */
+  /** The members at the start of the run. */
   readonly #first: readonly Member[];
   readonly #host: MemberHost;
   readonly #urlOf: UrlOf;
@@ -80,7 +80,7 @@ export class LiveNetwork implements ChaosNetwork {
   readonly #keys: KeyPair;
   readonly #faults: NodeFaults;
   readonly #outside: OutsideFaults | undefined;
-  /** What a fault is called at the nodes. */
+  /** The id under which the nodes know each fault. */
   readonly #ids = new Map<Hit, string>();
   #funds: LoadFunds | undefined;
 
@@ -114,8 +114,8 @@ export class LiveNetwork implements ChaosNetwork {
   async leader(): Promise<string | undefined> {
     const question = [{ method: "getconsensusinfo", params: [] }];
     for (const { url } of this.#rpcUrls()) {
-      const answers = await askAll(url, question, Consensus).catch(() => undefined);
-      if (answers?.[0] !== undefined) return answers[0].leader;
+      const results = await askAll(url, question, Consensus).catch(() => undefined);
+      if (results?.[0] !== undefined) return results[0].leader;
     }
     return undefined;
   }
@@ -124,17 +124,17 @@ export class LiveNetwork implements ChaosNetwork {
     if (hit.fault.via !== undefined) return await this.#outside?.begin(hit);
     this.#ids.set(hit, `${FAULT_PREFIX}${this.#ids.size + 1}`);
     const action = absenceOf(hit.fault);
-    const tell = (member: Member): Promise<void> => this.#tell(hit, member, forMs);
+    const sendFaults = (member: Member): Promise<void> => this.#sendFaults(hit, member, forMs);
     const begin = async (member: Member): Promise<void> => {
-      if (action === undefined) return await tell(member);
-      // The host must expect a crash before the node is told what makes it crash.
+      if (action === undefined) return await sendFaults(member);
+      // The host must expect the crash before the node receives the fault that causes it.
       if (action === "Crash")
-        return await allOf([this.#host.takeAway(member.name, action, forMs), tell(member)]);
-      await tell(member);
+        return await allOf([this.#host.takeAway(member.name, action, forMs), sendFaults(member)]);
+      await sendFaults(member);
       try {
         await this.#host.takeAway(member.name, action, forMs);
       } catch (error) {
-        // It still runs, so an order for its disk would wait for its next crash.
+        // The node is still running, so a disk fault would otherwise fire at its next crash.
         await this.#end(hit, member);
         throw error;
       }
@@ -142,9 +142,9 @@ export class LiveNetwork implements ChaosNetwork {
     await allOf(hit.members.map(begin));
   }
 
-  async #tell(hit: Hit, member: Member, forMs: number): Promise<void> {
+  async #sendFaults(hit: Hit, member: Member, forMs: number): Promise<void> {
     const ttlMs = forMs + (harmsData(hit.fault) ? START_MS : TTL_MARGIN_MS);
-    for (const { id, fault } of this.#told(hit, member))
+    for (const { id, fault } of this.#nodeFaults(hit, member))
       await this.#faults.begin(member.name, id, { ttlMs, ...fault });
   }
 
@@ -159,7 +159,7 @@ export class LiveNetwork implements ChaosNetwork {
     return { advance, end: () => hosted.end() };
   }
 
-  /** A restart ends the faults inside a member. It counts once the member has them again. */
+  /** A restart clears the faults inside a member, so it counts as restarted only once they are injected again. */
   #rollout(
     hosted: HostedChange,
     running: readonly Member[],
@@ -168,21 +168,23 @@ export class LiveNetwork implements ChaosNetwork {
     const done = new Set<Member>();
     const waiting = () =>
       running.filter((member) => hosted.restarted().includes(member.name) && !done.has(member));
-    const tellAgain = async (member: Member, leftMs: number): Promise<void> => {
+    const reinject = async (member: Member, leftMs: number): Promise<void> => {
       if ((await this.#nodeStatus(member)) === undefined) return;
       for (const hit of hits.filter(({ members }) => members.includes(member)))
-        await this.#tell(hit, member, leftMs);
+        await this.#sendFaults(hit, member, leftMs);
       done.add(member);
     };
     return async (isSettled, leftMs) => {
       if (isSettled && waiting().length === 0) await hosted.goOn?.();
-      // One that does not listen yet is told at the next call.
-      await Promise.allSettled(waiting().map((member) => tellAgain(member, leftMs)));
+      // A member that is not listening yet is retried on the next call.
+      await Promise.allSettled(waiting().map((member) => reinject(member, leftMs)));
       return { made: done.size, wanted: running.length };
     };
   }
 
-  /** Two steps: the host has one member more or less, and so has the chain, as a member says that stays. */
+  /**
+   * A join or leave has two stages: the host's members change, and a remaining member reports the new set on the chain.
+   */
   #changeOfSet(by: number, running: readonly Member[]): RunningChange["advance"] {
     const wanted = powerOf(this.members) + by;
     const witness = running.find(({ power }) => power > 0);
@@ -204,11 +206,11 @@ export class LiveNetwork implements ChaosNetwork {
   }
 
   async #end(hit: Hit, member: Member): Promise<void> {
-    for (const { id } of this.#told(hit, member)) await this.#faults.end(member.name, id);
+    for (const { id } of this.#nodeFaults(hit, member)) await this.#faults.end(member.name, id);
   }
 
-  /** The faults that a target has of this hit, with their names there; none before it was injected. */
-  #told(hit: Hit, member: Member) {
+  /** The node faults that this hit gives a target, with their ids. Empty before injection. */
+  #nodeFaults(hit: Hit, member: Member) {
     const id = this.#ids.get(hit);
     if (id === undefined) return [];
     return nodeFaultsOf(hit, member, this.members).map((fault, n) => ({ id: `${id}-${n}`, fault }));
@@ -216,7 +218,7 @@ export class LiveNetwork implements ChaosNetwork {
 
   async measure(hit: Hit): Promise<Reading> {
     const { fault, members } = hit;
-    // A paused member wakes soon after its step, and would answer whoever has waited.
+    // A paused member resumes soon after its step, and would respond to a request with a longer timeout.
     const timeoutMs = absenceOf(fault) === "Pause" ? STATUS_TIMEOUT_MS : undefined;
     const statuses = await Promise.all(members.map((one) => this.#nodeStatus(one, timeoutMs)));
     const seen = fault.byzantine === undefined ? undefined : await this.#witnessed(members);
@@ -227,7 +229,7 @@ export class LiveNetwork implements ChaosNetwork {
     const tallies = isInside
       ? await Promise.all(members.map((one) => this.#tallies(hit, one)))
       : [];
-    const running = members.filter((_, place) => statuses[place] !== undefined);
+    const running = members.filter((_, position) => statuses[position] !== undefined);
     const among = (keys: readonly string[]): number =>
       members.filter(({ publicKey }) => keys.includes(publicKey)).length;
     return {
@@ -241,30 +243,30 @@ export class LiveNetwork implements ChaosNetwork {
       links: rttsMs.length,
       rttMs: quantile(rttsMs, 0.5),
       disks: harmsData(fault)
-        ? await ofThoseThatAnswer(running, (name) => this.#faults.disk(name))
+        ? await fromResponding(running, (name) => this.#faults.disk(name))
         : [],
     };
   }
 
-  /** What the first member that answers, and is no target, says of the validators. */
+  /** The validator status reported by the first responding member that is not a target. */
   async #witnessed(targets: readonly Member[]): Promise<NodeStatus["validators"] | undefined> {
     const others = this.members.filter((member) => !targets.includes(member));
-    const asked = others.map((member) => this.#nodeStatus(member, STATUS_TIMEOUT_MS));
-    return (await Promise.all(asked)).find((status) => status !== undefined)?.validators;
+    const requests = others.map((member) => this.#nodeStatus(member, STATUS_TIMEOUT_MS));
+    return (await Promise.all(requests)).find((status) => status !== undefined)?.validators;
   }
 
-  /** What a target has counted of the faults that it was told for this hit, as far as it has them. */
+  /** A target's counters for those faults of this hit that it still has. */
   async #tallies(hit: Hit, member: Member) {
-    const told = this.#told(hit, member);
-    const listed = told.length === 0 ? [] : await this.#faults.list(member.name);
-    return told.flatMap(({ id, fault }) =>
+    const nodeFaults = this.#nodeFaults(hit, member);
+    const listed = nodeFaults.length === 0 ? [] : await this.#faults.list(member.name);
+    return nodeFaults.flatMap(({ id, fault }) =>
       listed
         .filter((one) => one.id === id)
         .map(({ hits, counts }) => ({ hits, counts, lossPermille: fault.network?.lossPermille })),
     );
   }
 
-  /** The round trips of the links that the fault is about, as far as they answer. */
+  /** Round trips of the affected links that respond to a ping. */
   async #roundTrips(hit: Hit): Promise<readonly RoundTrip[]> {
     const ofTarget = async (from: Member): Promise<readonly RoundTrip[]> => {
       const peers =
@@ -302,7 +304,8 @@ export class LiveNetwork implements ChaosNetwork {
   }
 
   /**
-   * For a chain that outlives the experiment. Call it after the blocks are read, so that the verdict does not see it.
+   * For a chain that outlives the experiment. Call it after reading the blocks, so that the verdict excludes these
+   * payments.
    * @throws CodedError LOAD_NOT_RETURNED.
    */
   async returnLoadCoins(stop: AbortSignal): Promise<void> {
@@ -335,12 +338,12 @@ export class LiveNetwork implements ChaosNetwork {
       // Another pod may have taken over the address.
       return status.self.nodeId === member.nodeId ? status : undefined;
     } catch {
-      // Whoever watches learns from the missing answer.
+      // To the caller, a missing response is an observation, not an error.
       return undefined;
     }
   }
 
-  /** The RPC URLs of the members that have an address now. */
+  /** The RPC URLs of the members that currently have an address. */
   #rpcUrls(): readonly MemberUrl[] {
     return this.members.flatMap((member) => {
       const url = this.#urlOf(member.name, "rpc");

@@ -1,45 +1,48 @@
-// What runs the members of a network: processes on this machine (devnet/), or pods (cluster/). It does what a node
-// cannot do to itself.
+// The host of a network's members: local processes or pods. It does what a node cannot do to itself, such as
+// restarting.
 
 import type { Change } from "../plan/changes.ts";
 import type { Absence } from "../plan/experiment.ts";
 import type { Member } from "../plan/member.ts";
 import type { Hit } from "../plan/prediction.ts";
 
-/** A fault lasts so much longer than its step where the runner is gone. */
+/** If the runner dies, a fault expires this long after its step would have ended. */
 export const TTL_MARGIN_MS = 30_000;
 
-/** A node with a full disk ends at its next write. A node that has not ended by then goes on, and the proof says so. */
+/**
+ * A node with a full disk exits at its next write. If it has not exited by then, the proof reports that the fault had
+ * no effect.
+ */
 export const CRASH_MS = 20_000;
 
-/** A rollout, join or leave as the host makes it. */
+/** A rollout, join or leave carried out by the host. */
 export interface HostedChange {
-  /** The members whose process is a new one since it began. */
+  /** The members that have restarted since the change began. */
   restarted(): readonly string[];
-  /** All members sign, so the next one may restart. Absent where the host finds that out by itself. */
+  /** Restarts the next member; called once all members sign. Absent if the host decides that itself. */
   goOn?(): Promise<void>;
   end(): void;
 }
 
 export interface MemberHost {
-  /** The validators that the experiment has let join, until they are removed. Each is always the same object. */
+  /** Validators that the experiment added, until they are removed. Each keeps its object identity. */
   readonly guests: readonly Member[];
-  /** Members that ended although no fault told them to, and how. */
+  /** Members that exited without a fault causing it, and how they exited. */
   readonly crashes: readonly string[];
-  /** Resolves once the member takes no part any more. `forMs` is the length of the step. */
+  /** Resolves once the member has stopped participating. `forMs` is the length of the step. */
   takeAway(name: string, action: Absence, forMs: number): Promise<void>;
-  /** Resolves once it is up to the member to come back. Also for one that was not taken away. */
+  /** Resolves once the member is free to rejoin. Safe to call for a member that was not taken away. */
   bringBack(name: string): Promise<void>;
-  /** The members that were taken away stay away meanwhile. */
+  /** Members that were taken away stay down during the change. */
   beginChange(change: Change): Promise<HostedChange>;
 }
 
-/** Makes the faults that say `via`. Each call resolves once its maker says that it is done. */
+/** Injects the faults that set `via`. Each call resolves once the external tool reports completion. */
 export interface OutsideFaults {
   begin(hit: Hit): Promise<void>;
-  /** Also for one that did not begin. */
+  /** Safe to call for a fault that was never injected. */
   end(hit: Hit): Promise<void>;
 }
 
-/** Where a member listens now. A pod has another address after each start, and none in between. */
+/** A member's current URL. A pod gets a new address at each start, and has none in between. */
 export type UrlOf = (name: string, port: "rpc" | "ops" | "admin") => string | undefined;

@@ -1,4 +1,4 @@
-// Faults inside the nodes, by the admin API of each: begun, ended, and measured on the links.
+// Injects, clears and measures faults inside the nodes through their admin API.
 
 import * as z from "zod";
 import { type AdminCall, callAdmin } from "../../cli/admin-client.ts";
@@ -30,7 +30,7 @@ interface TimeToLive {
   readonly ttlMs: number;
 }
 
-/** A link that answers. */
+/** A link that responds to pings. */
 export interface MeasuredLink {
   readonly peerId: string;
   readonly rttMs: number;
@@ -53,7 +53,7 @@ export class NodeFaults {
     this.#tokenFileOf = tokenFileOf;
   }
 
-  /** Begins a fault, which the node itself ends after `ttlMs`. */
+  /** Injects a fault, which the node itself clears after `ttlMs`. */
   async begin(name: string, id: string, fault: NodeFault & TimeToLive): Promise<void> {
     await this.#call(name, { method: "PUT", path: `/faults/${id}`, body: fault });
   }
@@ -62,12 +62,12 @@ export class NodeFaults {
     await this.#call(name, { method: "DELETE", path: `/faults/${id}` });
   }
 
-  /** Ends what an earlier experiment has left. */
+  /** Clears faults left by an earlier experiment. */
   async endLeftovers(name: string): Promise<void> {
     for (const { id } of (await this.list(name)).filter(isOfExperiment)) await this.end(name, id);
   }
 
-  /** The links over which a ping is answered. */
+  /** The links that respond to a ping. */
   async links(name: string): Promise<readonly MeasuredLink[]> {
     const { links } = Links.parse(await this.#call(name, { method: "GET", path: "/links" }));
     return links.flatMap(({ id, rttMs, ...rest }) =>
@@ -83,7 +83,7 @@ export class NodeFaults {
     return EnteredRounds.parse(await this.#call(name, { method: "GET", path: "/rounds" }));
   }
 
-  /** The faults of a node, and how often each has acted. */
+  /** A node's faults, and how often each has fired. */
   async list(name: string) {
     return Listed.parse(await this.#call(name, { method: "GET", path: "/faults" })).faults;
   }

@@ -1,6 +1,5 @@
-// The accounts of a load, and who owns which coin. Their keys are derived from the payer's secret: nobody else can
-// spend from them, and the payer can always get its coins back. A payment sends a whole coin to the next account, so
-// coins are never split.
+// The accounts of a load. Their keys are derived from the payer's secret, so nobody else can spend from them and the
+// payer can always recover its coins. A payment sends a whole coin to the next account, so coins are never split.
 
 import { createHmac } from "node:crypto";
 import { encodeTransaction } from "../../codec/chain.ts";
@@ -23,20 +22,20 @@ export interface OwnedCoin extends Coin {
 export interface SignedPayment {
   readonly txid: string;
   readonly hex: string;
-  /** What it makes of the coin. */
+  /** The coin that the payment creates. */
   readonly coin: OwnedCoin;
 }
 
 export type FeeRules = Pick<LedgerParams, "minFee" | "feePermille" | "dust">;
 
-/** What is left of a coin, or of several, when the fee is paid. */
+/** The value that remains after the minimum fee. */
 export const afterFee = (value: Satoshi, rules: FeeRules): Satoshi =>
   value - minimumFee(value, rules);
 
 export interface AccountsOptions {
-  /** How many of them pay each other. */
+  /** Number of accounts that pay each other. */
   readonly count: number;
-  /** The payer's. */
+  /** The payer's seed. */
   readonly secret: Seed;
   /** Loads of one payer with different labels share no account. */
   readonly label: string;
@@ -52,17 +51,16 @@ export class Accounts {
     this.#options = options;
   }
 
-  /** Also of an account beyond `count`, which an earlier load may have used. */
+  /** Also works for an account beyond `count`, which an earlier load may have used. */
   publicKey(account: number): Uint8Array {
     return this.#keys.get(account)?.publicKey ?? publicKeyOfNative(this.#seed(account));
   }
 
-  /** An output for an account. */
   output(account: number, value: Satoshi): TxOutput {
     return { value, address: keyHashOf(this.#key(account).publicKey) };
   }
 
-  /** Whether the coin can be paid once more, and still pays for its way back. */
+  /** Whether the coin can be spent once more and still cover the fee for its return. */
   canPay({ value }: Coin): boolean {
     const { rules } = this.#options;
     return afterFee(afterFee(value, rules) - 1n, rules) >= rules.dust;
@@ -70,7 +68,7 @@ export class Accounts {
 
   /**
    * Pays a coin to the next account.
-   * @param less taken from the amount, so that two payments of one coin differ.
+   * @param less subtracted from the amount, so that two payments of one coin differ.
    */
   pay(coin: OwnedCoin, less: Satoshi = 0n): SignedPayment {
     const { count, rules, genesisHash } = this.#options;
@@ -82,7 +80,7 @@ export class Accounts {
     return { ...named(tx), coin: { ...made, owner } };
   }
 
-  /** A payment with an invalid signature; the coin stays as it is. Each serial gives another txid. */
+  /** A payment with an invalid signature, which leaves the coin unspent. Each serial gives a different txid. */
   payFalsely(coin: OwnedCoin, serial: number): SignedPayment {
     const { rules, genesisHash } = this.#options;
     const address = sha256(new TextEncoder().encode(String(serial))).slice(0, KEY_HASH_BYTES);
@@ -93,7 +91,7 @@ export class Accounts {
     return { ...named({ body, witnesses: [{ publicKey: key.publicKey, signature }] }), coin };
   }
 
-  /** One payment of coins of any of the accounts. */
+  /** One payment that spends coins of several accounts. */
   gather(coins: readonly OwnedCoin[], output: TxOutput): Pick<SignedPayment, "txid" | "hex"> {
     const inputs = coins.map(({ outPoint }) => outPoint);
     const body = { version: TX_VERSION, inputs, outputs: [output], payload: new Uint8Array() };
@@ -105,7 +103,7 @@ export class Accounts {
     return named({ body, witnesses });
   }
 
-  /** Coins that a killed load has left are found by this derivation: it must never change. */
+  /** This derivation must never change: it is how the coins of a killed load are recovered. */
   #seed(account: number): Seed {
     const { secret, label, genesisHash } = this.#options;
     const hmac = createHmac("sha256", secret).update(genesisHash);

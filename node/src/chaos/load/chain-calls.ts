@@ -1,5 +1,5 @@
-// What a load asks a node before and after its payments: the chain's rules, the coins of a key, and finality.
-// Every function throws CodedError RPC_UNREACHABLE or RPC_BAD_ANSWER.
+// The RPC calls that a load makes before and after its payments: chain rules, coins of a key, and finality. Every
+// function throws CodedError RPC_UNREACHABLE or RPC_BAD_ANSWER.
 
 import * as z from "zod";
 import { fromHex } from "../../codec/hex.ts";
@@ -9,8 +9,8 @@ import { askAll, listOf, type Question } from "../rpc-batch.ts";
 import type { FeeRules } from "./accounts.ts";
 import type { Coin } from "./signed-payment.ts";
 
-/** The most that a node lists at once. */
-const MOST_UNSPENT = 10_000;
+/** A node lists at most this many outputs per call. */
+const MAX_UNSPENT = 10_000;
 
 const satoshi = z
   .string()
@@ -51,7 +51,6 @@ export async function askOne<T>(url: string, asked: Question, schema: z.ZodType<
   return answer;
 }
 
-/** What payments of this network need to know. */
 export async function chainRules(url: string): Promise<ChainRules> {
   const info = await askOne(url, question("getblockchaininfo"), Chain);
   const pool = await askOne(url, question("getmempoolinfo"), Pool);
@@ -72,9 +71,9 @@ export interface ListedCoin extends Coin {
   readonly isHeld: boolean;
 }
 
-/** The largest first. */
+/** Sorted by value, largest first. */
 export async function coinsAt(url: string, address: string): Promise<readonly ListedCoin[]> {
-  const unspent = await askOne(url, question("listunspent", address, MOST_UNSPENT), Unspent);
+  const unspent = await askOne(url, question("listunspent", address, MAX_UNSPENT), Unspent);
   return unspent.map(({ txid, vout, satoshi: value, spentByPending }) => ({
     value,
     outPoint: { txid, index: vout },

@@ -1,5 +1,5 @@
-// Makes the coins of a load out of one coin of the payer: it is split into a few parts, and each of these into
-// hundreds of coins. Two blocks later all are final. The change stays with the payer.
+// Funds a load from one coin of the payer. The coin is split into a few parts, and each part into hundreds of coins, so
+// all are final after two blocks. The change stays with the payer.
 
 import { encodeTransaction } from "../../codec/chain.ts";
 import { toHex } from "../../codec/hex.ts";
@@ -12,16 +12,16 @@ import { awaitFinal, submit } from "./chain-calls.ts";
 import type { FundingPlan } from "./funding-plan.ts";
 import { coinsOf, payCoin } from "./signed-payment.ts";
 
-/** Below the time that an answer may take. */
+/** Below the RPC timeout. */
 const WAIT_MS = 25_000;
 
 export interface FundingOptions {
-  /** RPC of a member. */
+  /** RPC URL of a member. */
   readonly url: string;
   readonly payer: KeyPair;
   readonly genesisHash: Uint8Array;
   readonly accounts: Accounts;
-  /** So many of them get coins. */
+  /** Number of accounts that receive coins. */
   readonly count: number;
 }
 

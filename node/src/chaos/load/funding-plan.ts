@@ -1,5 +1,5 @@
-// How many coins a load needs, how large they are, and the most that it can cost. The fee is a share of the amount, so
-// coins are as small as their payments allow, and are made of the smallest coin of the payer that suffices. Pure.
+// Computes the number and size of a load's coins, and its maximum cost. The fee is a share of the amount, so coins are
+// as small as possible and come from the payer's smallest sufficient coin. Pure.
 
 import { formatTime } from "../../codec/amount.ts";
 import { minimumFee } from "../../ledger/params.ts";
@@ -9,14 +9,14 @@ import type { Load } from "../plan/experiment.ts";
 import type { FeeRules } from "./accounts.ts";
 import type { Coin } from "./signed-payment.ts";
 
-/** Coins for so long without finality; what is due beyond them is withheld. */
+/** Enough coins to keep sending for this long without finality. Payments beyond that are withheld. */
 const COINS_FOR_MS = 60_000;
-const MOST_COINS = 20_000;
-/** Outputs of one payment that makes coins: at most 512, and 64 KiB. */
+const MAX_COINS = 20_000;
+/** Outputs per funding transaction. The protocol allows 512 outputs and 64 KiB. */
 const SPLIT = 250;
-/** 1 TIME pays more than 5,000 times at the default fees. */
+/** 1 TIME covers more than 5,000 payments at the default fees. */
 const LARGE_COIN: Satoshi = 100_000_000n;
-const MOST_USES = 10_000;
+const MAX_USES = 10_000;
 /** Coins are used in turn, but not quite evenly. */
 const SPARE_USES = 8;
 
@@ -32,11 +32,11 @@ export interface FundingPlan {
   /** 0 if there is none. */
   readonly change: Satoshi;
   readonly coinValue: Satoshi;
-  /** What the accounts hold at first. */
+  /** The initial balance of all accounts. */
   readonly parked: Satoshi;
   /** The part of `maxCost` that splitting `source` costs. */
   readonly splitFee: Satoshi;
-  /** All fees together: of making the coins, of the payments, and of returning the rest. */
+  /** The sum of all fees: funding, payments, and returning the rest. */
   readonly maxCost: Satoshi;
 }
 
@@ -45,7 +45,7 @@ function paymentsWithin({ ratePerSecond, burst }: Load, durationMs: number): num
   return Math.ceil((ratePerSecond * durationMs) / 1_000) + inBursts;
 }
 
-/** A coin that can be paid so often, or a large one. A conflicting payment costs one satoshi more. */
+/** The value that covers `uses` payments, capped near LARGE_COIN. A conflicting payment costs one satoshi more. */
 function coinFor(uses: number, rules: FeeRules): Satoshi {
   let value = rules.dust;
   for (let use = 0; use < uses && (value < LARGE_COIN || use < SPARE_USES); use++)
@@ -63,8 +63,8 @@ export function planFunding(
   rules: FeeRules,
 ): Result<FundingPlan, "FUNDS_INSUFFICIENT"> {
   const atOnce = paymentsWithin(load, COINS_FOR_MS);
-  const coins = Math.min(MOST_COINS, Math.max(load.accounts, atOnce));
-  const payments = durationMs === undefined ? coins * MOST_USES : paymentsWithin(load, durationMs);
+  const coins = Math.min(MAX_COINS, Math.max(load.accounts, atOnce));
+  const payments = durationMs === undefined ? coins * MAX_USES : paymentsWithin(load, durationMs);
   const coinValue = coinFor(Math.ceil(payments / coins) + SPARE_USES, rules);
   const parts = Array.from({ length: Math.ceil(coins / SPLIT) }, (_, index): Part => {
     const count = Math.min(SPLIT, coins - index * SPLIT);

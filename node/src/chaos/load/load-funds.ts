@@ -1,4 +1,4 @@
-// The money of a load from start to end: planned, moved from the payer to the accounts, and returned.
+// The funds of a load: plans them, moves them from the payer to the accounts, and returns them.
 
 import { type KeyPair, keyHashOf } from "../../crypto/pure-keys.ts";
 import type { Satoshi } from "../../types/chain.ts";
@@ -16,10 +16,10 @@ import { returnCoins } from "./return-coins.ts";
 export interface LoadFundsOptions {
   readonly load: Load;
   readonly payer: KeyPair;
-  /** Names the accounts: a later load with the same label finds what this one has left. */
+  /** Selects the accounts: a later load with the same label recovers what this one left. */
   readonly label: string;
   readonly chain: ChainRules;
-  /** RPC of the nodes as they are now; the first one makes the coins. */
+  /** The nodes' current RPC URLs. The first receives the funding transactions. */
   readonly urls: () => readonly string[];
   readonly clock: RunClock;
 }
@@ -35,7 +35,7 @@ export class LoadFunds {
   }
 
   /**
-   * Pays nothing. Without a duration the coins last for days.
+   * Spends nothing. Without a duration, the coins last for days.
    * @throws CodedError FUNDS_INSUFFICIENT, RPC_UNREACHABLE, RPC_BAD_ANSWER.
    */
   async plan(durationMs?: number): Promise<FundingPlan> {
@@ -46,7 +46,7 @@ export class LoadFunds {
   }
 
   /**
-   * Makes the coins, and begins to offer payments.
+   * Funds the accounts and starts sending payments.
    * @throws CodedError RPC_UNREACHABLE, RPC_BAD_ANSWER.
    */
   async start(plan: FundingPlan, network: LoadNetwork, nowMs: () => number): Promise<OpenLoop> {
@@ -58,7 +58,7 @@ export class LoadFunds {
   }
 
   /**
-   * Empties the first `count` accounts, and resolves with what the payer got.
+   * Empties the first `count` accounts, and resolves with the amount returned to the payer.
    * @throws CodedError LOAD_NOT_RETURNED.
    */
   giveBack(count: number, stop: AbortSignal): Promise<Satoshi> {

@@ -1,10 +1,10 @@
-// What a load may do with a network: hand payments to its members, and read which are final. rpc-load-network.ts does
-// it over RPC.
+// The interface between a load and its network: submit payments, and read which are final. rpc-load-network.ts
+// implements it over RPC.
 
-/** What a member said of one payment; neither where it gave no answer. */
+/** A member's response to one payment. Both fields are absent if it did not respond. */
 export interface Submission {
   readonly isAccepted?: boolean;
-  /** The code with which it was refused. */
+  /** The error code, if the payment was rejected. */
   readonly refusal?: string;
 }
 
@@ -16,8 +16,10 @@ export interface FinalSince {
 
 export interface LoadNetwork {
   readonly memberCount: number;
-  /** Answers in the order of the transactions, which are hex. Never rejects: no answer is an answer. */
+  /**
+   * Submits hex-encoded transactions and returns the results in order. Never rejects: no response gives an empty list.
+   */
   submit(member: number, transactions: readonly string[]): Promise<readonly Submission[]>;
-  /** What has become final above a height; the same height where nobody answers. */
+  /** The transactions finalized above a height. Returns the same height if no member responds. */
   finalSince(height: number): Promise<FinalSince>;
 }

@@ -1,5 +1,5 @@
-// Pays all that the accounts of a load hold back to the payer. It goes by what the chain shows, not by what a run
-// remembers, so it also recovers the coins of a run that was killed.
+// Returns everything that a load's accounts hold to the payer. It reads the chain instead of the run's own state, so it
+// also recovers the coins of a killed run.
 
 import * as z from "zod";
 import { minimumFee } from "../../ledger/params.ts";
@@ -17,35 +17,34 @@ import {
   submit,
 } from "./chain-calls.ts";
 
-/** Inputs of one payment, which has at most 64 KiB. */
-const MOST_INPUTS = 450;
-const AGAIN_MS = 250;
+/** Inputs per payment, which is limited to 64 KiB. */
+const MAX_INPUTS = 450;
+const RETRY_MS = 250;
 /** A payment between two accounts can become final while they are read, and so escape one scan. */
 const EMPTY_SCANS = 2;
-/** Failures in a row, for each node. */
-const MOST_FAILURES = 20;
+/** Consecutive failures allowed per node. */
+const MAX_FAILURES = 20;
 
 const Balance = z.object({ satoshi: z.string() });
 const Final = z.object({ result: z.object({ status: z.literal("final") }) });
 
 export interface ReturnOptions {
-  /** RPC of the nodes; the next one is asked when one fails. */
+  /** RPC URLs, tried in turn after a failure. */
   readonly urls: readonly string[];
   readonly chain: ChainRules;
   readonly accounts: Accounts;
-  /** So many accounts are searched. */
+  /** Number of accounts to scan. */
   readonly count: number;
-  /** The payer's 20 bytes. */
+  /** The payer's 20-byte key hash. */
   readonly to: Uint8Array;
   readonly clock: RunClock;
-  /** Gives up. */
   readonly stop: AbortSignal;
 }
 
 class CoinReturn {
   readonly #options: ReturnOptions;
   readonly #addresses: readonly string[];
-  /** What each payment that may become final returns, by txid. */
+  /** The amount of each submitted return payment, by txid. */
   readonly #sent = new Map<string, Satoshi>();
   #returned = 0n;
 
@@ -61,7 +60,7 @@ class CoinReturn {
     const { urls, clock, stop } = this.#options;
     let [emptyScans, failures, node] = [0, 0, 0];
     let reason = "the coins were not back in time";
-    while (!stop.aborted && failures < MOST_FAILURES * urls.length) {
+    while (!stop.aborted && failures < MAX_FAILURES * urls.length) {
       try {
         emptyScans = (await this.#scan(urls[node % urls.length] ?? "")) ? 0 : emptyScans + 1;
         if (emptyScans === EMPTY_SCANS) return this.#returned;
@@ -72,12 +71,12 @@ class CoinReturn {
         failures++;
         node++;
       }
-      if (emptyScans === 0) await clock.sleep(AGAIN_MS, stop);
+      if (emptyScans === 0) await clock.sleep(RETRY_MS, stop);
     }
     throw new CodedError("LOAD_NOT_RETURNED", `returning the coins of the load: ${reason}`);
   }
 
-  /** Sends back what no pending payment holds. False if nothing is left to return. */
+  /** Returns the coins that no pending payment spends. False if nothing is left to return. */
   async #scan(url: string): Promise<boolean> {
     if (!(await chainRules(url)).isCaughtUp)
       throw new CodedError("NODE_BEHIND", `${url} has not caught up`);
@@ -92,7 +91,7 @@ class CoinReturn {
         else free.push({ ...coin, owner });
       }
     }
-    while (free.length > 0) if (await this.#send(url, free.splice(0, MOST_INPUTS))) isLeft = true;
+    while (free.length > 0) if (await this.#send(url, free.splice(0, MAX_INPUTS))) isLeft = true;
     if (!isLeft) await this.#countFinal(url);
     return isLeft;
   }
@@ -119,7 +118,7 @@ class CoinReturn {
 }
 
 /**
- * Resolves with what the payer got back, once the accounts are empty.
+ * Resolves with the amount returned, once the accounts are empty.
  * @throws CodedError LOAD_NOT_RETURNED.
  */
 export const returnCoins = (options: ReturnOptions): Promise<Satoshi> =>

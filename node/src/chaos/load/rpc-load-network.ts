@@ -1,33 +1,32 @@
-// A load's way to the members: their JSON-RPC, over connections that stay open.
+// LoadNetwork over the members' JSON-RPC, with keep-alive connections.
 
 import * as z from "zod";
 import { CodedError } from "../../types/errors.ts";
 import { askAll, listOf, postBatch } from "../rpc-batch.ts";
 import type { FinalSince, LoadNetwork, Submission } from "./load-network.ts";
 
-/** Blocks that are read at once. */
-const MOST_BLOCKS = 50;
-/** A member that has no new block at so many reads in a row may be cut off. */
-const MOST_IDLE_READS = 20;
+const MAX_BLOCKS_PER_READ = 50;
+/** A member that reports no new block this many times in a row may be partitioned. */
+const MAX_IDLE_READS = 20;
 
 const Block = z.object({ tx: listOf(z.string()) });
 const Refusal = z.object({ error: z.object({ data: z.object({ code: z.string() }).optional() }) });
 
-/** A member that knows the payment already has taken it before. */
-function submissionOf(answer: unknown): Submission {
-  const refused = Refusal.safeParse(answer);
+/** TX_KNOWN means that the member accepted the payment earlier. */
+function submissionOf(response: unknown): Submission {
+  const refused = Refusal.safeParse(response);
   if (!refused.success) return { isAccepted: true };
   const refusal = refused.data.error.data?.code ?? "unknown";
   return refusal === "TX_KNOWN" ? { isAccepted: true } : { refusal };
 }
 
-/** The URL of a member now; undefined while it has none. */
+/** A member's current URL; undefined while it has none. */
 type CurrentUrl = () => string | undefined;
 
 export class RpcLoadNetwork implements LoadNetwork {
   readonly #urls: readonly CurrentUrl[];
   readonly #timeoutMs: number | undefined;
-  /** The member that is asked for blocks; the next one where it gives no answer, or has no news for long. */
+  /** The member that blocks are read from. Moves to the next one after a failure or too many idle reads. */
   #reader = 0;
   #idleReads = 0;
 
@@ -56,8 +55,8 @@ export class RpcLoadNetwork implements LoadNetwork {
       const count = [{ method: "getblockcount", params: [] }];
       const [head = 0] = await askAll(url, count, z.int(), this.#timeoutMs);
       this.#idleReads = head > height ? 0 : this.#idleReads + 1;
-      if (this.#idleReads > 0 && this.#idleReads % MOST_IDLE_READS === 0) this.#reader++;
-      const to = Math.min(head, height + MOST_BLOCKS);
+      if (this.#idleReads > 0 && this.#idleReads % MAX_IDLE_READS === 0) this.#reader++;
+      const to = Math.min(head, height + MAX_BLOCKS_PER_READ);
       const questions = Array.from({ length: Math.max(0, to - height) }, (_, n) => ({
         method: "getblock",
         params: [height + 1 + n],

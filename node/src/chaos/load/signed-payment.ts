@@ -1,4 +1,4 @@
-// Payments of one coin each, signed at native speed: what a load sends, and what splits one coin into many.
+// Single-input payments, signed with the native library for speed.
 
 import { txSignBytes } from "../../codec/sign-bytes.ts";
 import { txidOf } from "../../crypto/ids.ts";
@@ -6,13 +6,12 @@ import type { SigningKey } from "../../crypto/keys.ts";
 import { TX_VERSION } from "../../ledger/params.ts";
 import type { OutPoint, Satoshi, Transaction, TxOutput } from "../../types/chain.ts";
 
-/** A coin that one payment can spend. */
 export interface Coin {
   readonly value: Satoshi;
   readonly outPoint: OutPoint;
 }
 
-/** A payment of a coin; what these outputs leave of it is fee. */
+/** Spends a coin. Whatever the outputs leave is the fee. */
 export function payCoin(
   { outPoint }: Coin,
   outputs: readonly TxOutput[],

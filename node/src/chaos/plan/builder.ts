@@ -1,5 +1,4 @@
-// Experiments in TypeScript, step by step. The result has the same fields as an experiment in YAML. Pure; for the
-// modules that `chaos run` reads, such as e2e/scenarios/random.ts.
+// Builds an experiment in TypeScript, with the same fields as in YAML. e2e/scenarios/random.ts is an example. Pure.
 
 import { orThrow } from "../../types/errors.ts";
 import type { ExperimentInput } from "./experiment.ts";
@@ -9,7 +8,7 @@ type StepInput = ExperimentInput["steps"][number];
 export type FaultInput = StepInput["faults"][number];
 type Settings<Kind extends keyof FaultInput> = NonNullable<FaultInput[Kind]>;
 
-/** The faults that can hit this target. Example: `on({ count: 1 }).process("Kill")`. */
+/** Fault constructors for a target. Example: `on({ count: 1 }).process("Kill")`. */
 export function on(target: FaultInput["target"]) {
   const fault = (what: Omit<FaultInput, "target">): FaultInput => ({ target, ...what });
   return {
@@ -30,13 +29,13 @@ export class ExperimentBuilder {
   readonly #settings: Omit<ExperimentInput, "steps">;
   readonly #steps: StepInput[] = [];
 
-  /** @param settings all fields of an experiment but its steps. */
+  /** @param settings all fields of an experiment except its steps. */
   constructor(settings: Omit<ExperimentInput, "steps"> = {}) {
     this.#settings = settings;
   }
 
   /**
-   * Adds a step whose faults hold at the same time.
+   * Adds a step whose faults are active at the same time.
    * @param length a duration such as "20s".
    */
   step(
@@ -49,7 +48,7 @@ export class ExperimentBuilder {
     return this;
   }
 
-  /** @throws CodedError CHAOS_EXPERIMENT, with the field, where the same in YAML would be refused. */
+  /** @throws CodedError CHAOS_EXPERIMENT, naming the field, if the experiment is invalid. */
   build(): ExperimentInput {
     const experiment = { ...this.#settings, steps: [...this.#steps] };
     orThrow(experimentOf(experiment, "experiment"));

@@ -1,5 +1,5 @@
-// A rollout or a change of the validators while the faults of a step last (docs/adr/0058): whether the votes suffice
-// for both together. Pure.
+// A rollout or validator set change during a step (docs/adr/0058), and whether a quorum survives it together with the
+// step's faults. Pure.
 
 import * as z from "zod";
 import { quorumPower } from "../../crypto/certificate.ts";
@@ -8,7 +8,7 @@ import { type Member, powerOf } from "./member.ts";
 export const Change = z.enum(["Rollout", "Join", "Leave"]);
 export type Change = z.output<typeof Change>;
 
-/** Each one locks a bond of the treasury. */
+/** Each join locks a bond from the treasury. */
 export const MAX_JOINS = 8;
 
 interface Repeated {
@@ -20,7 +20,7 @@ interface Repeated {
 export const timesOf = (steps: readonly Repeated[], change: Change): number =>
   steps.reduce((sum, step) => sum + (step.change === change ? step.repeat : 0), 0);
 
-/** The members after a change. One that joins has no real name yet. */
+/** The members after a change. A joining member gets a placeholder name. */
 export function membersAfter(
   change: Change | undefined,
   members: readonly Member[],
@@ -33,10 +33,10 @@ export function membersAfter(
 }
 
 /**
- * Why the operator would not make this change while these members are down; undefined where it would. The member that
- * restarts, joins or leaves does not count, and the others must be a quorum of the set after the change.
+ * Why the operator would refuse this change while these members are down; undefined if it would not. The member that
+ * restarts, joins or leaves does not count, and the others must be a quorum of the resulting set.
  */
-export function whyNoRoom(
+export function whyNoQuorum(
   change: Change,
   members: readonly Member[],
   down: readonly Member[],

@@ -1,11 +1,11 @@
-// Looks at an experiment before anything is started: does every fault find its targets in this network, and does the
-// experiment say so where they are more than the network tolerates? Pure.
+// Validates an experiment against a network before anything starts: every fault must find targets, and faults beyond
+// the network's tolerance need allowQuorumLoss. Pure.
 
 import { faultyPower } from "../../crypto/certificate.ts";
 import { PING_WAIT_MS } from "../../faults/fault-spec.ts";
 import { formatDuration } from "../../types/duration.ts";
 import { fail, ok, type Result } from "../../types/errors.ts";
-import { membersAfter, whyNoRoom } from "./changes.ts";
+import { membersAfter, whyNoQuorum } from "./changes.ts";
 import {
   absenceOf,
   type ExperimentSpec,
@@ -18,8 +18,8 @@ import { nodeFaultsOf } from "./node-fault.ts";
 import { type Hit, predict, takesAway, targetsOf } from "./prediction.ts";
 import { chooseTargets } from "./targets.ts";
 
-/** Where a fault stands: `cut/2/0` is the first fault of step cut in its second repetition. */
-const placeOf = (step: Step, repetition: number, fault: number): string =>
+/** Identifies a fault: `cut/2/0` is the first fault of step `cut` in its second repetition. Part of the random draw. */
+const drawIdOf = (step: Step, repetition: number, fault: number): string =>
   `${step.name}/${repetition}/${fault}`;
 
 export interface Draw {
@@ -37,19 +37,20 @@ export function hitsOf(
 ): Result<readonly Hit[]> {
   const hits: Hit[] = [];
   const busy = new Set<Member>();
-  const places = [...step.faults.entries()];
-  // A member that is away can have no other fault. So faults that stop members choose first, and of them those with fixed targets.
-  const rank = ([, fault]: (typeof places)[number]): number =>
+  const indexed = [...step.faults.entries()];
+  // A member that is down can have no other fault, so faults that stop members choose first, starting with those that
+  // have fixed targets.
+  const rank = ([, fault]: (typeof indexed)[number]): number =>
     absenceOf(fault) === undefined
       ? 2
       : Number((fault.target.members ?? fault.target.leader) === undefined);
-  const ordered = places.toSorted((a, b) => rank(a) - rank(b));
+  const ordered = indexed.toSorted((a, b) => rank(a) - rank(b));
   for (const [index, fault] of ordered) {
-    const place = placeOf(step, repetition, index);
+    const drawId = drawIdOf(step, repetition, index);
     const choice = {
       members,
       seed: spec.seed,
-      place,
+      drawId,
       leader,
       busy,
       sparesGuests: step.change === "Leave",
@@ -72,13 +73,15 @@ export function hitsOf(
 }
 
 /**
- * Beyond a third of the votes, liars can fork the chain: there would be nothing to judge by. DoubleVote cannot, as its
- * second vote is for no block that exists. So one more may do that.
+ * With more than a third of the votes, Byzantine validators can fork the chain, which would leave nothing to judge.
+ * DoubleVote cannot fork it, because its second vote is for a block that does not exist, so one more is allowed.
  */
-function tooManyLiars(step: Step, hits: readonly Hit[], members: readonly Member[]) {
-  const lies = hits.filter(({ fault }) => ejectsTargets(fault));
-  const [power, total] = [powerOf(targetsOf(lies)), powerOf(members)];
-  const cannotFork = lies.every(({ fault }) => fault.byzantine?.behaviour === "DoubleVote");
+function tooManyByzantine(step: Step, hits: readonly Hit[], members: readonly Member[]) {
+  const byzantineHits = hits.filter(({ fault }) => ejectsTargets(fault));
+  const [power, total] = [powerOf(targetsOf(byzantineHits)), powerOf(members)];
+  const cannotFork = byzantineHits.every(
+    ({ fault }) => fault.byzantine?.behaviour === "DoubleVote",
+  );
   const most = faultyPower(total) + (cannotFork && total > 1 ? 1 : 0);
   if (power <= most) return undefined;
   const reason = `step ${step.name}: ${power} of ${total} votes would sign twice, at most ${most} may`;
@@ -86,24 +89,24 @@ function tooManyLiars(step: Step, hits: readonly Hit[], members: readonly Member
 }
 
 /**
- * A validator that has lost its memory waits for blocks of the others, and may not be able to tell a liar. So the
- * others must be an honest quorum that keeps the chain, whatever the experiment allows.
+ * A validator that lost its data depends on blocks from the others and may not detect a Byzantine peer. The others must
+ * therefore be an honest quorum that holds the chain, even with allowQuorumLoss.
  */
 function tooManyHarmed(step: Step, hits: readonly Hit[], members: readonly Member[]) {
   if (!step.faults.some(harmsData)) return undefined;
   const weak = hits.filter(({ fault }) => harmsData(fault) || fault.byzantine !== undefined);
   const [power, total] = [powerOf(targetsOf(weak)), powerOf(members)];
   if (power <= faultyPower(total)) return undefined;
-  const reason = `step ${step.name}: ${power} of ${total} votes would lose data or lie. At most ${faultyPower(total)} may, also with allowQuorumLoss`;
+  const reason = `step ${step.name}: ${power} of ${total} votes would lose data or be Byzantine. At most ${faultyPower(total)} may, even with allowQuorumLoss`;
   return fail("CHAOS_QUORUM", reason);
 }
 
-/** Two skews add up, and may cancel each other. Each would still count as proved. */
+/** Two skews add up and may cancel out, yet each would count as proved. */
 function twoClocks({ name }: Step, hits: readonly Hit[]) {
   const skewed = hits
     .filter(({ fault }) => fault.clock !== undefined)
     .flatMap((hit) => hit.members);
-  const twice = skewed.find((member, place) => skewed.indexOf(member) < place);
+  const twice = skewed.find((member, drawId) => skewed.indexOf(member) < drawId);
   if (twice === undefined) return undefined;
   return fail(
     "CHAOS_TARGET",
@@ -111,7 +114,7 @@ function twoClocks({ name }: Step, hits: readonly Hit[]) {
   );
 }
 
-/** A delay is proved by pings, and a node waits only so long for an answer. */
+/** A delay is proved by pings, and a ping times out after PING_WAIT_MS. */
 function tooSlowToProve({ name }: Step, hits: readonly Hit[]) {
   const addedMs = ({ fault: { network } }: Hit): number =>
     (network?.delay ?? 0) * (network?.direction === "Both" ? 2 : 1);
@@ -127,35 +130,45 @@ function tooSlowToProve({ name }: Step, hits: readonly Hit[]) {
   return fail("CHAOS_EXPERIMENT", reason);
 }
 
-/** Members that may lead when a step begins, as far as it matters: beside other faults it does who it is. */
+/** The leaders to try for a step. The choice matters only if a leader fault is combined with other faults. */
 function leadersOf({ faults }: Step, members: readonly Member[]): readonly Member[] {
   const matters = faults.length > 1 && faults.some(({ target }) => target.leader !== undefined);
   return matters ? members.filter(({ power }) => power > 0) : members.slice(0, 1);
 }
 
-/** A rollout waits for each member to sign again, and a restart would end a pause or carry out an order for a disk. */
-function mayStandBesideChange(hit: Hit): boolean {
+/** A rollout waits for each member to sign again, and a restart would end a pause or trigger a disk fault. */
+function isAllowedDuringChange(hit: Hit): boolean {
   const { process, partition } = hit.fault;
   if (process !== undefined) return process.action !== "Pause";
   return partition === undefined && !takesAway(hit);
 }
 
-function noRoomForChange({ name, change }: Step, hits: readonly Hit[], members: readonly Member[]) {
+function noQuorumForChange(
+  { name, change }: Step,
+  hits: readonly Hit[],
+  members: readonly Member[],
+) {
   if (change === undefined) return undefined;
-  if (!hits.every(mayStandBesideChange)) {
-    const reason = `step ${name}: beside a change only Kill and PodDelete may take members away`;
+  if (!hits.every(isAllowedDuringChange)) {
+    const reason = `step ${name}: during a change only Kill and PodDelete may take members down`;
     return fail("CHAOS_EXPERIMENT", reason);
   }
-  const why = whyNoRoom(change, members, targetsOf(hits.filter(takesAway)));
+  const why = whyNoQuorum(change, members, targetsOf(hits.filter(takesAway)));
   return why === undefined ? undefined : fail("CHAOS_QUORUM", `step ${name}: ${why}`);
 }
 
-/** As hitsOf, but it fails where the step must not run on these members. */
+/** Like hitsOf, but fails if the step must not run on these members. */
 export function checkedHits(step: Step, repetition: number, draw: Draw): Result<readonly Hit[]> {
   const { spec, members } = draw;
   const hits = hitsOf(step, repetition, draw);
   if (!hits.ok) return hits;
-  for (const rule of [tooManyLiars, tooManyHarmed, noRoomForChange, twoClocks, tooSlowToProve]) {
+  for (const rule of [
+    tooManyByzantine,
+    tooManyHarmed,
+    noQuorumForChange,
+    twoClocks,
+    tooSlowToProve,
+  ]) {
     const refused = rule(step, hits.value, members);
     if (refused !== undefined) return refused;
   }
@@ -165,7 +178,7 @@ export function checkedHits(step: Step, repetition: number, draw: Draw): Result<
   return fail("CHAOS_QUORUM", reason);
 }
 
-/** Fails with CHAOS_EXPERIMENT, CHAOS_TARGET or CHAOS_QUORUM, whoever of the members leads. */
+/** Tries every possible leader. Fails with CHAOS_EXPERIMENT, CHAOS_TARGET or CHAOS_QUORUM. */
 export function checkPlan(spec: ExperimentSpec, first: readonly Member[]): Result<undefined> {
   let members = first;
   for (const step of spec.steps) {

@@ -1,5 +1,4 @@
-// The durations of an experiment: schemas for the grammar of types/duration.ts, and the form that every runner reads.
-// Pure.
+// Schemas for the durations of an experiment, and their conversion to the form that every runner version reads. Pure.
 
 import * as z from "zod";
 import {
@@ -18,7 +17,7 @@ const durationOf = (pattern: RegExp, message: string) => (what: string) =>
     .transform((text) => parseDuration(text) ?? 0)
     .describe(what);
 
-/** A duration that is a number of milliseconds once it is read. */
+/** Parses to milliseconds. */
 export const duration = durationOf(
   DURATION_PATTERN,
   `must be a duration above 0, such as ${DURATION_EXAMPLES}`,
@@ -30,11 +29,11 @@ export const signedDuration = durationOf(
   "must be a duration such as 2s or -1m30s",
 );
 
-/** All that the runner of an older node image reads. */
+/** The only form that the runner in an older node image accepts. */
 const PLAIN = /^-?[1-9][0-9]{0,6}(ms|s|m)$/;
 const MOST_PLAIN = 9_999_999;
 
-/** Exact up to 2.7 hours. Beyond that seven digits force it to be rounded up to seconds, then to minutes. */
+/** Exact up to 2.7 hours. Beyond that, the seven-digit limit forces rounding up to seconds, then to minutes. */
 function plainDuration(durationMs: number): string {
   if (durationMs < 0) return `-${plainDuration(-durationMs)}`;
   if (durationMs <= MOST_PLAIN) return `${durationMs}ms`;
@@ -47,7 +46,7 @@ function plainDuration(durationMs: number): string {
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null;
 
-/** A spec as it was written, with its durations in the plain form. A duration is a text that was parsed to a number. */
+/** The spec as written, with durations in the plain form. Any string that was parsed to a number is a duration. */
 export function withPlainDurations(written: unknown, parsed: unknown): unknown {
   if (typeof written === "string" && typeof parsed === "number")
     return PLAIN.test(written) ? written : plainDuration(parsed);

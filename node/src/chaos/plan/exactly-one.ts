@@ -1,4 +1,4 @@
-// Objects that must set exactly one of some fields: the rule for this program, and in CEL for the API server. Pure.
+// Requires exactly one of some fields, both in zod and as a CEL rule for the API server. Pure.
 
 import type * as z from "zod";
 

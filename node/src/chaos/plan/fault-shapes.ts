@@ -1,5 +1,4 @@
-// The faults of an experiment, one key each, and what a node is told for each: the same in milliseconds and with the
-// peers named. Pure; part of experiment.ts.
+// The schema of each kind of fault. Pure.
 
 import * as z from "zod";
 import { MAX_DELAY_MS, MAX_SKEW_MS, FAULT_KINDS as NODE_FAULTS } from "../../faults/fault-spec.ts";
@@ -22,38 +21,33 @@ const direction = z
 
 const ProcessAction = z
   .enum(["Kill", "PodDelete", "Pause"])
-  .describe(
-    "Kill: ended by SIGKILL. PodDelete: stopped in order, by SIGTERM. Pause: it stands still",
-  );
+  .describe("Kill: SIGKILL. PodDelete: graceful stop by SIGTERM. Pause: the process is frozen");
 export type ProcessAction = z.output<typeof ProcessAction>;
 
 export const FaultShapes = {
   process: z
     .strictObject({ action: ProcessAction })
     .optional()
-    .describe("The targets are away until the step is over"),
+    .describe("The targets are down until the step ends"),
   network: z
     .strictObject({
-      delay: delayOf("Time that each message takes longer"),
-      jitter: duration("The delay varies by so much, up and down").optional(),
+      delay: delayOf("Delay added to each message"),
+      jitter: duration("Maximum deviation from the delay, in either direction").optional(),
       lossPermille,
       duplicatePermille,
       reorderPermille,
       bytesPerSecond,
       direction,
     })
-    .refine(
-      (fault) => Object.keys(fault).length > 1,
-      "says nothing that is to happen, such as delay",
-    )
+    .refine((fault) => Object.keys(fault).length > 1, "needs an effect, such as delay")
     .refine(({ delay = 0, jitter = 0 }) => jitter <= delay, {
       message: "is more than the delay",
       path: ["jitter"],
     })
     .optional()
-    .describe("The targets' links are bad"),
+    .describe("Degrades the targets' links"),
   latency: LatencyMap.optional().describe(
-    "What the targets send takes as long as between their regions",
+    "Delays the targets' outgoing messages by the latency between regions",
   ),
   partition: z
     .strictObject({
@@ -68,7 +62,9 @@ export const FaultShapes = {
     .optional()
     .describe("The targets' links are cut"),
   clock: z
-    .strictObject({ skew: signedDuration("The targets' clocks are ahead by so much, or behind") })
+    .strictObject({
+      skew: signedDuration("Offset of the targets' clocks; negative values set them back"),
+    })
     .refine(({ skew }) => Math.abs(skew) <= MAX_SKEW_MS, {
       message: "must be at most a day",
       path: ["skew"],
@@ -80,27 +76,29 @@ export const FaultShapes = {
       action: z
         .enum(["Slow", "Full", "Wipe", "Damage"])
         .describe(
-          "Full: the node ends at its next write, and is started again when the step is over. Wipe, Damage: it is killed, and starts with no data, or with a bad block and a bad log",
+          "Full: the node exits at its next write and restarts after the step. Wipe, Damage: it is killed and restarts with no data, or with a corrupt block and log",
         ),
-      delay: delayOf("With Slow: time that each durable write takes longer"),
+      delay: delayOf("For Slow: delay added to each durable write"),
     })
     .refine(({ action, delay }) => (action === "Slow") === (delay !== undefined), {
       message: "belongs to Slow, which needs it",
       path: ["delay"],
     })
     .optional()
-    .describe("The targets' disks are bad"),
+    .describe("Disk faults on the targets"),
   dns: z
-    .strictObject({ action: z.literal("Fail").describe("No name has an address") })
+    .strictObject({ action: z.literal("Fail").describe("Every lookup fails") })
     .optional()
-    .describe("The targets cannot look up peers. It acts only while they dial one by name"),
+    .describe(
+      "The targets cannot resolve peer names. Has an effect only while they dial a peer by name",
+    ),
   stress: NODE_FAULTS.stress.optional().describe("CPU time or memory is taken from the targets"),
   byzantine: z
     .strictObject({
       behaviour: NODE_FAULTS.byzantine.shape.behaviour.describe(
-        "Equivocate and DoubleVote get it ejected for good; Nil and InvalidProposal can",
+        "Equivocate and DoubleVote get the target ejected permanently; Nil and InvalidProposal may",
       ),
     })
     .optional()
-    .describe("The targets lie"),
+    .describe("The targets behave as Byzantine validators"),
 };

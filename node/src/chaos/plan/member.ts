@@ -4,11 +4,11 @@ export interface Member {
   readonly name: string;
   /** Its validator key, lowercase hex; "" for a full node. */
   readonly publicKey: string;
-  /** Of its node key: how peers know it. */
+  /** Derived from its node key; identifies it to peers. */
   readonly nodeId: string;
   /** 0 for a full node. */
   readonly power: number;
-  /** The experiment has let it join. */
+  /** Added by the experiment. */
   readonly isGuest?: true;
   readonly region?: string | undefined;
 }

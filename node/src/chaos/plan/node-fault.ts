@@ -1,11 +1,11 @@
-// A fault of an experiment as the admin API of a member takes it: in milliseconds, with the peers named. Pure.
+// Converts a fault of an experiment to the form of the admin API: durations in milliseconds, peers by id. Pure.
 
 import type { Fault as NodeFault } from "../../faults/fault-spec.ts";
 import type { Member } from "./member.ts";
 import { cutOff, type Hit } from "./prediction.ts";
 import { latencyRules } from "./regions.ts";
 
-/** What one target is told; nothing where the fault is made from outside of the node. */
+/** The faults to send to one target; empty if the fault is injected from outside the node. */
 export function nodeFaultsOf(
   hit: Hit,
   target: Member,

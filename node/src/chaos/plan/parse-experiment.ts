@@ -1,11 +1,11 @@
-// An experiment as people write it: a whole TimeCoinChaos object, or its spec alone. Pure.
+// Parses an experiment: a whole TimeCoinChaos object, or only its spec. Pure.
 
 import * as z from "zod";
 import { fail, faultsOf, ok, type Result } from "../../types/errors.ts";
 import { yamlValueOf } from "../../types/user-yaml.ts";
 import { ExperimentSpec } from "./experiment.ts";
 
-/** As Kubernetes admits it. It names the folder of the report, too, so it must not be a path. */
+/** A valid Kubernetes name. It also names the report directory, so it must not be a path. */
 const ObjectName = z
   .string()
   .max(253)
@@ -28,13 +28,13 @@ const KubernetesObject = z.object({
 export interface Experiment {
   readonly name: string;
   readonly spec: ExperimentSpec;
-  /** For a cluster: without defaults, and with durations as text. */
+  /** What is submitted to a cluster: no defaults, and durations as strings. */
   readonly written: { readonly metadata: z.output<typeof Metadata>; readonly spec: object };
 }
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
 
-/** @param name of one that is only a spec. */
+/** @param name used if the value is only a spec. */
 export function experimentOf(value: unknown, name: string): Result<Experiment> {
   const isWhole = isObject(value) && "kind" in value;
   const whole = isWhole ? KubernetesObject.safeParse(value) : undefined;
@@ -49,7 +49,7 @@ export function experimentOf(value: unknown, name: string): Result<Experiment> {
   });
 }
 
-/** The same from YAML. */
+/** Like experimentOf, from YAML. */
 export function parseExperiment(text: string, name: string): Result<Experiment> {
   const value = yamlValueOf(text);
   return value.ok ? experimentOf(value.value, name) : fail("CHAOS_EXPERIMENT", value.reason);

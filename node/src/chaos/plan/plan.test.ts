@@ -75,7 +75,7 @@ describe("chooseTargets", () => {
   const seed = fc.nat();
 
   function chosen(target: Partial<Target>, size: number, draw: number) {
-    const choice = { members: twinMembers(size), seed: draw, place: "a/1/0", leader: undefined };
+    const choice = { members: twinMembers(size), seed: draw, drawId: "a/1/0", leader: undefined };
     const found = chooseTargets({ role: "Validator", ...target }, choice);
     return found.ok ? found.value : [];
   }
@@ -180,7 +180,7 @@ describe("full nodes", () => {
     power: 0,
   }));
   const members = [...twinMembers(4), ...followers];
-  const choice = { members, seed: 1, place: "a", leader: undefined };
+  const choice = { members, seed: 1, drawId: "a", leader: undefined };
 
   it("are hit by their role only, and take no vote away", () => {
     const all = (role: Target["role"]) => chooseTargets({ role, all: true }, choice);

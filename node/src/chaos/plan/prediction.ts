@@ -1,5 +1,5 @@
-// What the protocol promises while faults last: safety always, and progress as long as members with a quorum of the
-// voting power run, are honest, and reach each other. The verdict holds the network to exactly that. Pure.
+// Predicts what the protocol guarantees under a set of faults: always safety, and liveness as long as a quorum of the
+// voting power is running, honest and connected. The verdict requires exactly that. Pure.
 
 import { quorumPower } from "../../crypto/certificate.ts";
 import { absenceOf, type Fault } from "./experiment.ts";
@@ -7,34 +7,34 @@ import { type Member, powerOf } from "./member.ts";
 
 export type Prediction = "SafeAndLive" | "SafeMayHalt";
 
-/** A fault and whom it hits. */
+/** A fault and its targets. */
 export interface Hit {
   readonly fault: Fault;
   readonly members: readonly Member[];
 }
 
-/** Each member once. */
+/** Without duplicates. */
 export const targetsOf = (hits: readonly Hit[]): readonly Member[] => [
   ...new Set(hits.flatMap((hit) => hit.members)),
 ];
 
-/** The members that answer nobody while these faults last. */
+/** The members that are down while these faults are active. */
 export const downBy = (hits: readonly Hit[]): readonly Member[] =>
   targetsOf(hits.filter(({ fault }) => absenceOf(fault) !== undefined));
 
-/** A member that answers this late is of no use to the others. */
+/** A member that responds this slowly is of no use to the others. */
 const TOO_SLOW_MS = 1_000;
 
-/** Whether whom it hits counts as failed. */
+/** Whether the targets count as faulty. */
 export function takesAway({ fault }: Hit): boolean {
   const { byzantine, clock, network, latency, disk } = fault;
-  // Whose clock is wrong signs nothing.
+  // A member with a skewed clock does not sign.
   if (absenceOf(fault) !== undefined || byzantine !== undefined || clock !== undefined) return true;
   const links = latency?.links.map(({ delay }) => delay) ?? [];
   return Math.max(network?.delay ?? 0, disk?.delay ?? 0, ...links) >= TOO_SLOW_MS;
 }
 
-/** The members that a partition parts one of its targets from. */
+/** The members that a partition separates from one of its targets. */
 export function cutOff(
   { fault, members }: Hit,
   target: Member,
@@ -42,13 +42,13 @@ export function cutOff(
 ): readonly Member[] {
   if (fault.partition === undefined || !members.includes(target)) return [];
   if (fault.partition.from === "Rest") return all.filter((member) => !members.includes(member));
-  // Validators and full nodes each make a ring of their own.
+  // Validators and full nodes form separate rings.
   const ring = all.filter(({ power }) => (power === 0) === (target.power === 0));
   const near = [0, 1, ring.length - 1];
-  return ring.filter((_, place) => !near.includes(Math.abs(place - ring.indexOf(target))));
+  return ring.filter((_, position) => !near.includes(Math.abs(position - ring.indexOf(target))));
 }
 
-/** Faults that last at the same time. */
+/** For faults that are active at the same time. */
 export function predict(hits: readonly Hit[], members: readonly Member[]): Prediction {
   const away = new Set(hits.filter(takesAway).flatMap((hit) => hit.members));
   const present = members.filter((member) => member.power > 0 && !away.has(member));
@@ -57,7 +57,7 @@ export function predict(hits: readonly Hit[], members: readonly Member[]): Predi
   );
   const isLinked = (a: Member, b: Member): boolean => !lost.get(a)?.has(b) && !lost.get(b)?.has(a);
   const needed = quorumPower(powerOf(members));
-  // Members pass on what others cannot send each other, so it is enough that a quorum is connected.
+  // Members forward messages for each other, so a connected quorum is enough.
   const unseen = new Set(present);
   for (const first of unseen) {
     unseen.delete(first);

@@ -70,7 +70,7 @@ it.each([
   [
     { target: { regions: ["Seoul"], all: true }, partition: {} },
     REGIONS,
-    "no member stands in region Seoul",
+    "no member is in region Seoul",
   ],
   [
     { target: { regions: ["Tokyo"], size: "MinBreaking" }, partition: {} },

@@ -1,5 +1,5 @@
-// Latency between regions as data (docs/adr/0042): who stands where, and the rules that follow for each member. One
-// schema for experiments and for `spec.latency` of a network. Pure.
+// Latency between regions (docs/adr/0042): the placement of members, and the resulting rules for each. Experiments and
+// a network's `spec.latency` share the schema. Pure.
 
 import * as z from "zod";
 import { MAX_DELAY_MS, type SpecOf } from "../../faults/fault-spec.ts";
@@ -20,16 +20,23 @@ export const Regions = z
   )
   .min(1)
   .max(MAX_REGIONS)
-  .describe("Where the validators stand. Without it: evenly in the regions of the latency map");
+  .describe(
+    "Regions of the validators. Defaults to an even spread over the regions of the latency map",
+  );
 export type Regions = z.output<typeof Regions>;
 
 const Link = z.strictObject({
   from: RegionName.describe("Region of the sender"),
   to: RegionName.describe("Region of the receiver"),
-  delay: duration("One way"),
-  jitter: duration("The delay varies by so much, up and down").optional(),
-  lossPermille: z.int().min(1).max(500).optional().describe("Packets that are sent again"),
-  symmetric: z.boolean().default(true).describe("The way back is the same"),
+  delay: duration("One-way delay"),
+  jitter: duration("Maximum deviation from the delay, in either direction").optional(),
+  lossPermille: z
+    .int()
+    .min(1)
+    .max(500)
+    .optional()
+    .describe("Packets per thousand that are lost and retransmitted"),
+  symmetric: z.boolean().default(true).describe("Also applies in the opposite direction"),
 });
 
 export const LatencyMap = z.strictObject({
@@ -41,7 +48,7 @@ export const LatencyMap = z.strictObject({
     .array(Link)
     .max(MAX_REGIONS ** 2)
     .default([])
-    .describe("Each replaces what the preset or an earlier link says of its regions"),
+    .describe("Each link overrides the preset and earlier links between its regions"),
 });
 export type LatencyMap = z.output<typeof LatencyMap>;
 
@@ -54,7 +61,7 @@ export function regionsOf(...maps: readonly LatencyMap[]): Regions {
   return Array.from(new Set(names), (name) => ({ name, weight: 1 }));
 }
 
-/** What is wrong with a map for these regions; undefined where nothing is. A misspelt name would mean no delay. */
+/** Why a map is invalid for these regions; undefined if it is valid. A misspelt name would silently mean no delay. */
 export function mapFault(map: LatencyMap, regions: Regions = regionsOf(map)): string | undefined {
   const [known, listed] = [regionsOf(map).map(nameOf), regions.map(nameOf)];
   if (known.length === 0) return "needs a preset or links";
@@ -75,7 +82,7 @@ export function mapFault(map: LatencyMap, regions: Regions = regionsOf(map)): st
 
 const nameOf = ({ name }: Regions[number]): string => name;
 
-/** For each of so many members the index of its weight. The next one goes where most is missing of the share. */
+/** Assigns each of `count` members the index of a weight, always choosing the one furthest below its share. */
 export function placeByWeight(weights: readonly number[], count: number): readonly number[] {
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   const placed = weights.map(() => 0);
@@ -87,7 +94,7 @@ export function placeByWeight(weights: readonly number[], count: number): readon
   });
 }
 
-/** The region of the validator with this number, from 0 on. */
+/** The region of the validator with this zero-based index. */
 export function regionAt(regions: Regions, index: number): string | undefined {
   const places = placeByWeight(
     regions.map(({ weight }) => weight),
@@ -103,7 +110,7 @@ export interface Placed {
 
 type OneWay = Pick<z.output<typeof Link>, "delay" | "jitter" | "lossPermille">;
 
-/** From one region to another. The delay is 0 where the map says nothing. */
+/** From one region to another. The delay is 0 if the map has no entry. */
 export function oneWay({ preset, links }: LatencyMap, from = "", to = ""): OneWay {
   const link = links.findLast(
     (one) =>
@@ -114,7 +121,7 @@ export function oneWay({ preset, links }: LatencyMap, from = "", to = ""): OneWa
   return { delay: oneWayMs[regions.indexOf(from)]?.[regions.indexOf(to)] ?? 0 };
 }
 
-/** What one member is told. Each peer is in one rule at most. */
+/** The network faults for one member. Each peer is in at most one rule. */
 export function latencyRules(
   map: LatencyMap,
   self: Placed,

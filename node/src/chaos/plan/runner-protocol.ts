@@ -1,6 +1,6 @@
-// What the operator and the runner of an experiment tell each other (docs/adr/0041). The runner reads its assignment
-// from a file. The operator posts a RunnerRequest every second, and gets a RunnerAnswer. The two programs may be of
-// different versions, so these schemas only grow. Pure.
+// The protocol between the operator and an experiment's runner (docs/adr/0041). The runner reads its assignment from a
+// file, and the operator posts a request every second. The two may be of different versions, so these schemas only
+// grow. Pure.
 
 import * as z from "zod";
 import { MAX_VALIDATORS } from "../../types/limits.ts";
@@ -9,7 +9,7 @@ import { Change } from "./changes.ts";
 export const RUNNER_PORT = 8080;
 export const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
 
-/** In the folder that `time-cli chaos job` is given. */
+/** In the directory passed to `time-cli chaos job`. */
 export const RUNNER_FILES = {
   assignment: "assignment.json",
   genesis: "genesis.json",
@@ -41,26 +41,26 @@ export type Assignment = z.output<typeof Assignment>;
 const MemberPod = z.object({
   uid: z.string(),
   address: z.string().optional(),
-  /** How often its container has ended, and how it did the last time. */
+  /** How often its container has exited, and the last exit. */
   ends: z.int(),
   lastEnd: z.string(),
 });
 export type MemberPod = z.output<typeof MemberPod>;
 
-/** So long the runner waits for Chaos Mesh to begin or end a fault. */
+/** How long the runner waits for Chaos Mesh to inject or clear a fault. */
 export const MESH_WAIT_MS = 20_000;
 
-/** A fault that Chaos Mesh is to make now (docs/adr/0066). */
+/** A fault that Chaos Mesh should have active now (docs/adr/0066). */
 const MeshWish = z.object({
-  /** Counts these faults through the run. */
+  /** Sequence number within the run. */
   serial: z.int().min(1),
-  /** In meshFaultsOf(spec). The operator takes what is done, and for how long, from there. */
+  /** Index into meshFaultsOf(spec), from which the operator takes the fault and its duration. */
   place: z.int().min(0),
   members: z.array(z.string()).max(MAX_VALIDATORS),
 });
 export type MeshWish = z.output<typeof MeshWish>;
 
-/** What Chaos Mesh says of such a fault. `problem` is its last error, or "". */
+/** The state that Chaos Mesh reports for a fault. `problem` is its last error, or "". */
 const MeshState = z.object({ serial: z.int(), isInjected: z.boolean(), problem: z.string() });
 export type MeshState = z.output<typeof MeshState>;
 
@@ -69,11 +69,11 @@ export const RunnerRequest = z.object({
   order: z.enum(["Run", "Abort", "Exit"]),
   /** By member; one without a pod is absent. */
   pods: z.record(z.string(), MemberPod),
-  /** The members for which Kubernetes makes no pod now. Any other gets a new one when its pod is gone. */
+  /** The members whose replica is removed. Any other member gets a new pod when its pod is gone. */
   withoutReplica: z.array(z.string()).optional(),
-  /** All validators that are members now; only for an experiment that lets some join. */
+  /** The current validators; only for an experiment with a Join. */
   validators: Assignment.shape.members.optional(),
-  /** One for each object of Chaos Mesh that the run has, until it is gone. */
+  /** One entry for each Chaos Mesh object of the run, until it is deleted. */
   mesh: z.array(MeshState).optional(),
 });
 export type RunnerRequest = z.output<typeof RunnerRequest>;
@@ -82,14 +82,14 @@ const text = (what: string) => z.string().max(MAX_TEXT).describe(what);
 const rows = <Shape extends z.ZodRawShape>(what: string, shape: Shape) =>
   z.array(z.object(shape)).max(MAX_ROWS).describe(what);
 
-const repetition = z.int().describe("Which run of the step, from 1 on");
+const repetition = z.int().describe("Repetition of the step, starting at 1");
 const place = { step: text("Name of the step"), repetition, kind: text("Kind of the fault") };
 
 export const HeldDown = z
   .array(
     z.object({
       member: z.string().max(32).describe("Name of the member"),
-      action: z.enum(["Kill", "PodDelete"]).describe("How its pod is ended"),
+      action: z.enum(["Kill", "PodDelete"]).describe("How its pod is stopped"),
     }),
   )
   .max(MAX_VALIDATORS)
@@ -99,7 +99,7 @@ export type HeldDown = z.output<typeof HeldDown>;
 export const Changes = z
   .object({
     open: Change.optional().describe("The change that may be made now"),
-    rollouts: z.int().min(0).describe("Rollouts that were asked for so far"),
+    rollouts: z.int().min(0).describe("Rollouts requested so far"),
     guests: z.int().min(0).describe("Validators beyond those of the network's spec"),
   })
   .describe("The rollouts, joins and leaves of the experiment");
@@ -107,18 +107,22 @@ export type Changes = z.output<typeof Changes>;
 
 export const RunProgress = z.object({
   step: z
-    .object({ index: z.int().describe("Its place, from 0 on"), name: text("Its name"), repetition })
+    .object({
+      index: z.int().describe("Its index, starting at 0"),
+      name: text("Its name"),
+      repetition,
+    })
     .optional()
     .describe("The step that began last"),
-  resolved: rows("Whom the newest faults hit", {
+  resolved: rows("Targets of the most recent faults", {
     ...place,
     members: z.array(z.string().max(32)).max(MAX_VALIDATORS).describe("The targets"),
     power: z.int().describe("Their voting power"),
     predicted: z
       .enum(["SafeAndLive", "SafeMayHalt"])
-      .describe("Whether blocks must go on during the step"),
+      .describe("Whether the chain must make progress during the step"),
   }),
-  injection: rows("The proof of the newest faults", {
+  injection: rows("Measured effects of the most recent faults", {
     ...place,
     metric: text("What was measured"),
     before: text("Before the fault"),
@@ -132,19 +136,19 @@ export type RunProgress = z.output<typeof RunProgress>;
 
 export const RunVerdict = z.object({
   verdict: z.enum(["Passed", "Failed", "Inconclusive"]).describe("Absent until the run is over"),
-  checks: rows("What the verdict rests on", {
+  checks: rows("The checks behind the verdict", {
     name: text("Name of the check"),
-    result: z.enum(["Pass", "Fail", "NotMeasured"]).describe("Whether it held"),
-    observed: text("What was seen"),
-    limit: text("What is allowed"),
+    result: z.enum(["Pass", "Fail", "NotMeasured"]).describe("Result of the check"),
+    observed: text("Observed value"),
+    limit: text("Allowed value"),
   }),
 });
 
 const RunResult = RunVerdict.extend({
   reasons: z.array(z.string()),
-  /** Of all faults, also those that the rows no longer show. */
+  /** Covers all faults, including those dropped from the rows. */
   injected: z.enum(["AllBit", "DidNotBite", "NotCleared", "NotMeasured"]),
-  /** The report: texts by file name. */
+  /** The report's files, by name. */
   files: z.record(z.string(), z.string()),
 });
 export type RunResult = z.output<typeof RunResult>;
@@ -155,12 +159,12 @@ export const RunnerAnswer = z.object({
   changes: Changes.optional(),
   mesh: z.array(MeshWish).max(MAX_ROWS).optional(),
   result: RunResult.optional(),
-  /** Why there will be no result. `isRefusal`: the experiment does not fit the network, and nothing was done. */
+  /** Why there will be no result. `isRefusal`: the experiment does not fit the network, and nothing was injected. */
   error: z.object({ isRefusal: z.boolean(), message: z.string() }).optional(),
 });
 export type RunnerAnswer = z.output<typeof RunnerAnswer>;
 
-/** The names of an experiment's faults begin so. Other faults of a node are left alone. */
+/** Prefix of the ids of an experiment's faults. A node's other faults are left alone. */
 export const FAULT_PREFIX = "chaos-";
 
 export const isOfExperiment = ({ id }: { readonly id: string }): boolean =>

@@ -1,38 +1,37 @@
-// When an experiment is run again and again (docs/adr/0058): its schedule, and the minutes that a cron line names.
-// All times are UTC. Pure.
+// The schedule of a recurring experiment (docs/adr/0058), and a cron parser. All times are UTC. Pure.
 
 import * as z from "zod";
 
 interface Field {
-  readonly least: number;
-  readonly most: number;
-  /** Where `*` and `5/2` end, if not at `most`. */
+  readonly min: number;
+  readonly max: number;
+  /** The end of `*` and `5/2`, if it is not `max`. */
   readonly openEnd?: number;
 }
 
 /** Minute, hour, day of the month, month and day of the week. Sunday is 0 and 7. */
 const FIELDS: readonly Field[] = [
-  { least: 0, most: 59 },
-  { least: 0, most: 23 },
-  { least: 1, most: 31 },
-  { least: 1, most: 12 },
-  { least: 0, most: 7, openEnd: 6 },
+  { min: 0, max: 59 },
+  { min: 0, max: 23 },
+  { min: 1, max: 31 },
+  { min: 1, max: 12 },
+  { min: 0, max: 7, openEnd: 6 },
 ];
 
-/** The numbers of a field such as `1,10-20/5`; undefined where it is none. */
+/** The values of a field such as `1,10-20/5`; undefined if it is invalid. */
 function numbersOf(
   text: string,
-  { least, most, openEnd = most }: Field,
+  { min, max, openEnd = max }: Field,
 ): readonly number[] | undefined {
   const numbers: number[] = [];
   for (const part of text.split(",")) {
     const found = /^(?:\*|(\d+)(?:-(\d+))?)(?:\/([1-9]\d*))?$/.exec(part);
     if (found === null) return undefined;
     const [, first, last, step] = found;
-    const from = Number(first ?? least);
+    const from = Number(first ?? min);
     const isOpen = first === undefined || step !== undefined;
     const to = Number(last ?? (isOpen ? openEnd : first));
-    if (from < least || to > most || from > to) return undefined;
+    if (from < min || to > max || from > to) return undefined;
     for (let number = from; number <= to; number += Number(step ?? 1)) numbers.push(number);
   }
   return numbers;
@@ -42,11 +41,11 @@ function numbersOf(
 const isRestricted = (text = ""): boolean =>
   !text.split(",").some((part) => part === "*" || part === "*/1");
 
-/** Whether the line names the minute of a time; undefined where it is no cron line. */
+/** Returns a predicate for the minutes that the line matches; undefined if the line is invalid. */
 export function parseCron(line: string): ((atMs: number) => boolean) | undefined {
   const texts = line.trim().split(/\s+/);
-  const [minutes, hours, days, months, weekdays] = FIELDS.map((field, place) =>
-    numbersOf(texts[place] ?? "", field),
+  const [minutes, hours, days, months, weekdays] = FIELDS.map((field, position) =>
+    numbersOf(texts[position] ?? "", field),
   );
   if (texts.length > FIELDS.length || !(minutes && hours && days && months && weekdays))
     return undefined;
@@ -77,13 +76,13 @@ export const Schedule = z.strictObject({
     .enum(["Forbid", "Allow"])
     .default("Forbid")
     .describe(
-      "While an earlier run is not over. Forbid: none is added. Allow: it waits for its turn",
+      "What happens while an earlier run is active. Forbid: no run is created. Allow: the new run waits",
     ),
   historyLimit: z
     .int()
     .min(1)
     .max(100)
     .default(5)
-    .describe("So many finished runs are kept with their reports, of each verdict"),
+    .describe("Number of finished runs of each verdict that are kept with their reports"),
 });
 export type Schedule = z.output<typeof Schedule>;

@@ -1,5 +1,5 @@
-// Chooses the members that a fault hits. Where the experiment leaves a choice, the seed makes it: the same seed chooses
-// the same members of the same network. Pure.
+// Chooses the targets of a fault. The choice is deterministic: the same seed selects the same members of the same
+// network. Pure.
 
 import { toHex } from "../../codec/hex.ts";
 import { faultyPower } from "../../crypto/certificate.ts";
@@ -12,41 +12,41 @@ import { regionAt, regionsOf } from "./regions.ts";
 export interface Choice {
   readonly members: readonly Member[];
   readonly seed: number;
-  /** Which fault of which step in which repetition: each is drawn anew. */
-  readonly place: string;
-  /** Validator key of the current leader; undefined where nobody says so. */
+  /** Identifies the fault, step and repetition, so that each gets its own draw. */
+  readonly drawId: string;
+  /** Validator key of the current leader; undefined if no member reports one. */
   readonly leader: string | undefined;
-  /** Killed or paused by another fault: they can have no second one, so others are chosen. */
+  /** Members that another fault kills or pauses. They cannot take a second fault. */
   readonly busy?: ReadonlySet<Member>;
-  /** One of the guests is about to leave, so none of them is hit. */
+  /** A guest is about to leave, so no guest is chosen. */
   readonly sparesGuests?: boolean;
 }
 
 /** All members in the order of this draw, the busy ones last. */
-function drawn({ members, seed, place, busy }: Choice): readonly Member[] {
+function drawn({ members, seed, drawId, busy }: Choice): readonly Member[] {
   const rank = ({ name }: Member): string =>
-    toHex(sha256(new TextEncoder().encode(`${seed}/${place}/${name}`)));
+    toHex(sha256(new TextEncoder().encode(`${seed}/${drawId}/${name}`)));
   const ranked = members.map((member) => ({ member, rank: rank(member) }));
   const ordered = ranked.toSorted((a, b) => (a.rank < b.rank ? -1 : 1)).map(({ member }) => member);
   const isBusy = (member: Member): boolean => busy?.has(member) ?? false;
   return [...ordered.filter((member) => !isBusy(member)), ...ordered.filter(isBusy)];
 }
 
-/** In this order all that still fit into `mostPower`. */
-function upTo(ordered: readonly Member[], mostPower: number): readonly Member[] {
+/** Takes members in order as long as they fit into `maxPower`. */
+function upTo(ordered: readonly Member[], maxPower: number): readonly Member[] {
   let power = 0;
   return ordered.filter((member) => {
-    if (power + member.power > mostPower) return false;
+    if (power + member.power > maxPower) return false;
     power += member.power;
     return true;
   });
 }
 
-/** In this order as many as it takes to have `leastPower`. */
-function from(ordered: readonly Member[], leastPower: number): readonly Member[] {
+/** Takes members in order until they have `minPower`. */
+function from(ordered: readonly Member[], minPower: number): readonly Member[] {
   let power = 0;
   return ordered.filter((member) => {
-    if (power >= leastPower) return false;
+    if (power >= minPower) return false;
     power += member.power;
     return true;
   });
@@ -59,7 +59,10 @@ function named(names: readonly string[], { members }: Choice): Result<readonly M
   return fail("CHAOS_TARGET", `the network has no member ${unknown} of that role; it has ${known}`);
 }
 
-/** The validators, which come first, in the experiment's regions; else where their network has them; else in those of its latency maps. */
+/**
+ * Assigns regions to the validators, which come first. Precedence: the experiment's regions, the network's, then those
+ * of the experiment's latency maps.
+ */
 export function inRegions(spec: ExperimentSpec, members: readonly Member[]): readonly Member[] {
   if (spec.regions === undefined && members.some(({ region }) => region !== undefined))
     return members;
@@ -74,7 +77,7 @@ export function inRegions(spec: ExperimentSpec, members: readonly Member[]): rea
 function chosen(target: Target, whole: Choice): Result<readonly Member[]> {
   const { regions = [] } = target;
   const empty = regions.find((name) => whole.members.every(({ region }) => region !== name));
-  if (empty !== undefined) return fail("CHAOS_TARGET", `no member stands in region ${empty}`);
+  if (empty !== undefined) return fail("CHAOS_TARGET", `no member is in region ${empty}`);
   const members = whole.members
     .filter(({ power }) => (power === 0) === (target.role === "FullNode"))
     .filter(({ isGuest }) => !(isGuest && whole.sparesGuests))
@@ -86,7 +89,10 @@ function chosen(target: Target, whole: Choice): Result<readonly Member[]> {
   if (target.size === "MinBreaking" && powerOf(members) <= faultyPower(totalPower))
     return fail("CHAOS_TARGET", `${regions.join(", ")}: too few votes to stop the chain`);
   if (target.leader !== undefined && regions.length > 0)
-    return fail("CHAOS_TARGET", "the leader may stand anywhere, so it takes no regions");
+    return fail(
+      "CHAOS_TARGET",
+      "the leader may be in any region, so it cannot be combined with regions",
+    );
   const ordered = drawn(choice);
   if (target.members !== undefined) return named(target.members, choice);
   if (target.count !== undefined) {
@@ -102,7 +108,7 @@ function chosen(target: Target, whole: Choice): Result<readonly Member[]> {
   return ok(members);
 }
 
-/** Fails with CHAOS_TARGET where nobody fits: a fault without a target would prove nothing. */
+/** Fails with CHAOS_TARGET if no member matches: a fault without a target would prove nothing. */
 export function chooseTargets(target: Target, choice: Choice): Result<readonly Member[]> {
   const found = chosen(target, choice);
   if (!found.ok) return found;
@@ -115,6 +121,6 @@ export function chooseTargets(target: Target, choice: Choice): Result<readonly M
   const reason =
     target.leader === undefined
       ? `no member of ${choice.members.length} has so little voting power`
-      : "no member says who leads";
+      : "no member reports a leader";
   return fail("CHAOS_TARGET", reason);
 }

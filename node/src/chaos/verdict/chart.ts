@@ -1,5 +1,5 @@
-// Block interval and finality over the time of a run as an SVG, with the faults shaded. One scale, logarithmic: a
-// halt of a minute stands beside blocks of a second. Pure.
+// Draws block interval and finality over time as an SVG, with the faults shaded. The scale is logarithmic, so that a
+// one-minute halt and one-second blocks are both visible. Pure.
 
 import { formatDuration } from "../../types/duration.ts";
 import { xmlText } from "./junit.ts";
@@ -10,8 +10,8 @@ import { seriesOf } from "./report.ts";
 const [WIDTH, HEIGHT] = [960, 360];
 const FRAME = { left: 70, right: 20, top: 50, bottom: 40 };
 const LINES_MS = [10, 100, 1_000, 10_000, 100_000];
-const LEAST_MS = 10;
-const MOST_MS = 100_000;
+const MIN_MS = 10;
+const MAX_MS = 100_000;
 const SECONDS_MARKS = 8;
 
 const STYLE =
@@ -19,14 +19,14 @@ const STYLE =
 
 const fixed = (value: number): string => value.toFixed(1);
 
-/** Where a time and a figure stand in the picture. */
+/** Maps times and values to coordinates. */
 function scales(endMs: number) {
   const width = WIDTH - FRAME.left - FRAME.right;
   const height = HEIGHT - FRAME.top - FRAME.bottom;
   const x = (atMs: number): number => FRAME.left + (atMs / Math.max(1, endMs)) * width;
   const y = (ms: number): number => {
-    const bounded = Math.min(MOST_MS, Math.max(LEAST_MS, ms));
-    const share = Math.log10(bounded / LEAST_MS) / Math.log10(MOST_MS / LEAST_MS);
+    const bounded = Math.min(MAX_MS, Math.max(MIN_MS, ms));
+    const share = Math.log10(bounded / MIN_MS) / Math.log10(MAX_MS / MIN_MS);
     return FRAME.top + (1 - share) * height;
   };
   return { x, y };

@@ -1,4 +1,4 @@
-// One line of the verdict. A check that had nothing to look at has not passed: it makes the run inconclusive. Pure.
+// One check of the verdict. A check without samples does not pass: it makes the run Inconclusive. Pure.
 
 export type CheckResult = "Pass" | "Fail" | "NotMeasured";
 
@@ -7,11 +7,11 @@ export interface Check {
   readonly result: CheckResult;
   readonly observed: string;
   readonly limit: string;
-  /** How many things were looked at. */
+  /** Number of observations checked. */
   readonly samples: number;
 }
 
-/** A check that counts faults: none may be there. */
+/** A check that passes if there are no violations. */
 export const noneOf = (name: string, faults: readonly string[], samples: number): Check => ({
   name,
   result: faults.length > 0 ? "Fail" : samples === 0 ? "NotMeasured" : "Pass",
@@ -20,6 +20,6 @@ export const noneOf = (name: string, faults: readonly string[], samples: number)
   samples,
 });
 
-/** Why a check that is NotMeasured decides nothing. */
+/** Why a NotMeasured check is inconclusive. */
 export const whyUnmeasured = ({ samples, observed }: Check): string =>
-  samples === 0 ? "there was nothing to look at" : `${observed}, which proves nothing in this run`;
+  samples === 0 ? "there were no samples" : `${observed}, which proves nothing in this run`;

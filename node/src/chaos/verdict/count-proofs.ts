@@ -1,5 +1,5 @@
-// Each effect that a fault names, by the nodes' own count of it (docs/adr/0068). What happens by chance must have
-// happened about as often as its rate says. Pure; part of proof.ts.
+// Proves each effect of a fault by the nodes' own counters (docs/adr/0068). A random effect must occur about as often
+// as its rate predicts. Pure.
 
 import type { Hit } from "../plan/prediction.ts";
 import { fewestOf, isListedNoMore, type Proof, type Reading, type Tally } from "./reading.ts";
@@ -10,14 +10,14 @@ const sumOf = (tallies: readonly Tally[], of: (tally: Tally) => number): number 
 const countOf = (tallies: readonly Tally[], name: string): number =>
   sumOf(tallies, ({ counts }) => counts[name] ?? 0);
 
-/** Each target must show the effect. A map may leave some of them alone, so there all count together. */
+/** Each target must show the effect. A latency map may not affect every target, so its targets are counted together. */
 const groupsOf = ({ fault }: Hit, { tallies }: Reading): Reading["tallies"] =>
   fault.latency === undefined && tallies.length > 0 ? tallies : [tallies.flat()];
 
 function sureProof(hit: Hit, effect: string, metric: string): Proof {
   return {
     metric,
-    told: ({ tallies }) => {
+    format: ({ tallies }) => {
       const idle = tallies.filter((own) => countOf(own, effect) === 0).length;
       const count = countOf(tallies.flat(), effect);
       return count > 0 && idle > 0 ? `${count} (none at ${idle} of the targets)` : String(count);
@@ -27,7 +27,7 @@ function sureProof(hit: Hit, effect: string, metric: string): Proof {
   };
 }
 
-/** A low rate may rightly hit nothing in a short step. Then it is enough that frames have met the rule. */
+/** A low rate may legitimately affect nothing in a short step. It is then enough that frames matched the rule. */
 function chanceProof(hit: Hit, effect: string, metric: string, permille?: number): Proof {
   const expectedOf = (tallies: readonly Tally[]): number =>
     sumOf(
@@ -38,7 +38,7 @@ function chanceProof(hit: Hit, effect: string, metric: string, permille?: number
     expectedOf(tallies) > 0 && countOf(tallies, effect) >= fewestOf(expectedOf(tallies));
   return {
     metric,
-    told: ({ tallies }) => {
+    format: ({ tallies }) => {
       const [count, expected] = [countOf(tallies.flat(), effect), expectedOf(tallies.flat())];
       return expected === 0 ? String(count) : `${count} (${expected.toFixed(1)} expected)`;
     },
@@ -55,8 +55,8 @@ export function countProofs(hit: Hit): readonly Proof[] {
   );
   const ofLinks = (name: "jitter" | "lossPermille") =>
     links.find((link) => link[name] !== undefined);
-  const sure = (asked: unknown, effect: string, metric: string): readonly Proof[] =>
-    asked === undefined ? [] : [sureProof(hit, effect, metric)];
+  const sure = (setting: unknown, effect: string, metric: string): readonly Proof[] =>
+    setting === undefined ? [] : [sureProof(hit, effect, metric)];
   const byChance = (
     effect: "duplicatePermille" | "reorderPermille",
     metric: string,

@@ -1,4 +1,4 @@
-// What must hold whatever the faults do, checked over the certified blocks and the states of all members. Pure.
+// Safety invariants that hold under any fault, checked on the certified blocks and states of all members. Pure.
 
 import type { Check } from "./check.ts";
 import { noneOf } from "./check.ts";
@@ -9,7 +9,7 @@ type Located = BlockFact & { readonly at: string };
 const blocksOf = ({ members }: ChainFacts): readonly Located[] =>
   members.flatMap(({ member, blocks }) => blocks.map((block) => ({ ...block, at: member.name })));
 
-/** Two members with certified blocks that differ at one height; a block without a certificate counts, too. */
+/** Fails if two members have different blocks at one height, or if a block has no valid certificate. */
 function noFork({ chain }: Observations): Check {
   const blocks = blocksOf(chain);
   const first = new Map<number, Located>();
@@ -24,38 +24,40 @@ function noFork({ chain }: Observations): Check {
   return noneOf("NoFork", faults, chain.members.length > 1 ? blocks.length : 0);
 }
 
-/** Validator keys of those that a fault told to sign what can convict them. */
-function liarsOf({ liars = [], members }: Observations): ReadonlySet<string> {
-  return new Set(members.filter(({ name }) => liars.includes(name)).map((one) => one.publicKey));
+/** Validator keys of the members that a fault made Byzantine in a way that can eject them. */
+function byzantineKeysOf({ byzantineMembers = [], members }: Observations): ReadonlySet<string> {
+  return new Set(
+    members.filter(({ name }) => byzantineMembers.includes(name)).map((one) => one.publicKey),
+  );
 }
 
-/** Members that signed two blocks in one round, or that a block convicts, without having been told to lie. */
+/** Fails if an honest member signed two blocks in one round, or if a block has evidence against it. */
 function noDoubleSign(seen: Observations): Check {
   const { chain } = seen;
-  const liars = liarsOf(seen);
+  const byzantineMembers = byzantineKeysOf(seen);
   const signed = new Map<string, string>();
   const blocks = blocksOf(chain);
   const culprits = new Map<string, string>();
   for (const { height, round, hash, signers } of blocks) {
     for (const signer of signers) {
-      const place = `${signer}/${height}/${round}`;
-      if ((signed.get(place) ?? hash) !== hash) culprits.set(signer, `at height ${height}`);
-      signed.set(place, hash);
+      const position = `${signer}/${height}/${round}`;
+      if ((signed.get(position) ?? hash) !== hash) culprits.set(signer, `at height ${height}`);
+      signed.set(position, hash);
     }
   }
   for (const { convicted, height } of chain.contents)
-    for (const key of convicted) culprits.set(key, `says the evidence in block ${height}`);
+    for (const key of convicted) culprits.set(key, `according to the evidence in block ${height}`);
   const faults = [...culprits]
-    .filter(([key]) => !liars.has(key))
+    .filter(([key]) => !byzantineMembers.has(key))
     .map(([key, where]) => `${key} ${where}`);
   return noneOf("NoDoubleSign", faults, signed.size);
 }
 
-/** No member ever goes back, also not by a restart, unless a fault has wiped its disk. */
+/** A member's height never decreases, even across a restart, unless a fault wiped its disk. */
 function monotonicHeight({ heights }: Observations): Check {
   const faults = Object.entries(heights).flatMap(([name, seen]) =>
-    seen.flatMap(({ height, isWiped }, place) => {
-      const before = seen[place - 1]?.height ?? 0;
+    seen.flatMap(({ height, isWiped }, position) => {
+      const before = seen[position - 1]?.height ?? 0;
       return height < before && isWiped !== true
         ? [`${name} went from ${before} back to ${height}`]
         : [];
@@ -65,7 +67,7 @@ function monotonicHeight({ heights }: Observations): Check {
   return noneOf("MonotonicHeight", faults, samples);
 }
 
-/** Each member's state is the one that the block of its height names. */
+/** Each member's state root matches the block at its height. */
 function equalStateRoot({ chain }: Observations): Check {
   const roots = new Map(chain.contents.map(({ height, stateRoot }) => [height, stateRoot]));
   const compared = chain.members.filter(({ state }) => roots.has(state.height));

@@ -127,9 +127,9 @@ const MUTATIONS: readonly (readonly [check: string, mutate: () => Observations])
     // The first look after the start finds a block that was decided before it.
     () => {
       const { head } = withoutBlocks(4_900, 25_200);
-      const place = head.findIndex(({ atMs }) => atMs >= 25_200);
-      const late = { atMs: 5_050, height: (head[place - 1]?.height ?? 0) + 1 };
-      return { ...good, head: head.toSpliced(place, 0, late) };
+      const position = head.findIndex(({ atMs }) => atMs >= 25_200);
+      const late = { atMs: 5_050, height: (head[position - 1]?.height ?? 0) + 1 };
+      return { ...good, head: head.toSpliced(position, 0, late) };
     },
   ],
   ["NoProgress", () => withoutBlocks(5_500, 22_000)],
@@ -190,7 +190,7 @@ describe("the verdict", () => {
   it("is Inconclusive where a check had nothing to look at", () => {
     const verdict = judge(SPEC, { ...good, load: { payments: [], withheld: 0 } });
     expect(verdict.outcome).toBe("Inconclusive");
-    expect(verdict.reasons).toContain("LostTransactions: there was nothing to look at");
+    expect(verdict.reasons).toContain("LostTransactions: there were no samples");
   });
 
   it("is Failed where a member ends by itself, also after a fault that did not end", () => {
@@ -229,10 +229,10 @@ describe("the verdict", () => {
     if (first === undefined) throw new Error("there are no blocks");
     const contents = [{ ...first, convicted: ["key of node-3"] }, ...rest];
     const seen = { ...good, chain: { ...good.chain, contents } };
-    const told = (liars: string[]) => ({
+    const told = (byzantineMembers: string[]) => ({
       ...seen,
       steps: [{ ...step, injections: [crash, lie] }],
-      liars,
+      byzantineMembers,
     });
     expect(judge(SPEC, told(["node-3"])).outcome).toBe("Passed");
     // It was only told to be silent, for example.

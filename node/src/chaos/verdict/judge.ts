@@ -1,6 +1,5 @@
-// The verdict on a run. What was seen to be wrong makes it Failed. Passed takes more than that nothing was: every
-// fault did what it should and is gone, every check had something to look at, and all members are there at the end.
-// Anything less is Inconclusive. Pure.
+// Computes the verdict. Any violated check makes it Failed. Passed also requires that every fault took effect and was
+// cleared, every check had samples, and all members responded at the end. Anything else is Inconclusive. Pure.
 
 import type { ExperimentSpec } from "../plan/experiment.ts";
 import { type Check, noneOf, whyUnmeasured } from "./check.ts";
@@ -13,19 +12,19 @@ export type Outcome = "Passed" | "Failed" | "Inconclusive";
 
 export interface Verdict {
   readonly outcome: Outcome;
-  /** Why it is not Passed, the weightiest first. */
+  /** Why the run did not pass, most important first. */
   readonly reasons: readonly string[];
   readonly checks: readonly Check[];
 }
 
-/** Members of which nothing could be learned at the end. */
+/** Fails for members that could not be read at the end. */
 function allMembersAnswer({ members, chain }: Observations): Check {
-  const answering = new Set(chain.members.map(({ member }) => member.name));
-  const silent = members.map(({ name }) => name).filter((name) => !answering.has(name));
+  const responding = new Set(chain.members.map(({ member }) => member.name));
+  const silent = members.map(({ name }) => name).filter((name) => !responding.has(name));
   return noneOf("AllMembersAnswer", silent, members.length);
 }
 
-/** A member can follow the chain through others, and so be back, while some of its links never are. */
+/** A member can recover by following the chain through other peers while some of its links stay down. */
 function healed({ steps }: Observations): Check {
   const injections = steps.flatMap((step) => step.injections);
   const faults = injections
@@ -37,7 +36,7 @@ function healed({ steps }: Observations): Check {
   return noneOf("Healed", faults, injections.length);
 }
 
-/** A change that never began proves nothing: the operator may not have been there. */
+/** A change that never started proves nothing: the operator may have been down. */
 function changeFinished({ steps }: Observations): readonly Check[] {
   const all = steps.flatMap(({ name, change }) =>
     change === undefined ? [] : [{ name, ...change }],
@@ -52,22 +51,22 @@ function changeFinished({ steps }: Observations): readonly Check[] {
   return [noneOf("ChangeFinished", faults, all.filter(({ made }) => made > 0).length)];
 }
 
-/** A chain that may stand still uses up the coins of any load. */
+/** A halted chain exhausts the coins of any load, so runs that may halt are exempt. */
 function tooLittleLoad({ steps, load }: Observations): readonly string[] {
   const mayHalt = steps.some(({ prediction }) => prediction === "SafeMayHalt");
   if (mayHalt || load === undefined || load.withheld === 0) return [];
   return [
-    `the load was below its rate: ${load.withheld} payments were not sent, as all coins were on their way`,
+    `the load was below its rate: ${load.withheld} payments were not sent, because all coins were in pending payments`,
   ];
 }
 
-/** Where the experiment itself went wrong. */
+/** Problems of the experiment itself, as opposed to the network. */
 function doubtsOf({ steps, cutShort }: Observations, spec: ExperimentSpec): readonly string[] {
   const planned = spec.steps.reduce((sum, { repeat }) => sum + repeat, 0);
   const injections = steps.flatMap((step) =>
     step.injections.map((injection) => ({ ...injection, step: step.name })),
   );
-  const told = (faults: typeof injections, what: string): readonly string[] =>
+  const describe = (faults: typeof injections, what: string): readonly string[] =>
     faults.map(
       ({ step, kind, members, metric, before, during, after }) =>
         `${what}: ${kind} of ${members.join(", ")} in ${step} (${metric}: ${before}, ${during}, ${after})`,
@@ -78,28 +77,25 @@ function doubtsOf({ steps, cutShort }: Observations, spec: ExperimentSpec): read
     ...steps
       .filter(({ change }) => change?.made === 0)
       .map(({ name, change }) => `the ${change?.change} in ${name} did not begin`),
-    ...told(
+    ...describe(
       injections.filter(({ hasBitten }) => !hasBitten),
       "a fault had no effect",
     ),
-    ...told(
+    ...describe(
       injections.filter(({ isCleared }) => !isCleared),
       "a fault did not end",
     ),
   ];
 }
 
-/** It may have failed by what was still going on. */
+/** Downgrades a failure that a leftover fault or a stopped run may have caused. */
 const excused = (check: Check): Check =>
   check.result === "Fail" ? { ...check, result: "NotMeasured" } : check;
 
-/** These measure the whole run, without the halts that its steps allow. */
+/** These checks cover the whole run minus the halts that its steps allow, so they need every step's record. */
 const NEED_ALL_STEPS = new Set(["NoProgress", "BlockIntervalP99", "FinalityP50", "FinalityP99"]);
 
-/**
- * Faults that go on may keep a healthy network from its service levels, but never from its safety, and they end no
- * member. The same holds for a run that was stopped.
- */
+/** A leftover fault or a stopped run excuses a missed service level, but never a safety violation or a crash. */
 export function judge(spec: ExperimentSpec, seen: Observations): Verdict {
   const safety = [...invariantsOf(seen), ...paymentSafety(seen, spec)];
   const service = [

@@ -1,5 +1,5 @@
-// The verdict as junit.xml, which every pipeline can show: one test case for each check, and one for the experiment
-// itself. What makes a run inconclusive is an error there, so that no pipeline is green by mistake. Pure.
+// Writes the verdict as junit.xml: one test case per check, and one for the experiment. An inconclusive result is an
+// error, so that no pipeline turns green by mistake. Pure.
 
 import { whyUnmeasured } from "./check.ts";
 import type { Verdict } from "./judge.ts";
@@ -12,7 +12,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '"': "&quot;",
 };
 
-/** Text as it may stand in XML; control characters may not. */
+/** Escapes text for XML, which does not allow control characters. */
 export const xmlText = (text: string): string =>
   text.replaceAll(/\p{Cc}/gu, " ").replaceAll(/[&<>"]/g, (sign) => ESCAPES[sign] ?? "");
 

@@ -1,30 +1,30 @@
-// What was seen of a network during an experiment: all that the verdict is made from, and nothing else. Times are
-// milliseconds since the run began, by one clock outside the network, so that no member's clock counts. Pure data.
+// The observations of an experiment, which are the only input to the verdict. Times are milliseconds since the run
+// began, on the runner's clock, so member clocks do not matter. Pure data.
 
 import type { Change } from "../plan/changes.ts";
 import type { Member } from "../plan/member.ts";
 import type { Prediction } from "../plan/prediction.ts";
 
-/** The height of one member when it changed. */
+/** A change in one member's height. */
 export interface HeightSeen {
   readonly atMs: number;
   readonly height: number;
-  /** Not seen: a fault has wiped its disk, so it may begin again at 0. */
+  /** Marks the wipe of the member's disk, after which its height may restart at 0. */
   readonly isWiped?: true;
 }
 
-/** A block as one member has it. */
+/** A block as reported by one member. */
 export interface BlockFact {
   readonly height: number;
   readonly hash: string;
-  /** Its certificate holds valid signatures of a quorum for this very hash. */
+  /** Its certificate has valid signatures of a quorum for this hash. */
   readonly isCertified: boolean;
   readonly round: number;
   /** Validator keys in the certificate. */
   readonly signers: readonly string[];
 }
 
-/** What a member says of its state. */
+/** The state that a member reports. */
 export interface StateFact {
   readonly height: number;
   readonly stateRoot: string;
@@ -32,14 +32,14 @@ export interface StateFact {
   readonly coins: bigint;
 }
 
-/** What all members were asked at the end. */
+/** What one member reported at the end. */
 export interface MemberFacts {
   readonly member: Member;
   readonly blocks: readonly BlockFact[];
   readonly state: StateFact;
 }
 
-/** What a block holds, as a member has it that has them all. */
+/** A block's contents, read from a member at the highest height. */
 export interface BlockContent {
   readonly height: number;
   readonly stateRoot: string;
@@ -50,13 +50,13 @@ export interface BlockContent {
 
 export interface ChainFacts {
   readonly contents: readonly BlockContent[];
-  /** Members that gave no answer have no row. */
+  /** Members that did not respond are omitted. */
   readonly members: readonly MemberFacts[];
-  /** Satoshi that there were when the run began. */
+  /** Total satoshi at the start of the run. */
   readonly startCoins: bigint;
 }
 
-/** Whether a fault did what it should: one figure, measured three times. */
+/** Whether a fault took effect: one metric, measured before, during and after it. */
 export interface Injection {
   readonly kind: string;
   readonly members: readonly string[];
@@ -68,42 +68,42 @@ export interface Injection {
   readonly after: string;
   readonly hasBitten: boolean;
   readonly isCleared: boolean;
-  /** What the fault took away is there again. That is up to the network, once the fault is cleared. */
+  /** The network has restored what the fault removed. That is its own job, once the fault is cleared. */
   readonly isHealed: boolean;
 }
 
-/** How far the change of a step has come while its faults lasted. */
+/** Progress of a step's change while its faults were active. */
 export interface ChangeFacts {
   readonly change: Change;
-  /** Rollout: members that have restarted. Join and Leave have two steps each: the member's pod, and its vote. */
+  /** Rollout: restarted members. Join and Leave have two stages: the member's pod, and its vote. */
   readonly made: number;
   readonly wanted: number;
-  /** All steps were made, and all members that should run have signed since. */
+  /** All stages are complete, and every member that should be running has signed since. */
   readonly isFinished: boolean;
 }
 
 export interface StepFacts {
   readonly name: string;
-  /** From 1 on. */
+  /** Starts at 1. */
   readonly repetition: number;
-  /** The first fault was about to begin. To remove many pods can take a minute. */
+  /** When injection started. Removing many pods can take a minute. */
   readonly injectedFromMs?: number;
-  /** All faults were in. */
+  /** When all faults were active. */
   readonly startedAtMs: number;
-  /** They were about to be ended. */
+  /** When clearing started. */
   readonly endedAtMs: number;
   readonly prediction: Prediction;
   readonly injections: readonly Injection[];
   readonly change?: ChangeFacts | undefined;
-  /** How long each view change took while the faults lasted; none where the chain was allowed to stand still. */
+  /** Duration of each view change under the faults; empty if the chain was allowed to halt. */
   readonly viewChangesMs: readonly number[];
-  /** How long the round had lasted that was open at the end: no block had come of it, and no quorum had left it. */
+  /** Age of the round that was open at the end: it had produced no block, and no quorum had left it. */
   readonly openRoundMs?: number;
-  /** The validators that should run and did not tell their rounds. View changes may be missing then. */
+  /** Validators that should have been running but did not report their rounds. View changes may then be missing. */
   readonly roundsUntold?: readonly string[];
-  /** Half the longest median round trip that was measured for a fault; 0 where none was. */
+  /** Half the longest median round trip measured for a fault; 0 if none was measured. */
   readonly oneWayMs: number;
-  /** From the end of the faults until each member was back; undefined where it was not in time. */
+  /** Each member's recovery time from the end of the faults; undefined if it did not recover in time. */
   readonly backMs: Readonly<Record<string, number | undefined>>;
 }
 
@@ -113,11 +113,11 @@ export type PaymentKind = "Plain" | "Conflicting" | "Invalid";
 export interface Payment {
   readonly txid: string;
   readonly kind: PaymentKind;
-  /** When it was to be sent, whether or not the network was ready. */
+  /** When it was scheduled to be sent, whether or not the network was ready. */
   readonly dueAtMs: number;
-  /** A member took it. */
+  /** A member accepted it. */
   readonly isAccepted: boolean;
-  /** The code with which a member refused it last. */
+  /** The error code of its last rejection. */
   readonly refusal?: string | undefined;
   /** The payment that spends the same coin. */
   readonly rival?: string;
@@ -125,29 +125,29 @@ export interface Payment {
 
 export interface LoadFacts {
   readonly payments: readonly Payment[];
-  /** Not sent, as all coins were on their way. */
+  /** Payments not sent because all coins were in pending payments. */
   readonly withheld: number;
 }
 
 export interface Observations {
   /** At the end of the run. */
   readonly members: readonly Member[];
-  /** First sight of a block at any member. */
+  /** When each height was first seen at any member. */
   readonly head: readonly HeightSeen[];
-  /** Of each member, by its name. */
+  /** By member name. */
   readonly heights: Readonly<Record<string, readonly HeightSeen[]>>;
   readonly steps: readonly StepFacts[];
-  /** The members that a fault told to lie in a way that can convict them, also in a step that broke off. */
-  readonly liars?: readonly string[];
-  /** Members that ended by themselves, and how. */
+  /** Members that a fault made Byzantine in a way that can eject them, including in an interrupted step. */
+  readonly byzantineMembers?: readonly string[];
+  /** Members that exited unexpectedly, and how. */
   readonly crashes: readonly string[];
   readonly chain: ChainFacts;
   readonly load: LoadFacts | undefined;
   readonly endedAtMs: number;
-  /** Why the run ended before its time, if it did. */
+  /** Why the run ended early, if it did. */
   readonly cutShort: string | undefined;
-  /** Somebody stopped it: what was still to come is nobody's fault. */
+  /** The run was stopped from outside, so missing recoveries do not count against the network. */
   readonly isStopped: boolean;
-  /** A step broke off after its faults began. It is not among the steps, so a halt that it allowed is not known. */
+  /** A step was interrupted after injection. It is not in `steps`, so any halt that it allowed is unknown. */
   readonly hasBrokenOff?: boolean;
 }

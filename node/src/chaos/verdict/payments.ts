@@ -1,4 +1,4 @@
-// What became of the payments of the load: final, refused or lost, and how long they took. Pure.
+// The outcome of the load's payments: final, rejected or lost, and their time to finality. Pure.
 
 import type { ExperimentSpec } from "../plan/experiment.ts";
 import { type Check, noneOf } from "./check.ts";
@@ -11,11 +11,14 @@ export interface FinalPayment extends Payment {
 
 export interface PaymentFate {
   readonly final: readonly FinalPayment[];
-  /** Valid, and in no block at the end, whether or not a member took it; of a pair only where neither is. */
+  /**
+   * Valid payments that are in no block at the end, accepted or not. A conflicting pair counts only if neither is
+   * final.
+   */
   readonly waiting: readonly Payment[];
-  /** Those of them that a member took. */
+  /** The waiting payments that a member accepted. */
   readonly lost: readonly Payment[];
-  /** Those of them that no member took; of a pair only where neither was taken. */
+  /** The waiting payments that no member accepted. A conflicting pair counts only if neither was accepted. */
   readonly refused: readonly Payment[];
 }
 
@@ -28,7 +31,7 @@ export function fateOf(seen: BlocksSeen, load: LoadFacts): PaymentFate {
   const times = blockTimes(seen);
   const finalAtMs = new Map<string, number>();
   for (const { height, txids } of seen.chain.contents) {
-    // A block that nobody has been seen with came after the last look.
+    // A block that the watcher never saw was committed after its last poll.
     const whenMs = times.get(height) ?? seen.endedAtMs;
     for (const txid of txids) finalAtMs.set(txid, whenMs);
   }
@@ -48,7 +51,7 @@ export function fateOf(seen: BlocksSeen, load: LoadFacts): PaymentFate {
 
 const isKind = (kind: Payment["kind"]) => (payment: Payment) => payment.kind === kind;
 
-/** Of two payments with the same coin one is final at most. */
+/** At most one of two payments of the same coin becomes final. */
 function oneWinner({ payments }: LoadFacts, { final }: PaymentFate): Check {
   const winners = new Set(final.map(({ txid }) => txid));
   const faults = final
@@ -64,7 +67,7 @@ function invalidRefused({ payments }: LoadFacts, { final }: PaymentFate): Check 
   return noneOf("InvalidRefused", [...new Set(faults)], sent.length);
 }
 
-/** What no fault excuses. None where the experiment sends no such payments. */
+/** Payment checks that no fault excuses. Each is omitted if the load sends no such payments. */
 export function paymentSafety(seen: Observations, spec: ExperimentSpec): readonly Check[] {
   const { load } = seen;
   if (load === undefined || spec.load === undefined) return [];
@@ -76,7 +79,7 @@ export function paymentSafety(seen: Observations, spec: ExperimentSpec): readonl
   ];
 }
 
-/** Payments that were taken and are in no block. */
+/** Payments that were accepted but are in no block. */
 export function lostPayments(seen: Observations, { slo }: ExperimentSpec): readonly Check[] {
   const { load } = seen;
   if (load === undefined) return [];
@@ -88,7 +91,7 @@ export function lostPayments(seen: Observations, { slo }: ExperimentSpec): reado
   return [{ name: "LostTransactions", result, observed, limit: allowed, samples: accepted }];
 }
 
-/** Valid payments that no member took, although they were offered again and again until the end. */
+/** Valid payments that no member accepted, despite retries until the end. */
 export function refusedPayments(seen: Observations): readonly Check[] {
   const { load } = seen;
   if (load === undefined) return [];

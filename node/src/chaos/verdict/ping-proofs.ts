@@ -1,5 +1,5 @@
-// Delay and loss as pings between the members show them (docs/adr/0068). A busy machine only adds to a round trip, so
-// the fastest ping counts. Pure; part of proof.ts.
+// Proves delay and loss by pings between members (docs/adr/0068). A busy machine only lengthens a round trip, so the
+// fastest ping counts. Pure.
 
 import { SENT_AGAIN_MS } from "../../faults/fault-spec.ts";
 import type { Member } from "../plan/member.ts";
@@ -15,9 +15,9 @@ import {
 } from "./reading.ts";
 import { quantile } from "./timeline.ts";
 
-/** So much of what was asked for must show. */
-const LEAST_SHARE = 0.8;
-/** A node lets a frame go up to half of this before its time, in each direction. */
+/** This share of the configured effect must be measured. */
+const MIN_SHARE = 0.8;
+/** A node may release a delayed frame up to half of this early, in each direction. */
 const EARLY_MS = 1;
 
 interface Way {
@@ -26,7 +26,7 @@ interface Way {
   readonly lossPermille?: number | undefined;
 }
 
-/** What the fault does to a ping and its answer: one entry for each time that it meets them. */
+/** The fault's effects on a ping and its reply: one entry for each time that it applies. */
 function waysOf(
   { fault: { network, latency }, members }: Hit,
   { from, to }: RoundTrip,
@@ -40,7 +40,7 @@ function waysOf(
   return [...at(from, to), ...at(to, from)];
 }
 
-/** What the fault adds to a round trip at the least. */
+/** The minimum that the fault adds to a round trip. */
 const addedMs = (hit: Hit, trip: RoundTrip): number =>
   waysOf(hit, trip).reduce(
     (sum, { delay, jitter = 0 }) => sum + (delay === undefined ? 0 : Math.max(1, delay - jitter)),
@@ -49,7 +49,7 @@ const addedMs = (hit: Hit, trip: RoundTrip): number =>
 
 const keyOf = ({ from, to }: RoundTrip): string => `${from.name} ${to.name}`;
 
-/** The fastest round trip of each link in these readings; Infinity where it is in none. */
+/** The fastest round trip of each link in these readings; Infinity if the link is in none. */
 function fastestIn(...readings: readonly Reading[]): (trip: RoundTrip) => number {
   const known = Map.groupBy(
     readings.flatMap(({ trips }) => trips),
@@ -58,7 +58,9 @@ function fastestIn(...readings: readonly Reading[]): (trip: RoundTrip) => number
   return (trip) => Math.min(...(known.get(keyOf(trip)) ?? []).map(({ rttMs }) => rttMs));
 }
 
-/** No link may be faster than its delay allows, and most must be slower than without the fault by what it adds. */
+/**
+ * No link may be faster than its delay allows, and most links must be slower than their baseline by the added delay.
+ */
 function delayProof(hit: Hit): Proof {
   const shareShown = (now: Reading, ...without: readonly Reading[]): number => {
     const usualMs = fastestIn(...without);
@@ -67,21 +69,22 @@ function delayProof(hit: Hit): Proof {
   };
   return {
     metric: "round trips",
-    told: ({ trips }) => {
+    format: ({ trips }) => {
       const all = trips.map(({ rttMs }) => rttMs);
       return all.length === 0 ? "no answer" : `${Math.min(...all)} to ${Math.max(...all)} ms`;
     },
-    // The machine may have been busy before the fault. The reading after it is taken again until it is a quiet one.
+    // The machine may have been busy before the fault, so the later reading, which is repeated until quiet, is a
+    // baseline too.
     hasBitten: ({ before, during, after }) =>
-      during.trips.every((trip) => trip.rttMs + EARLY_MS >= LEAST_SHARE * addedMs(hit, trip)) &&
-      shareShown(during, before, after) >= LEAST_SHARE,
+      during.trips.every((trip) => trip.rttMs + EARLY_MS >= MIN_SHARE * addedMs(hit, trip)) &&
+      shareShown(during, before, after) >= MIN_SHARE,
     isCleared: ({ before, after }) => after.faulty === 0 && shareShown(after, before) < 0.5,
   };
 }
 
-/** A lost packet is sent again, so its ping is late. It asks for as many such links as chance cannot explain away. */
+/** A lost packet is retransmitted, so its ping is late. Requires a statistically significant number of late links. */
 function lossProof(hit: Hit): Proof {
-  /** The chance that no ping of the link is lost is e to the minus this. */
+  /** The probability that the link loses no ping is exp(-weight). */
   const weightOf = (trip: RoundTrip): number =>
     waysOf(hit, trip).reduce(
       (sum, { lossPermille = 0 }) => sum - trip.pings * Math.log(1 - lossPermille / 1_000),
@@ -96,17 +99,17 @@ function lossProof(hit: Hit): Proof {
     const usualMs = fastestIn(before, during, after);
     const isLate = (trip: RoundTrip): boolean =>
       trip.slowestMs - usualMs(trip) - (now === during ? addedMs(hit, trip) : 0) >=
-      LEAST_SHARE * SENT_AGAIN_MS;
+      MIN_SHARE * SENT_AGAIN_MS;
     return now.trips.filter(isLate).length;
   };
   return {
     metric: "links with a late ping",
-    told: (now, readings) => {
+    format: (now, readings) => {
       const isTooFew = now === readings.during && fewestLate(now) === 0;
       return `${lateIn(now, readings)} of ${now.trips.length}${isTooFew ? " (too few pings to tell)" : ""}`;
     },
     hasBitten: (readings) => lateIn(readings.during, readings) >= fewestLate(readings.during),
-    // A busy machine makes pings late, too. The counts of the nodes say whether it is over.
+    // A busy machine also delays pings, so the nodes' counters decide whether the fault is cleared.
     isCleared: () => true,
   };
 }

@@ -232,8 +232,8 @@ describe("a fault via Chaos Mesh, which no node lists", () => {
     const slow = { network: { delay: "100ms", direction: "Egress" }, via } as const;
     const of = (...all: number[]) => {
       const from = MEMBERS[0] ?? expect.unreachable();
-      const trips = MEMBERS.slice(1, 4).map((to, place) => {
-        const rttMs = all[place] ?? 2;
+      const trips = MEMBERS.slice(1, 4).map((to, position) => {
+        const rttMs = all[position] ?? 2;
         return { from, to, rttMs, slowestMs: rttMs, pings: 5 };
       });
       return reading({ trips });

@@ -1,4 +1,4 @@
-// What is read of a fault before, during and after it, and the form of a proof that is made of that. Pure.
+// The measurements of a fault before, during and after it, and the shape of a proof built on them. Pure.
 
 import type { DiskState } from "../../faults/fault-spec.ts";
 import type { Member } from "../plan/member.ts";
@@ -6,41 +6,41 @@ import type { Member } from "../plan/member.ts";
 export interface RoundTrip {
   readonly from: Member;
   readonly to: Member;
-  /** The fastest of some pings. */
+  /** The fastest of several pings. */
   readonly rttMs: number;
   readonly slowestMs: number;
   readonly pings: number;
 }
 
-/** What a node has counted of one fault. */
+/** A node's counters for one fault. */
 export interface Tally {
-  /** How often each setting has acted, and under `frames` how many frames came by. */
+  /** How often each setting fired. `frames` is the number of frames that matched the rule. */
   readonly counts: Readonly<Record<string, number>>;
-  /** As the node was told. A latency map tells it one fault for each region. */
+  /** As sent to the node. A latency map becomes one fault per region. */
   readonly lossPermille?: number | undefined;
 }
 
-/** What shows of a fault at the members that it hits. */
+/** The measured effect of a fault on its targets. */
 export interface Reading {
-  /** How many of them answer. */
+  /** Targets that respond. */
   readonly answering: number;
-  /** Links of theirs that the fault is about and that carry messages both ways. */
+  /** Affected links that carry messages in both directions. */
   readonly links: number;
-  /** Targets that are among the latest signers, as another member says. */
+  /** Targets among the latest signers, according to another member. */
   readonly signing: number;
   /** Targets that blocks hold evidence against. */
   readonly convicted: number;
-  /** Targets that say that this fault has acted. */
+  /** Targets that report that this fault fired. */
   readonly acting: number;
-  /** For each target, what it has counted of this fault. */
+  /** Each target's counters for this fault. */
   readonly tallies: readonly (readonly Tally[])[];
-  /** Targets that say that they have a fault. */
+  /** Targets that list a fault of an experiment. */
   readonly faulty: number;
-  /** Of each of these links. */
+  /** One for each of these links. */
   readonly trips: readonly RoundTrip[];
-  /** The median round trip of these links; NaN where there are none. */
+  /** The median round trip of these links; NaN if there are none. */
   readonly rttMs: number;
-  /** Of the targets that answer; only for a fault that wipes or damages. */
+  /** From the responding targets; only for Wipe and Damage. */
   readonly disks?: readonly DiskState[];
 }
 
@@ -52,18 +52,18 @@ export interface Readings {
 
 export interface Proof {
   readonly metric: string;
-  readonly told: (reading: Reading, all: Readings) => string;
+  readonly format: (reading: Reading, all: Readings) => string;
   readonly hasBitten: (readings: Readings) => boolean;
   readonly isCleared: (readings: Readings) => boolean;
-  /** Absent where the network has nothing to mend. */
+  /** Absent if the network has nothing to restore. */
   readonly isHealed?: (readings: Readings) => boolean;
 }
 
 export const isListedNoMore = ({ after }: Readings): boolean => after.faulty === 0;
 
-/** Where so many events are expected, none at all happens less than once in a million times. */
+/** If this many events are expected, the probability of seeing none is below one in a million. */
 export const SURE_COUNT = 14;
 
-/** The fewest events that chance explains where so many are expected (Chernoff's bound, with the same odds). */
+/** The fewest events that are plausible for an expected count (Chernoff bound, at the same probability). */
 export const fewestOf = (expected: number): number =>
   Math.max(expected >= SURE_COUNT ? 1 : 0, expected - Math.sqrt(2 * SURE_COUNT * expected));

@@ -1,4 +1,4 @@
-// The verdict on a run with the files of its report: the same for a folder and for a ConfigMap. Pure.
+// The verdict and its report files, for both a directory and a ConfigMap. Pure.
 
 import type { ExperimentSpec } from "../plan/experiment.ts";
 import { chartOf } from "./chart.ts";

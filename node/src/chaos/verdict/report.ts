@@ -1,4 +1,4 @@
-// What is written down of a run: everything that the verdict rests on, for programs. Pure.
+// The machine-readable report: everything that the verdict is based on. Pure.
 
 import type { ExperimentSpec } from "../plan/experiment.ts";
 import type { Verdict } from "./judge.ts";
@@ -6,16 +6,15 @@ import type { LoadFacts, Observations } from "./observations.ts";
 import { type BlocksSeen, fateOf } from "./payments.ts";
 import { blockTimes, quantile } from "./timeline.ts";
 
-/** What a run is called, and how it is run again. */
+/** Identifies a run, and how to repeat it. */
 export interface RunName {
   readonly name: string;
   readonly seed: number;
   readonly startedAt: string;
-  /** The command that runs it again with the same choices. */
+  /** The command that repeats the run with the same targets. */
   readonly replay: string;
 }
 
-/** A figure over time. */
 export interface Point {
   readonly atMs: number;
   readonly ms: number;
@@ -23,7 +22,7 @@ export interface Point {
 
 export interface Series {
   readonly blockInterval: readonly Point[];
-  /** Of each second the median payment; empty without a load. */
+  /** The median for each second; empty without a load. */
   readonly finality: readonly Point[];
 }
 
@@ -31,9 +30,9 @@ const round = (value: number): number => Math.round(value);
 
 export function seriesOf(seen: Observations): Series {
   const times = [...blockTimes(seen).values()];
-  const blockInterval = times.slice(1).map((atMs, place) => ({
+  const blockInterval = times.slice(1).map((atMs, position) => ({
     atMs: round(atMs),
-    ms: round(atMs - (times[place] ?? atMs)),
+    ms: round(atMs - (times[position] ?? atMs)),
   }));
   const final = seen.load === undefined ? [] : fateOf(seen, seen.load).final;
   const bySecond = Map.groupBy(final, ({ finalAtMs }) => Math.floor(finalAtMs / 1_000));
@@ -44,7 +43,7 @@ export function seriesOf(seen: Observations): Series {
   return { blockInterval, finality: finality.toSorted((a, b) => a.atMs - b.atMs) };
 }
 
-/** Upper bounds of the histogram's columns, in ms. */
+/** Upper bounds of the histogram buckets. */
 const BOUNDS_MS = [
   50,
   100,
@@ -70,13 +69,13 @@ export function loadSummary(seen: BlocksSeen, load: LoadFacts) {
     withheld,
     accepted: payments.filter(({ isAccepted }) => isAccepted).length,
     final: final.length,
-    // They may still wait at the nodes. Only an experiment has a limit after which it calls them lost.
+    // They may still be in mempools. Only an experiment has a deadline after which they count as lost.
     pending: lost.length,
     refused: refused.length,
     finalityMs: { p50: at(0.5), p90: at(0.9), p99: at(0.99), max: at(1) },
-    histogram: BOUNDS_MS.map((upToMs, place) => ({
+    histogram: BOUNDS_MS.map((upToMs, position) => ({
       upToMs: Number.isFinite(upToMs) ? upToMs : null,
-      count: waits.filter((ms) => ms <= upToMs && ms > (BOUNDS_MS[place - 1] ?? -1)).length,
+      count: waits.filter((ms) => ms <= upToMs && ms > (BOUNDS_MS[position - 1] ?? -1)).length,
     })),
   };
 }

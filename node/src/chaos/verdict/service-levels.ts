@@ -1,5 +1,5 @@
-// How well the network served during the run. Progress is asked for wherever the size of the attack allows it; where
-// it does not, the chain may stand still until the faults are over, and must go on soon after. Pure.
+// Service level checks. Progress is required while a quorum remains. Otherwise the chain may halt until the faults are
+// cleared, and must resume soon after. Pure.
 
 import { formatDuration } from "../../types/duration.ts";
 import type { ExperimentSpec } from "../plan/experiment.ts";
@@ -27,11 +27,13 @@ function within(name: string, observedMs: number, limitMs: number, samples: numb
   };
 }
 
-/** From each of these times to the next, without the halts that are allowed. */
+/** The intervals between these times, minus the allowed halts. */
 const waitsOf = (times: readonly number[], halts: readonly Span[]): readonly number[] =>
-  times.slice(1).map((toMs, place) => lengthOutside({ fromMs: times[place] ?? toMs, toMs }, halts));
+  times
+    .slice(1)
+    .map((toMs, position) => lengthOutside({ fromMs: times[position] ?? toMs, toMs }, halts));
 
-/** A block that is seen so soon after the start of a fault may have been decided before it. */
+/** A block seen this soon after a fault starts may have been decided before it. */
 const SEEN_LATE_MS = 250;
 
 /** Blocks that came while the faults of a step lasted. */
@@ -42,10 +44,10 @@ const blocksDuring = ({ head }: Observations, step: StepFacts): number => {
   return Math.max(0, heightAt(step.endedAtMs) - heightAt(fromMs));
 };
 
-/** A step too short for a block to be late proves nothing where none came. */
+/** A step without a block fails only if it was longer than the limit; a shorter one is NotMeasured. */
 function progressDuring(seen: Observations, steps: readonly StepFacts[], limitMs: number): Check {
   const counts = steps.map((step) => blocksDuring(seen, step));
-  const idle = steps.filter((_, place) => counts[place] === 0);
+  const idle = steps.filter((_, position) => counts[position] === 0);
   const isLate = idle.some(({ startedAtMs, endedAtMs }) => endedAtMs - startedAtMs >= limitMs);
   return {
     name: `Progress during ${steps[0]?.name}`,
@@ -63,7 +65,7 @@ function progressChecks(seen: Observations, limitMs: number): readonly Check[] {
   return [...byName.values()].map((steps) => progressDuring(seen, steps, limitMs));
 }
 
-/** After faults that may stop the chain it goes on. */
+/** The chain must resume after faults that may halt it. */
 function resumed(seen: Observations, limitMs: number): readonly Check[] {
   const halting = seen.steps.filter(({ prediction }) => prediction === "SafeMayHalt");
   if (halting.length === 0) return [];
@@ -86,10 +88,13 @@ function catchUp({ steps, isStopped }: Observations, limitMs: number): Check {
   };
 }
 
-/** No protocol with a leader replaces a silent one in less than three one-way delays (docs/concepts/consensus.md). */
-const LEAST_DELAYS = 3;
+/** No leader-based protocol replaces a silent leader in less than three one-way delays (docs/concepts/consensus.md). */
+const MIN_DELAYS = 3;
 
-/** The longest one, with the bound that the links of its step set. A round that hangs beyond the limit counts as one. */
+/**
+ * Checks the longest view change, and shows the lower bound that its step's latency sets. An open round that exceeds
+ * the limit counts as a view change.
+ */
 function viewChange({ steps }: Observations, limitMs: number | undefined): readonly Check[] {
   if (limitMs === undefined) return [];
   const all = steps.flatMap(({ viewChangesMs, openRoundMs = 0, oneWayMs }) =>
@@ -100,13 +105,13 @@ function viewChange({ steps }: Observations, limitMs: number | undefined): reado
   );
   const { tookMs = 0, oneWayMs = 0 } = all.toSorted((a, b) => b.tookMs - a.tookMs)[0] ?? {};
   const check = within("ViewChange", tookMs, limitMs, all.length);
-  const untold = new Set(steps.flatMap(({ roundsUntold = [] }) => roundsUntold));
-  if (check.result === "Pass" && untold.size > 0) {
-    const observed = `${check.observed} without the rounds of ${[...untold].join(", ")}`;
+  const unreported = new Set(steps.flatMap(({ roundsUntold = [] }) => roundsUntold));
+  if (check.result === "Pass" && unreported.size > 0) {
+    const observed = `${check.observed} without the rounds of ${[...unreported].join(", ")}`;
     return [{ ...check, result: "NotMeasured", observed }];
   }
   if (oneWayMs < 1) return [check];
-  const bound = `${LEAST_DELAYS} one-way delays are ${formatDuration(LEAST_DELAYS * oneWayMs)}`;
+  const bound = `${MIN_DELAYS} one-way delays are ${formatDuration(MIN_DELAYS * oneWayMs)}`;
   return [{ ...check, observed: `${check.observed} (${bound})` }];
 }
 
@@ -114,7 +119,7 @@ function finality(seen: Observations, halts: readonly Span[], spec: ExperimentSp
   const { load } = seen;
   if (load === undefined) return [];
   const { final, waiting } = fateOf(seen, load);
-  // Without those that still wait, a network that refuses most payments would look fast.
+  // Include pending payments, or a network that rejects most payments would look fast.
   const all = [...final, ...waiting.map((one) => ({ ...one, finalAtMs: seen.endedAtMs }))];
   const waits = all.map(({ dueAtMs, finalAtMs }) =>
     lengthOutside({ fromMs: dueAtMs, toMs: finalAtMs }, halts),
@@ -130,8 +135,8 @@ function finality(seen: Observations, halts: readonly Span[], spec: ExperimentSp
 export function serviceChecks(seen: Observations, spec: ExperimentSpec): readonly Check[] {
   const { slo, recovery } = spec;
   const halts = allowedHalts(seen, recovery.within);
-  const looks = waitsOf([...seen.head.map(({ atMs }) => atMs), seen.endedAtMs], halts);
-  const longest = within("NoProgress", Math.max(...looks), slo.noProgress, looks.length);
+  const gaps = waitsOf([...seen.head.map(({ atMs }) => atMs), seen.endedAtMs], halts);
+  const longest = within("NoProgress", Math.max(...gaps), slo.noProgress, gaps.length);
   const waits = waitsOf([...blockTimes(seen).values(), seen.endedAtMs], halts);
   const { blockIntervalP99 } = slo;
   return [
@@ -141,7 +146,7 @@ export function serviceChecks(seen: Observations, spec: ExperimentSpec): readonl
       ? []
       : [within("BlockIntervalP99", quantile(waits, 0.99), blockIntervalP99, waits.length)]),
     ...resumed(seen, recovery.within),
-    // Nobody is waited for longer than that.
+    // The run never waits longer than `recovery.within`.
     catchUp(seen, Math.min(slo.catchUp, recovery.within)),
     ...viewChange(seen, slo.viewChange),
     ...finality(seen, halts, spec),

@@ -1,4 +1,4 @@
-// When the chain moved, as seen from outside. Pure.
+// When the chain made progress, as observed from outside. Pure.
 
 import type { HeightSeen, Observations, StepFacts } from "./observations.ts";
 
@@ -9,8 +9,7 @@ export interface Span {
 }
 
 /**
- * When each block was first seen. A look finds only the newest block: those between two looks are taken to have come
- * at even distances.
+ * When each block was first seen. A poll finds only the latest block, so blocks between two polls are spaced evenly.
  */
 export function blockTimes({ head }: Pick<Observations, "head">): ReadonlyMap<number, number> {
   const times = new Map<number, number>();
@@ -27,11 +26,11 @@ export function blockTimes({ head }: Pick<Observations, "head">): ReadonlyMap<nu
   return times;
 }
 
-/** The first new block after the faults of a step; undefined where none came. */
+/** The time of the first block after a step's faults; undefined if there was none. */
 export const resumedAtMs = ({ head }: Observations, { endedAtMs }: StepFacts): number | undefined =>
   head.find(({ atMs }) => atMs > endedAtMs)?.atMs;
 
-/** When the chain was allowed to stand still: from a fault that takes the quorum to the first block after it. */
+/** When the chain was allowed to halt: from a fault that removes the quorum to the first block after it. */
 export function allowedHalts(seen: Observations, recoveryMs: number): readonly Span[] {
   return seen.steps
     .filter(({ prediction }) => prediction === "SafeMayHalt")
@@ -42,7 +41,7 @@ export function allowedHalts(seen: Observations, recoveryMs: number): readonly S
     });
 }
 
-/** How much of a span lies in none of the others. They do not overlap each other: steps follow one another. */
+/** The length of a span outside all the others. The others do not overlap, because steps run in sequence. */
 export const lengthOutside = ({ fromMs, toMs }: Span, others: readonly Span[]): number =>
   others.reduce((rest, other) => {
     const commonMs = Math.min(toMs, other.toMs) - Math.max(fromMs, other.fromMs);

@@ -1,5 +1,5 @@
-// View changes, from when each node entered each round. One runs from the first node's entering a round that fails
-// until a quorum of nodes is in the next round of that height, as in node/sim/timed. Pure.
+// Derives view changes from the times at which nodes entered rounds. A view change lasts from the first node entering a
+// failing round until a quorum is in the next round of that height, as in node/sim/timed. Pure.
 
 /** A node entered a round. */
 export interface RoundEntry {
@@ -16,7 +16,7 @@ export interface ViewChange {
   readonly tookMs: number;
 }
 
-/** All view changes; `quorum` counts nodes. A node in a later round of the height has left the earlier. */
+/** `quorum` counts nodes. A node in a later round of a height has left the earlier rounds. */
 export function viewChangesOf(
   entries: readonly RoundEntry[],
   quorum: number,
@@ -34,7 +34,9 @@ export function viewChangesOf(
   });
 }
 
-/** When the round began that no quorum has left, of the entries of one height; undefined where there are none. */
+/**
+ * The start of the first round that no quorum has left, given the entries of one height; undefined if there are none.
+ */
 export function openSinceMs(entries: readonly RoundEntry[], quorum: number): number | undefined {
   let round = 0;
   while (entryTimes(entries, round + 1).length >= quorum) round++;
