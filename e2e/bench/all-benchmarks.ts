@@ -20,7 +20,6 @@ import { SIM_BENCHMARKS } from "./consensus/sim-benchmarks.ts";
 import { SIM_COVER_BENCHMARKS } from "./consensus/sim-cover-benchmarks.ts";
 import { DAEMON_BENCHMARKS } from "./daemon-benchmarks.ts";
 import { DEVNET_BENCHMARKS } from "./devnet-benchmarks.ts";
-import { HOUSE_BENCHMARKS } from "./house-benchmarks.ts";
 import { MEMORY_BENCHMARKS } from "./memory-benchmarks.ts";
 import { CONVERGENCE_BENCHMARKS } from "./network/convergence-benchmarks.ts";
 import { CORES_BENCHMARKS } from "./network/cores-benchmarks.ts";
@@ -98,5 +97,4 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...FUZZ_BENCHMARKS,
   ...DRIVER_BENCHMARKS,
   ...CONSENSUS_BENCHMARKS,
-  ...HOUSE_BENCHMARKS,
 ];
