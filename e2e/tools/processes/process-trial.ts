@@ -1,6 +1,6 @@
 // The trial of real daemons: each is killed with SIGKILL in turn and comes back, the leader is stopped,
-// then f of them, while payments flow; at the end every block is the same everywhere. Used by the benchmark
-// consensus.processes and, small, by a process test.
+// then f of them, while payments flow; at the end every block is the same everywhere. The benchmark
+// consensus.processes runs it.
 
 import { decodeBlock } from "@timecoin/node/codec/chain";
 import { fromHex, toHex } from "@timecoin/node/codec/hex";
