@@ -59,7 +59,7 @@ export type TransferErrorCode =
   | "FUNDS_FRAGMENTED"
   | "FEE_TOO_HIGH";
 
-/** 0.1 TIME: no fee up to this is worth a question. */
+/** 0.1 TIME: a fee up to this is always accepted. */
 const SMALL_FEE: Satoshi = 10_000_000n;
 
 const max = (a: Satoshi, b: Satoshi): Satoshi => (a > b ? a : b);
@@ -102,10 +102,7 @@ function selectCoins(rising: readonly Coin[], need: Satoshi): readonly Coin[] | 
   return undefined;
 }
 
-/**
- * The most that a payment costs without the user's word: 1 % of the amount, or 0.1 TIME where that is
- * more, or what the user asked to pay at least.
- */
+/** The fee limit without --max-fee: the largest of 1 % of the amount, 0.1 TIME and the requested minimum fee. */
 export const usualFeeLimit = ({
   amount,
   locked = 0n,

@@ -1,8 +1,7 @@
-// Checks what a node says its outputs are worth before they are spent. A transaction names outputs
-// without their values, so a lying node could understate one and have the difference go to the fee.
-// A txid commits to the values: the transaction that made the output is fetched and hashed. A coin that a block
-// paid out by itself, a reward or a bond, has an id that is the hash of its own worth. An output of genesis is
-// checked against the genesis file where one was given.
+// Verifies the values that a node reports for outputs before they are spent. A transaction names its inputs without
+// their values, so a malicious node could understate one and turn the difference into fee. A txid commits to the
+// values, so the creating transaction is fetched and hashed. The id of a reward or bond payout is the hash of its own
+// value. A genesis output is checked against the genesis file, if one was given.
 
 import * as z from "zod";
 import { equalBytes } from "../codec/bytes.ts";
@@ -22,13 +21,13 @@ export interface InputTrust {
   readonly genesisHash: Uint8Array;
   /** 20 bytes: whose coins they are. */
   readonly address: Uint8Array;
-  /** Undefined where the user gave none: outputs of genesis are then taken as the node says. */
+  /** If undefined, the node's values for genesis outputs are trusted. */
   readonly genesis: Genesis | undefined;
-  /** The node's word counts where it has dropped the transaction that made a coin. */
+  /** Trust the node's value if it has pruned the transaction that created a coin. */
   readonly isNodeTrusted: boolean;
 }
 
-/** @throws CodedError COIN_UNPROVEN where the node has dropped it, as one that joined by snapshot has. */
+/** @throws CodedError COIN_UNPROVEN if the node lacks the transaction, as after joining by snapshot. */
 async function makerOf(txid: string, { client, isNodeTrusted }: InputTrust): Promise<unknown> {
   try {
     return await client.call("gettransaction", { txid });
@@ -58,7 +57,7 @@ async function realValue(
   return equalBytes(txidOf(body), txid) ? body.outputs[index]?.value : undefined;
 }
 
-/** @throws CodedError RPC_BAD_ANSWER where an output is not worth what the node said. */
+/** @throws CodedError RPC_BAD_ANSWER if an output's value differs from what the node reported. */
 export async function checkInputs(coins: readonly Coin[], trust: InputTrust): Promise<void> {
   for (const coin of coins) {
     const value = await realValue(coin, trust);

@@ -1,15 +1,15 @@
-// All that time-cli touches of the world, so that a test runs the whole program in memory.
+// All I/O of time-cli, so that a test can run the whole program in memory.
 
 export interface CliIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
-  /** A payment is at a node, or may be: to be said even where standard output cannot be written. */
+  /** A payment was, or may have been, submitted. This must be reported even if standard output fails. */
   readonly handedOver: (txid: string) => void;
   readonly fetch: typeof fetch;
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   readonly nowMs: () => number;
-  /** For waits: no clock that is set makes them longer. */
+  /** For timeouts, which clock adjustments must not affect. */
   readonly monotonicMs: () => number;
   readonly pause: (delayMs: number) => Promise<void>;
   /** Path of the daemon's program, for commands that start one. */

@@ -1,5 +1,4 @@
-// How a command ends with an exit code that says something else than success or an error. Thrown by the command, and
-// caught by program.ts, which prints nothing for it.
+// Ends a command with a specific exit code. program.ts catches it and prints nothing.
 
 export class CommandEnd extends Error {
   readonly exitCode: number;

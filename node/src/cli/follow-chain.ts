@@ -1,6 +1,5 @@
-// Follows a chain from a block that the user trusts to a later one, without trusting the node that shows them. Where
-// too many validators have changed in between, a block in the middle is asked for first. An earlier block
-// is proven by the parent hashes down from the trusted one.
+// Verifies the chain from a trusted block to a later one, without trusting the node. If too many validators changed in
+// between, it bisects. An earlier block is proven by following parent hashes from the trusted one.
 
 import * as z from "zod";
 import { equalBytes } from "../codec/bytes.ts";

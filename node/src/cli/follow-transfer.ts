@@ -1,6 +1,5 @@
-// Follows a payment that was handed to a node until it is final. A node that is busy, stops or cannot be
-// reached says nothing of the payment, so it is asked again until the time is over. No failure to ask
-// is a failure of the payment. Called by `time-cli send`.
+// Follows a submitted payment until it is final. A node that is busy, stopping or unreachable says nothing about the
+// payment, so requests are retried until the timeout. A failed request never means a failed payment.
 
 import * as z from "zod";
 import { CodedError } from "../types/errors.ts";
@@ -25,30 +24,30 @@ export type FinalTransfer = z.output<typeof FinalPlace>;
 export interface Followed {
   readonly final: FinalTransfer | undefined;
   readonly wasSeen: boolean;
-  /** Why the last question had no answer. Absent where the node has answered. */
+  /** Why the last request got no response; absent if it got one. */
   readonly silence?: string | undefined;
 }
 
 export interface FollowOptions extends Pick<CliIo, "monotonicMs" | "pause"> {
-  /** While the wait goes on: the node has ceased to answer, and why. Undefined where it answers again. */
+  /** Called with a reason when the node stops responding, and with undefined when it responds again. */
   readonly onSilence: (reason: string | undefined) => void;
 }
 
 type Seen = "unknown" | "pending" | FinalTransfer | CodedError;
 
-/** A CodedError where no node has answered; undefined where the node has refused. A broken program throws. */
-function noAnswer(error: unknown): CodedError | undefined {
+/** A CodedError if the node did not respond; undefined if it returned an error. Anything else is rethrown. */
+function noResponse(error: unknown): CodedError | undefined {
   if (error instanceof CodedError) return error;
   if (error instanceof RemoteError) return undefined;
   throw error;
 }
 
 /** Waits at the node, or looks where the node does not let it wait. */
-async function askOnce(client: RpcClient, txid: string, waitMs: number): Promise<Seen> {
+async function pollOnce(client: RpcClient, txid: string, waitMs: number): Promise<Seen> {
   const params = { txid, timeoutMs: waitMs };
-  const waited = await ask(client, "waitfortransaction", params, Final).catch(noAnswer);
+  const waited = await ask(client, "waitfortransaction", params, Final).catch(noResponse);
   if (waited !== undefined && !(waited instanceof CodedError)) return waited.finality;
-  const found = await ask(client, "gettransaction", { txid }, Found).catch(noAnswer);
+  const found = await ask(client, "gettransaction", { txid }, Found).catch(noResponse);
   if (found === undefined) return "unknown";
   if (found instanceof CodedError) return found;
   return found.status === "final" ? found.finality : "pending";
@@ -66,7 +65,7 @@ export async function followTransfer(
   let wasSilent = false;
   for (;;) {
     const leftMs = Math.max(0, deadlineMs - monotonicMs());
-    const seen = await askOnce(client, txid, Math.min(leftMs, WAIT_CALL_MS));
+    const seen = await pollOnce(client, txid, Math.min(leftMs, WAIT_CALL_MS));
     const isSilent = seen instanceof CodedError;
     if (typeof seen === "object" && !isSilent) return { final: seen, wasSeen: true };
     const silence = isSilent ? seen.message : undefined;

@@ -1,5 +1,5 @@
-// Results for people: objects as aligned "name: value" lines, lists of objects as tables, nested
-// objects indented. Control characters of a node's answer never reach the terminal. Pure.
+// Human-readable output: objects as aligned "name: value" lines, lists of objects as tables, nested objects indented.
+// Control characters from a node never reach the terminal. Pure.
 
 const INDENT = "  ";
 

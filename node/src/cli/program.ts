@@ -1,5 +1,5 @@
-// time-cli as a function: arguments and a world in, an exit code out. Every failure ends here as
-// three things: code, reason, next step (one JSON object with --json), and the exit code of its kind.
+// time-cli as a function from arguments and I/O to an exit code. Every failure is printed here with its code, reason
+// and next step (as one JSON object with --json).
 
 import { Command, CommanderError } from "commander";
 import { CodedError, ERRORS } from "../types/errors.ts";
@@ -30,7 +30,7 @@ export function createProgram(
   complain: (text: string) => void = io.err,
 ): Command {
   const program = new Command("time-cli")
-    .description("Keys, genesis, payments and questions to a TimeCoin node.")
+    .description("Keys, genesis files, payments and queries for a TimeCoin node.")
     .version(version)
     .option(
       "-r, --rpc-url <url>",

@@ -1,5 +1,5 @@
-// A URL with a user or a password: neither the RPC nor the admin API takes one, and an error that shows the URL
-// would show the password. Called before a URL is shown or used.
+// Rejects a URL with credentials before it is printed or used. Neither RPC nor the admin API accepts them, and an error
+// that printed the URL would leak the password.
 
 import { CodedError } from "../types/errors.ts";
 

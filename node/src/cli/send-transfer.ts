@@ -1,5 +1,5 @@
-// Prepares a payment: asks the node for the chain, the fee rules and the coins; checks what it says;
-// builds and signs. The key never leaves this process. Called by `time-cli send`, which submits it.
+// Prepares a payment: fetches the chain, fee rules and coins from the node, verifies them, then builds and signs. The
+// key never leaves this process.
 
 import * as z from "zod";
 import { formatTime } from "../codec/amount.ts";

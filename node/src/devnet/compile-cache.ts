@@ -1,5 +1,5 @@
-// Where a devnet keeps compiled code between starts: it halves the processor time of a start. A folder
-// of the user's own, as whoever may write there decides what runs.
+// The compile cache halves the CPU time of a node's start. It is in the user's own directory, because whoever can write
+// there controls what runs.
 
 import { homedir } from "node:os";
 import { join } from "node:path";

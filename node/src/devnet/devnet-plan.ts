@@ -14,7 +14,7 @@ const OPS_OFFSET = 3;
 const ADMIN_AFTER_OPS = 1;
 /** Between nodes, where all share one address. */
 const PORT_STRIDE = 10;
-/** Links that each node is told to keep; the others it learns from its peers. */
+/** Peers in each node's configuration; it discovers the others. */
 const CONFIGURED_PEERS = 8;
 
 const NodePlan = z.object({

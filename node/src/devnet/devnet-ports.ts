@@ -75,7 +75,7 @@ export async function claimPorts(nodes: readonly NodePlan[]): Promise<PortClaim>
 export interface PortChoice {
   readonly nodes: readonly NodePlan[];
   readonly claim: PortClaim;
-  /** Set where the usual ports were not free: what to tell the user. */
+  /** A message for the user if the default ports were not free. */
   readonly note: string | undefined;
 }
 

@@ -1,5 +1,5 @@
-// What a devnet tells its user once it runs: its nodes, its funded accounts, and what to do next.
-// Paths of key files are shown, never keys. Pure.
+// The report that a running devnet prints: nodes, funded accounts and next steps. It shows paths of key files, never
+// keys. Pure.
 
 import { formatForPeople } from "../cli/print.ts";
 import { type DevnetPlan, devnetPaths, opsUrlOf, rpcUrlOf } from "./devnet-plan.ts";

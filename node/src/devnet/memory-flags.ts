@@ -1,7 +1,6 @@
-// Options of Node itself that keep a daemon small on a machine with much memory. Without them V8 takes what the
-// machine has: a daemon that answers strangers with full blocks grows to 606 MiB, of which 40 are in use. With
-// them 227 MiB, at 0 to 5 % more CPU for a block (docs/benchmarks/memory.md). The image's entry point has the
-// first one, too; in a container with a limit V8 takes the second from the limit.
+// Node.js flags that keep a daemon small on a machine with much memory. Without them, a daemon that serves full blocks
+// to untrusted peers grows to 606 MiB, of which 40 are in use. With them it takes 227 MiB, for 0 to 5 % more CPU per
+// block. The image's entry point sets the first flag too; in a container V8 derives the second from the memory limit.
 
 const FLAGS = ["--max-semi-space-size=8", "--max-old-space-size=1024"];
 

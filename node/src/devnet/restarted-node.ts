@@ -1,6 +1,5 @@
-// A node of a devnet that is started again when it ends, as a supervisor would: so a reader can kill nodes and
-// see the others go on. Waits longer from one quick end to the next, and gives up where starting again
-// cannot help; the others go on.
+// Restarts a devnet node when it exits, as a supervisor would, so that users can kill nodes and watch the others
+// continue. Backs off after quick exits, and gives up if a restart cannot help.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { DAEMON_EXITS } from "../daemon/exit-codes.ts";
@@ -19,7 +18,7 @@ export interface RestartOptions {
   /** After the first end; twice as long after each further quick one. */
   readonly firstWaitMs: number;
   readonly out: (text: string) => void;
-  /** From then on it ends because it is told to. */
+  /** After this signal, exits are expected. */
   readonly stop: AbortSignal;
 }
 

@@ -1,6 +1,6 @@
-// A complete network on loopback as child processes: `timed devnet`. Makes keys, genesis and
-// configuration (or takes a kept devnet as it is), starts the nodes, waits for the first block, tells
-// the user everything, and ends all of it on a stop signal or when a node dies. No child outlives it.
+// `timed devnet`: a complete network of child processes on loopback. Creates keys, genesis and configuration (or reuses
+// a kept devnet), starts the nodes, waits for the first block and prints a report. Stops everything on a signal or when
+// a node dies. No child outlives it.
 
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -138,7 +138,7 @@ async function live(
     options.out("==> stopping\n");
   } finally {
     ended.abort();
-    // From here on the nodes end because they are told to.
+    // From here on, exits are expected.
     death.catch(() => undefined);
     await stopNodes(nodes(), options);
   }

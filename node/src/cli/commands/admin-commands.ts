@@ -14,10 +14,7 @@ function addBanCommands(program: Command, io: CliIo): void {
   addAdminCommand(
     program,
     io,
-    [
-      "set-ban",
-      "refuse a node id, an address or a range of addresses, also where it is a validator",
-    ],
+    ["set-ban", "ban a node id, an address or an address range, even a validator's"],
     (command) => {
       const [target, seconds] = command.processedArgs as [string, number];
       const { reason } = command.opts<{ reason?: string }>();
@@ -26,7 +23,7 @@ function addBanCommands(program: Command, io: CliIo): void {
     },
   )
     .argument("<target>", "40 hex digits, 10.1.2.3 or 10.1.0.0/16")
-    .argument("[seconds]", "how long; without it a day", secondsOption(1, MAX_SECONDS), DAY_SECONDS)
+    .argument("[seconds]", "duration of the ban", secondsOption(1, MAX_SECONDS), DAY_SECONDS)
     .option("--reason <text>", "shown by list-banned");
   addAdminCommand(program, io, ["lift-ban", "end the ban of exactly this target"], (command) => ({
     method: "POST",
@@ -41,17 +38,17 @@ function addBanCommands(program: Command, io: CliIo): void {
 
 /** Adds `log-level`, `add-peer`, `drop-peer`, `set-ban`, `lift-ban`, `clear-bans`, `drain` and `reload`. */
 export function addAdminCommands(program: Command, io: CliIo): void {
-  addAdminCommand(program, io, ["log-level", "show or set the least level logged"], (command) => {
+  addAdminCommand(program, io, ["log-level", "show or set the log level"], (command) => {
     const level: unknown = command.processedArgs[0];
     if (level === undefined) return { method: "GET", path: "/log-level" };
     return { method: "PUT", path: "/log-level", body: { level } };
   }).argument("[level]", LOG_LEVELS.join(", "), oneOf(LOG_LEVELS));
-  addAdminCommand(program, io, ["add-peer", "try to link with a peer"], (command) => ({
+  addAdminCommand(program, io, ["add-peer", "connect to a peer"], (command) => ({
     method: "POST",
     path: "/peers",
     body: { address: String(command.processedArgs[0]) },
   })).argument("<address>", "nodeId@host:port");
-  addAdminCommand(program, io, ["drop-peer", "end a link; it may come back"], (command) => ({
+  addAdminCommand(program, io, ["drop-peer", "disconnect a peer; it may reconnect"], (command) => ({
     method: "DELETE",
     path: `/peers/${encodeURIComponent(String(command.processedArgs[0]))}`,
   })).argument("<id>", "node id, as get-peer-info shows it");

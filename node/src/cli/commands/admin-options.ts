@@ -1,5 +1,4 @@
-// The options that name a node's admin API and its token. Used by the commands that need it, and by those that
-// ask it where a token is given.
+// The options that select a node's admin API and its token.
 
 import type { Command } from "commander";
 import { invariant } from "../../types/errors.ts";
@@ -27,7 +26,7 @@ export function addAdminOptions(command: Command, { env }: CliIo, isNeeded: bool
     )
     .option(
       "--node-id <id>",
-      "whose API it must be (or TIME_NODE_ID); needed on other machines",
+      "expected node id (or TIME_NODE_ID); required for a remote node",
       env.TIME_NODE_ID?.trim() || undefined,
     );
   return isNeeded && tokenFile === undefined
@@ -35,7 +34,7 @@ export function addAdminOptions(command: Command, { env }: CliIo, isNeeded: bool
     : command.option("--token-file <file>", TOKEN_FILE, tokenFile);
 }
 
-/** The node to ask; undefined where no token was given. */
+/** The admin API to call; undefined if no token was given. */
 export function adminTargetOf(command: Command): AdminTarget | undefined {
   const { adminUrl, tokenFile, nodeId } = command.opts<AdminOptions>();
   return tokenFile === undefined ? undefined : { url: adminUrl, tokenFile, nodeId };

@@ -26,7 +26,7 @@ async function run(io: CliIo, file: string, command: Command): Promise<void> {
   const options = { ...io, file, validators, seed, out, say };
   const { report, directory } = await runChaos(options).catch((error: unknown) => {
     if (error instanceof CodedError) throw error;
-    // Not 1: that says of the network that it has failed.
+    // Exit code 1 is reserved for a Failed verdict.
     io.err(`unexpected failure: ${error instanceof Error ? error.stack : String(error)}\n`);
     throw new CommandEnd(VERDICT_CODES.Inconclusive);
   });
@@ -54,9 +54,7 @@ export function addChaosCommands(program: Command, io: CliIo): void {
   const chaos = program.command("chaos").description("experiments with faults, and a verdict");
   chaos
     .command("run")
-    .description(
-      "run an experiment; the exit code is 0 where it is Passed, 1 where Failed, 2 where Inconclusive",
-    )
+    .description("run an experiment; exit code 0 means Passed, 1 Failed, 2 Inconclusive")
     .argument(
       "<file>",
       "the experiment: YAML of a TimeCoinChaos object or of its spec, or a module that exports `experiment`",
@@ -68,8 +66,8 @@ export function addChaosCommands(program: Command, io: CliIo): void {
       wholeNumber(1, MAX_DEVNET_VALIDATORS),
       4,
     )
-    .option("--seed <number>", "instead of the experiment's own", wholeNumber(0, MAX_SEED))
-    .option("--out <directory>", "for the report; a new one below chaos-reports if absent")
+    .option("--seed <number>", "overrides the experiment's seed", wholeNumber(0, MAX_SEED))
+    .option("--out <directory>", "report directory; defaults to a new one under chaos-reports")
     .action((file: string, _options: RunOptions, command: Command) => run(io, file, command));
   chaos
     .command("job")

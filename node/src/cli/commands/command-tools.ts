@@ -1,4 +1,4 @@
-// What the commands of time-cli share: how a result is shown, the node that is asked, amounts and words.
+// Shared by the commands of time-cli: output, the RPC client, and argument parsers.
 
 import { type Command, InvalidArgumentError } from "commander";
 import { parseTime } from "../../codec/amount.ts";
@@ -9,7 +9,7 @@ import { formatForPeople } from "../print.ts";
 import { refuseCredentials } from "../refuse-credentials.ts";
 import { createRpcClient, type RpcClient } from "../rpc-client.ts";
 
-/** Longest wait for an answer; above the 15 s that one waiting call takes. */
+/** RPC timeout; longer than the 15 s of one waiting call. */
 const CALL_TIMEOUT_MS = 30_000;
 
 /** The options that every command inherits. */
@@ -23,7 +23,7 @@ export function show(io: CliIo, command: Command, result: unknown, text?: string
   io.out(json ? `${JSON.stringify(result)}\n` : (text ?? formatForPeople(result)));
 }
 
-/** @throws CodedError CLI_USAGE where a node's RPC cannot be there. */
+/** @throws CodedError CLI_USAGE if the URL is not a valid RPC URL. */
 export function checkRpcUrl(url: string, option: string): void {
   refuseCredentials(url, option);
   if (URL.canParse(url) && /^https?:/.test(url)) return;

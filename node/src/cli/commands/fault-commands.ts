@@ -1,5 +1,4 @@
-// The commands that give a running node faults, for experiments, and that show what the faults do. The node has them
-// only where the genesis says `faultInjection`.
+// The commands that inject faults into a running node and measure them. They need `faultInjection` in the genesis.
 
 import type { Command } from "commander";
 import { msOfSeconds, secondsOption } from "../../config/duration-option.ts";
@@ -32,7 +31,7 @@ export function addFaultCommands(program: Command, io: CliIo): void {
   addAdminCommand(
     program,
     io,
-    ["set-fault", "give the node a fault for a time, for an experiment"],
+    ["set-fault", "inject a temporary fault into the node"],
     (command) => {
       const [name, kind, texts] = command.processedArgs as [string, string, readonly string[]];
       const { ttl } = command.opts<{ ttl: number }>();
@@ -45,7 +44,7 @@ export function addFaultCommands(program: Command, io: CliIo): void {
     .argument("[settings...]", "such as delayMs=250 direction=Egress")
     .option(
       "--ttl <seconds>",
-      "the node ends it after so long",
+      "the node clears the fault after this time",
       secondsOption(1, HOUR_SECONDS),
       60,
     );

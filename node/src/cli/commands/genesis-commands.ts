@@ -162,7 +162,7 @@ export function addGenesisCommands(program: Command, io: CliIo): void {
   addCreate(genesis, io);
   genesis
     .command("inspect <file>")
-    .description("check a genesis.json in full and show what it says")
+    .description("check a genesis.json in full and show its contents")
     .action((file: string, _options: unknown, command: Command) => {
       show(io, command, summaryOf(readGenesisFile(file)));
     });

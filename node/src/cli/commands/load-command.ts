@@ -68,30 +68,24 @@ async function load(io: CliIo, options: LoadOptions, command: Command): Promise<
 export function addLoadCommand(program: Command, io: CliIo): void {
   program
     .command("load")
-    .description(
-      "pay at an even rate, whatever the network does, and tell how many payments became final, and when",
-    )
+    .description("send payments at a constant rate, and report how many became final and how fast")
     .requiredOption(
       "--key <file>",
       "key file of a funded account; it pays the fees, and gets the rest back",
     )
     .option("--rate <count>", "payments a second", wholeNumber(1, 2_000), 10)
     .option("--seconds <count>", "how long", secondsOption(1, 86_400), 30)
-    .option("--accounts <count>", "who pay each other", wholeNumber(2, 1_000), 20)
+    .option("--accounts <count>", "accounts that pay each other", wholeNumber(2, 1_000), 20)
     .option(
       "--conflicting <permille>",
-      "come with another one of the same coin",
+      "payments sent with a second payment of the same coin",
       wholeNumber(0, 1_000),
       0,
     )
-    .option("--invalid <permille>", "with a false signature", wholeNumber(0, 500), 0)
-    .option(
-      "--burst <count>",
-      "so many more payments at once, again and again",
-      wholeNumber(1, 2_000),
-    )
+    .option("--invalid <permille>", "payments with an invalid signature", wholeNumber(0, 500), 0)
+    .option("--burst <count>", "extra payments in each periodic burst", wholeNumber(1, 2_000))
     .option("--burst-every <seconds>", "from one burst to the next", secondsOption(1, 3_600), 10)
-    .option("--drain <seconds>", "at the end, for what is on its way", secondsOption(0, 3_600), 30)
+    .option("--drain <seconds>", "final wait for pending payments", secondsOption(0, 3_600), 30)
     .option(
       "--seed <number>",
       "selects the accounts derived from the key; loads that run at once need different seeds",

@@ -1,5 +1,5 @@
-// The commands that ask one RPC method and show its answer: one row each. Names are those of the
-// original CLI: the method's words with dashes.
+// The commands that call one RPC method and print its result, one row each. A command is named like its method, with
+// dashes, as in the original CLI.
 
 import { type Command, InvalidArgumentError } from "commander";
 import * as z from "zod";
@@ -18,7 +18,7 @@ interface QueryRow {
   readonly description: string;
   /** <required> and [optional], by the names of the method's parameters, in their order. */
   readonly args: readonly string[];
-  /** The same in the admin API, which is asked where its token is given: it is open where RPC may not be. */
+  /** The equivalent admin route, used if a token is given: it is available even if RPC is not. */
   readonly adminPath?: string;
 }
 
@@ -87,7 +87,7 @@ export const QUERIES: readonly QueryRow[] = [
     adminPath: "/bans",
   },
   row("get-network-info", "the node's version, id and links"),
-  row("get-consensus-info", "where consensus stands, and who votes"),
+  row("get-consensus-info", "the consensus state and the validators"),
   row("get-validators", "who votes, joins or leaves, and the rules for that", "[publicKey]"),
   row("get-commit", "who signed the block at a height, with the signatures", "<height>"),
   row("get-light-block", "what `time-cli verify` checks of the block at a height", "<height>"),
@@ -96,17 +96,17 @@ export const QUERIES: readonly QueryRow[] = [
   row("uptime", "seconds since the node started"),
 ];
 
-/** What a node says of coins is old where it still fetches blocks. */
+/** These results are stale while the node is catching up. */
 const OF_COINS: ReadonlySet<string> = new Set(["get-balance", "list-unspent"]);
 const ChainInfo = z.object({ blocks: z.int(), caughtUp: z.boolean() });
 
-async function sayWhereBehind(io: CliIo, command: Command, client: RpcClient): Promise<void> {
+async function warnIfBehind(io: CliIo, command: Command, client: RpcClient): Promise<void> {
   const { blocks, caughtUp } = await ask(client, "getblockchaininfo", {}, ChainInfo);
   if (caughtUp) return;
-  sayNote(io, command, `${client.url} has blocks up to ${blocks} only so far: this is old`);
+  printNote(io, command, `${client.url} has blocks up to ${blocks} only so far: this is old`);
 }
 
-function sayNote(io: CliIo, command: Command, note: string): void {
+function printNote(io: CliIo, command: Command, note: string): void {
   io.err(isJson(command) ? `${JSON.stringify({ note })}\n` : `note: ${note}\n`);
 }
 
@@ -121,9 +121,9 @@ async function cutList(
   params: Readonly<Record<string, unknown>>,
 ): Promise<{ readonly result: unknown; readonly note?: string }> {
   const limit = typeof params["limit"] === "number" ? params["limit"] : DEFAULT_LIMIT;
-  const asked = limit >= 1 && limit < MAX_LIMIT ? limit + 1 : limit;
-  const list = await client.call(method, { ...params, limit: asked });
-  if (!Array.isArray(list) || list.length < asked) return { result: list };
+  const requested = limit >= 1 && limit < MAX_LIMIT ? limit + 1 : limit;
+  const list = await client.call(method, { ...params, limit: requested });
+  if (!Array.isArray(list) || list.length < requested) return { result: list };
   const more =
     limit < MAX_LIMIT
       ? `there are more. Give a limit of up to ${MAX_LIMIT} as the last argument`
@@ -139,7 +139,7 @@ export function addQueryCommands(program: Command, io: CliIo): void {
     for (const argument of args) command.argument(argument, "", PARSERS[argument] ?? trimmed);
     command.action(async () => {
       const entries = command.registeredArguments.map(
-        (argument, place) => [argument.name(), command.processedArgs[place]] as const,
+        (argument, position) => [argument.name(), command.processedArgs[position]] as const,
       );
       const params = Object.fromEntries(entries.filter(([, value]) => value !== undefined));
       const target = adminTargetOf(command);
@@ -152,8 +152,8 @@ export function addQueryCommands(program: Command, io: CliIo): void {
         ? await cutList(client, method, params)
         : { result: await client.call(method, params) };
       show(io, command, result);
-      if (note !== undefined) sayNote(io, command, note);
-      if (OF_COINS.has(name)) await sayWhereBehind(io, command, client);
+      if (note !== undefined) printNote(io, command, note);
+      if (OF_COINS.has(name)) await warnIfBehind(io, command, client);
     });
   }
 }

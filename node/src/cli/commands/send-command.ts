@@ -1,7 +1,6 @@
-// `time-cli send`: a payment from a key file, waiting until it is final unless told otherwise. The txid is
-// printed as soon as the node has taken the payment. After that no failure is reported any more: the
-// payment is final (exit 0), or it may still become so (exit 7). Whoever repeats a payment that was
-// reported as failed pays twice.
+// `time-cli send`: pays from a key file and, by default, waits for finality. The txid is printed as soon as the node
+// accepts the payment. After that no failure is reported: the payment is final (exit 0) or may still become final (exit
+// 7). A user who repeated a payment reported as failed would pay twice.
 
 import type { Command } from "commander";
 import { readKeyFile } from "../../adapters/local-files.ts";
@@ -26,7 +25,7 @@ export interface SendOptions {
   readonly timeout: number;
 }
 
-/** The node did not say yes or no. */
+/** The node neither accepted nor rejected the payment. */
 type Unclear = CodedError | RemoteError;
 
 /** Codes of the node that leave open whether it took the transaction. Every other one refuses it. */
@@ -46,9 +45,9 @@ async function sendOnlyNew(client: RpcClient, hex: string): Promise<void> {
 }
 
 /**
- * Undefined where the node took the payment, else why that is not known.
- * @throws RemoteError where the node refuses it, and CodedError PAYMENT_KNOWN where it holds the very same
- * payment: then this command has paid nothing.
+ * Resolves with undefined if the node accepted the payment, or with the error that leaves the outcome unknown.
+ * @throws RemoteError if the node rejects it; CodedError PAYMENT_KNOWN if it already has an identical payment, in which
+ * case this command has paid nothing.
  */
 async function submit(client: RpcClient, prepared: PreparedTransfer): Promise<Unclear | undefined> {
   try {
@@ -98,7 +97,7 @@ const BETWEEN_TRIES_MS = 100;
 const isTaken = (error: unknown): boolean =>
   error instanceof RemoteError && ["TX_CONFLICT", "TX_INPUT_MISSING"].includes(error.code);
 
-/** Builds and submits. Where another payment took a coin first, the node has refused this one: other coins, then. */
+/** Builds and submits. Retries with other coins if another payment spent one first. */
 async function payFrom(
   request: SendRequest,
   io: CliIo,
@@ -133,14 +132,14 @@ async function finish(sent: Sent, unclear: Unclear | undefined): Promise<void> {
   const { hex, ...facts } = prepared;
   const { txid } = facts;
   announce(sent, unclear);
-  // What is not final yet stands in the memory of nodes only. The same bytes may be sent again without harm.
+  // A pending payment exists only in mempools. Resubmitting the same bytes is safe.
   const open = { final: false, hex };
   const showOpen = (): void =>
     show(io, command, { ...facts, ...open }, formatForPeople(open, WIDTH));
   if (unclear === undefined && !options.wait) return showOpen();
   const startMs = io.monotonicMs();
   const timeoutMs = options.wait ? msOfSeconds(options.timeout) : 0;
-  const following = { ...io, onSilence: (reason?: string) => tellSilence(sent, reason) };
+  const following = { ...io, onSilence: (reason?: string) => reportSilence(sent, reason) };
   const { final, wasSeen, silence } = await followTransfer(client, txid, timeoutMs, following);
   if (final !== undefined) {
     const seconds = Math.round(io.monotonicMs() - startMs) / 1000;
@@ -157,17 +156,17 @@ async function finish(sent: Sent, unclear: Unclear | undefined): Promise<void> {
   throw new CodedError("PAYMENT_PENDING", `the node took payment ${txid}; ${state}`);
 }
 
-/** On standard error: the node has ceased to answer, or (without a reason) answers again. */
-function tellSilence({ io, command, options }: Sent, reason: string | undefined): void {
-  const words =
+/** Reports on standard error that the node stopped responding or, without a reason, responds again. */
+function reportSilence({ io, command, options }: Sent, reason: string | undefined): void {
+  const message =
     reason === undefined
       ? "the node answers again"
       : `the node does not answer (${printable(reason)}). Do not pay again. It is asked until --timeout (${options.timeout} s) is over`;
   const node = { answers: reason === undefined, reason };
-  io.err(`${isJson(command) ? JSON.stringify({ node }) : words}\n`);
+  io.err(`${isJson(command) ? JSON.stringify({ node }) : message}\n`);
 }
 
-/** What comes later stands under what came at once. */
+/** Aligns the later output with the lines printed first. */
 const WIDTH = "blockhash".length;
 
 /** The txid at once: on standard output for people, on standard error beside the JSON result. */
@@ -189,7 +188,7 @@ const madeBefore = ({ txid, amount, to }: PreparedTransfer): CodedError =>
     `payment ${txid} of ${amount} TIME to ${to} is pending or final already; it is not made a second time`,
   );
 
-/** An answer that was lost on the way says nothing of the payment: the user must look, not repeat. */
+/** A lost response says nothing about the payment: the user must check, not pay again. */
 function lost(unclear: Unclear, txid: string): CodedError {
   const reason = `${unclear.message}; whether the node took payment ${txid} is not known`;
   return new CodedError("PAYMENT_UNKNOWN", reason, { cause: unclear });
@@ -207,10 +206,10 @@ export const addPayOptions = (command: Command): Command =>
     .option("--genesis <file>", "genesis.json: refuse any other network")
     .option(
       "--trust-node",
-      "take the node's word for what a coin is worth whose transaction it has dropped",
+      "trust the node's value of a coin whose transaction it has pruned",
       false,
     )
-    .option("--no-wait", "return once the node took it")
+    .option("--no-wait", "return once the node has accepted the payment")
     .option("--timeout <seconds>", "longest wait for finality", secondsOption(0, 86_400), 60)
     .option("--dry-run", "build and sign only; shows the transaction as hex", false);
 

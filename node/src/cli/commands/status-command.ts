@@ -1,5 +1,4 @@
-// `status`: where a node and its chain stand, in a few lines, for whoever looks after them. What it says
-// is what the node says; the RPC's own commands show the rest.
+// `time-cli status`: a short summary of a node and its chain, as the node reports it.
 
 import type { Command } from "commander";
 import * as z from "zod";
@@ -41,6 +40,6 @@ const describe = ({ publicKey, height, outFrom }: z.infer<typeof Ejected>): stri
 export function addStatusCommand(program: Command, io: CliIo): void {
   program
     .command("status")
-    .description("where the node and its chain stand, and who was ejected")
+    .description("the state of the node and its chain, and ejected validators")
     .action((_options: unknown, command: Command) => status(io, command));
 }

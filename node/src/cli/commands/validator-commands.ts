@@ -80,7 +80,7 @@ function hexOption(typed: string, sizeBytes: number, name: string): Uint8Array {
   throw new CodedError("CLI_USAGE", `${name}: expected ${2 * sizeBytes} hex digits`);
 }
 
-/** The word of the admission key's holder, where the network asks for one. */
+/** The admission signature, if the network requires one. */
 function admissionIn({ admission }: RegisterOptions, admissionKey: string | undefined) {
   if (admission !== undefined) return hexOption(admission, 64, "--admission");
   if (admissionKey === undefined) return undefined;
@@ -156,13 +156,13 @@ const Peers = z.array(z.object({ id: z.string(), height: z.int().optional() }));
 const MOST_BLOCKS_BEHIND = 20;
 
 /**
- * A validator that does not sign uses up a fault of the chain. The asked node must be its own, or a peer of it.
- * False if its node runs, but whether the key may sign cannot be seen from here.
+ * A validator that does not sign uses up one tolerated fault, so the queried node must be its own node or a peer of it.
+ * False if its node is running but the queried node cannot show whether the key may sign.
  */
 async function requireItsNode(client: RpcClient, publicKey: string): Promise<boolean> {
   const { height, members } = await ask(client, "getvalidators", { publicKey }, Validators);
   const own = members[0]?.nodeId;
-  // The chain refuses a key that is not registered, in its own words.
+  // The chain itself rejects an unregistered key.
   if (own === undefined) return true;
   const absent = (why: string) =>
     new CodedError("VALIDATOR_NODE_ABSENT", `the validator's node ${printable(own)} ${why}`);
@@ -203,7 +203,7 @@ async function exit(io: CliIo, options: ExitOptions, command: Command): Promise<
 
 const OwnKeys = z.object({ self: z.string().optional(), nextKey: z.string().optional() });
 
-/** The asked node must be the validator's own, and hold the new key. Else the validator loses its vote for a while. */
+/** The queried node must be the validator's own and hold the new key, or the validator would miss votes. */
 async function requireBothKeys(client: RpcClient, old: string, next: string): Promise<void> {
   const { self, nextKey } = await ask(client, "getconsensusinfo", {}, OwnKeys);
   if (self !== old && self !== next)
@@ -292,9 +292,9 @@ export function addValidatorCommands(program: Command, io: CliIo): void {
       .description("lock the bond for a new validator; it votes once it is ready")
       .requiredOption(...VALIDATOR_KEY)
       .requiredOption("--node-key <file>", "the key file of its node")
-      .option("--owner <address>", "who gets the bond back; without it who pays")
+      .option("--owner <address>", "receives the bond back; defaults to the payer")
       .addOption(tierOption())
-      .option("--admission <hex>", "what `validator admit` printed, where the network asks for it"),
+      .option("--admission <hex>", "what `validator admit` printed, if the network requires it"),
   ).action((options: RegisterOptions, command: Command) => register(io, options, command));
   validator
     .command("admit <validator-public-key> <node-public-key>")

@@ -29,7 +29,7 @@ const Place = z.object({ finality: z.object({ height: z.int().min(1) }).optional
 
 const Chain = z.object({ genesisHash: z.string().regex(/^[0-9a-f]{64}$/) });
 
-/** The node's word proves nothing. It only explains why no signature would hold. */
+/** The node's claim proves nothing, but it explains why no signature would verify. */
 async function refuseOtherChain(client: RpcClient, genesis: Genesis): Promise<void> {
   const { genesisHash } = await ask(client, "getblockchaininfo", {}, Chain);
   const own = toHex(genesisHashOf(genesis));
@@ -175,7 +175,7 @@ async function verify(
     height,
     hash: toHex(blockHashOf(header)),
     time: new Date(header.timestampMs).toISOString(),
-    // Nothing proves that there is no newer block: an old one can be what a node shows that hides them.
+    // Nothing proves that there is no newer block: a node that hides blocks would show an old one.
     ageSeconds: Math.round((io.nowMs() - header.timestampMs) / 1000),
     ...(signedBy === undefined ? {} : { signedBy }),
     provenFrom: `${trust?.height ?? 0}:${trust?.hash ?? toHex(genesisHashOf(genesis))}`,
@@ -197,7 +197,7 @@ export function addVerifyCommand(program: Command, io: CliIo): void {
     )
     .option(
       "--old-trust",
-      "also where so much time has passed that validators which have left could show another chain",
+      "accept a trusted block so old that former validators could present another chain",
       false,
     )
     .action((txid: string | undefined, options: VerifyOptions, command: Command) =>
