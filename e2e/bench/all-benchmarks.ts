@@ -3,10 +3,10 @@
 import type { Benchmark } from "./benchmark.ts";
 import { LEDGER_BENCHMARKS } from "./chain/ledger-benchmarks.ts";
 import { MEMBERSHIP_BENCHMARKS } from "./chain/membership-benchmarks.ts";
-import { CLUSTER_BARS } from "./chaos/cluster-bars.ts";
-import { MESH_BAR } from "./chaos/mesh.ts";
-import { MUTATION_BAR } from "./chaos/mutation.ts";
-import { OVERHEAD_BAR } from "./chaos/overhead.ts";
+import { CHAOS_CLUSTER_BENCHMARKS } from "./chaos/cluster-experiments.ts";
+import { CHAOS_MESH_BENCHMARK } from "./chaos/mesh.ts";
+import { CHAOS_MUTATION_BENCHMARK } from "./chaos/mutation.ts";
+import { CHAOS_OVERHEAD_BENCHMARK } from "./chaos/overhead.ts";
 import { CLUSTER_BENCHMARKS } from "./cluster-benchmarks.ts";
 import { GITOPS_BENCHMARKS } from "./clusters/gitops.ts";
 import { CLUSTER_PLATFORMS } from "./clusters/platforms.ts";
@@ -71,10 +71,10 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...OPERATOR_CALM_BENCHMARKS,
   ...OPERATOR_UPGRADE_BENCHMARKS,
   ...STRESS_BENCHMARKS,
-  ...CLUSTER_BARS,
-  MESH_BAR,
-  MUTATION_BAR,
-  OVERHEAD_BAR,
+  ...CHAOS_CLUSTER_BENCHMARKS,
+  CHAOS_MESH_BENCHMARK,
+  CHAOS_MUTATION_BENCHMARK,
+  CHAOS_OVERHEAD_BENCHMARK,
   ...DEVNET_BENCHMARKS,
   ...FIRST_MINUTE_BENCHMARKS,
   ...SIM_BENCHMARKS,

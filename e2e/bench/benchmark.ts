@@ -17,7 +17,7 @@ export type Say = (line: string) => void;
 export interface Benchmark {
   readonly name: string;
   /** The figure that must hold, as people read it. */
-  readonly bar: string;
+  readonly target: string;
   readonly what: string;
   /** Measures all of it at scale 1; benchmarks that can be tried smaller do that share of it, and fail. */
   readonly measure: (say: Say, scale: number) => Promise<Measurement>;

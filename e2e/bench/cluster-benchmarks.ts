@@ -126,19 +126,19 @@ async function measureFirstMinutes(say: Say, scale: number): Promise<Measurement
 export const CLUSTER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "cluster.quorate",
-    bar: "< 60 s",
+    target: "< 60 s",
     what: "kubectl apply of 4 validators to Quorate",
     measure: measureQuorate,
   },
   {
     name: "cluster.finality",
-    bar: "< 3 s",
+    target: "< 3 s",
     what: "a payment from sending to finality",
     measure: measureFinality,
   },
   {
     name: "cluster.first-minute",
-    bar: "all 10 go on",
+    target: "all 10 go on",
     what: "new networks of four, one validator killed in the first 15 s",
     measure: measureFirstMinutes,
   },

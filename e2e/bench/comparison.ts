@@ -1,5 +1,5 @@
 // `npm run bench`: our network and CometBFT's in turn on this machine, under the same conditions, as one table with
-// ratios. It ends with code 0 where every bar holds, 1 where one does not, 2 for a wrong command line.
+// ratios. It exits with 0 if every target is met, 1 if one is missed, 2 for a wrong command line.
 
 import { availableParallelism } from "node:os";
 import { formatFailure, ToolingError } from "../tools/coded-error.ts";
@@ -48,7 +48,7 @@ const HELP = `${USAGE}
   --repeats N      runs of each program (2)
   --try            records nothing
 
-Results go to docs/benchmarks/comparison.md. Exit code 0 where every bar holds, 1 where not.`;
+Results go to docs/benchmarks/comparison.md. Exit code 0 if every target is met, 1 if not.`;
 
 process.exitCode = await main();
 

@@ -73,13 +73,13 @@ const measureRest = (_say: Say, scale: number): Promise<Measurement> =>
 export const DAEMON_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "daemon.start",
-    bar: `< ${START_CPU_MS} ms`,
+    target: `< ${START_CPU_MS} ms`,
     what: "CPU time of a daemon from exec to a link with a peer",
     measure: measureStart,
   },
   {
     name: "daemon.rest",
-    bar: `< ${REST_CPU_MS} ms a second`,
+    target: `< ${REST_CPU_MS} ms a second`,
     what: "CPU time of a daemon between blocks",
     measure: measureRest,
   },

@@ -10,7 +10,7 @@ import { RunningCommand } from "./processes.ts";
 const FIRST_BLOCK_MS = 5_000;
 
 async function measureFirstBlock(say: (line: string) => void): Promise<Measurement> {
-  const dir = mkdtempSync(join(tmpdir(), "timecoin-devnet-bar-"));
+  const dir = mkdtempSync(join(tmpdir(), "timecoin-devnet-bench-"));
   const args = ["node/src/timed.ts", "devnet", "--dir", join(dir, "net")];
   const devnet = new RunningCommand(process.execPath, args, {
     cwd: fromRoot(),
@@ -33,7 +33,7 @@ async function measureFirstBlock(say: (line: string) => void): Promise<Measureme
 export const DEVNET_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "devnet.first-block",
-    bar: "< 5 s",
+    target: "< 5 s",
     what: "npm run devnet to the first block",
     measure: measureFirstBlock,
   },

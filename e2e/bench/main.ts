@@ -34,7 +34,7 @@ async function main(): Promise<number> {
       throw usage(`--scale is above 0 and at most 1, not "${values.scale}"`);
     }
     if (name === "list") return list();
-    const chosen = ALL_BENCHMARKS.find((bar) => bar.name === name);
+    const chosen = ALL_BENCHMARKS.find((benchmark) => benchmark.name === name);
     if (chosen === undefined) throw usage(`there is no benchmark "${name}"`);
     return await measure(chosen, scale, values.json);
   } catch (error) {
@@ -48,21 +48,21 @@ function help(): number {
   return 0;
 }
 
-/** Bars are sentences of any length, so each stands on a line of its own. */
+/** Targets are sentences of any length, so each gets its own line. */
 function list(): number {
   const width = Math.max(...ALL_BENCHMARKS.map(({ name }) => name.length));
-  for (const { name, bar, what } of ALL_BENCHMARKS) {
-    console.log(`${name.padEnd(width)}  ${what}\n${" ".repeat(width)}  must be: ${bar}`);
+  for (const { name, target, what } of ALL_BENCHMARKS) {
+    console.log(`${name.padEnd(width)}  ${what}\n${" ".repeat(width)}  must be: ${target}`);
   }
   return 0;
 }
 
 async function measure(chosen: Benchmark, scale: number, isJson: boolean): Promise<number> {
-  const { name, bar } = chosen;
+  const { name, target } = chosen;
   const say = (line: string): void => console.error(line);
   const { figure, pass, detail, tables } = await chosen.measure(say, scale);
-  if (isJson) console.log(JSON.stringify({ name, figure, bar, pass, detail, tables }));
-  else console.log(`${pass ? "holds" : "FAILS"}: ${name} ${figure} (must be ${bar}); ${detail}`);
+  if (isJson) console.log(JSON.stringify({ name, figure, bar: target, pass, detail, tables }));
+  else console.log(`${pass ? "holds" : "FAILS"}: ${name} ${figure} (must be ${target}); ${detail}`);
   return pass ? 0 : 1;
 }
 

@@ -133,13 +133,13 @@ async function measureMemory(say: Say, scale: number): Promise<Measurement> {
 export const MEMORY_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "net.memory",
-    bar: `< ${QUIET_MIB} MiB after 1,000 blocks, peak < ${PEAK_MIB} MiB with 40,000 payments`,
+    target: `< ${QUIET_MIB} MiB after 1,000 blocks, peak < ${PEAK_MIB} MiB with 40,000 payments`,
     what: "resident memory of four daemons",
     measure: measureMemory,
   },
   {
     name: "net.backlog",
-    bar: `peak < ${PEAK_MIB} MiB`,
+    target: `peak < ${PEAK_MIB} MiB`,
     what: "resident memory of four daemons that get 40,000 payments while their chain stands",
     measure: measureBacklog,
   },

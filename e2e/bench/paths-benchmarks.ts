@@ -158,19 +158,19 @@ const measureObstacles = (say: Say): Promise<Measurement> =>
 export const PATHS_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "start.paths",
-    bar: "10 of 10 in < 3 min, again < 10 s",
+    target: "10 of 10 in < 3 min, again < 10 s",
     what: "npm start with official images, no Go and no root: from nothing to a final payment",
     measure: measurePaths,
   },
   {
     name: "start.mishaps",
-    bar: "a final payment",
+    target: "a final payment",
     what: "the same with the containerd store, another builder, Ctrl-C in each step, and two starts at once",
     measure: measureMishaps,
   },
   {
     name: "start.obstacles",
-    bar: "a final payment",
+    target: "a final payment",
     what: "the same with old tools on PATH, a full disk, a stranger's kind cluster, and a port that is taken",
     measure: measureObstacles,
   },

@@ -92,7 +92,7 @@ async function measureSoak(say: Say, isOver: Soak["isOver"]): Promise<Measuremen
 export const SOAK_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "net.soak",
-    bar: `heap and external grow < ${BAR_MIB} MiB in 10,000 blocks, over 86,400 blocks`,
+    target: `heap and external grow < ${BAR_MIB} MiB in 10,000 blocks, over 86,400 blocks`,
     what: "memory of four daemons at the fastest interval, under payments",
     measure: (say, scale) => measureSoak(say, (height) => height >= BLOCKS * scale),
   },

@@ -63,13 +63,13 @@ async function measureWarm(say: (line: string) => void): Promise<Measurement> {
 export const START_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "start.cold",
-    bar: "< 13 min",
+    target: "< 13 min",
     what: "npm start from nothing to a final transaction",
     measure: measureCold,
   },
   {
     name: "start.warm",
-    bar: "< 10 s",
+    target: "< 10 s",
     what: "npm start again, nothing changed",
     measure: measureWarm,
   },

@@ -1,4 +1,4 @@
-// stress.fifty and stress.hundred: what `npm run stress` measures, as bars.
+// stress.fifty and stress.hundred: what `npm run stress` measures, as benchmarks.
 
 import type { Benchmark, Measurement, Say } from "./benchmark.ts";
 import { conditionsOf, rowsOf } from "./stress/report.ts";
@@ -30,13 +30,14 @@ const measure =
 export const STRESS_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "stress.fifty",
-    bar: "Quorate within 60 s, all ready within 90 s; blocks of 2 s held with 50 payments a second; 16 killed at once are back within 60 s",
+    target:
+      "Quorate within 60 s, all ready within 90 s; blocks of 2 s held with 50 payments a second; 16 killed at once are back within 60 s",
     what: "50 validators on one cluster",
     measure: measure(50, 0),
   },
   {
     name: "stress.hundred",
-    bar: "all ready within 4 minutes, and the rest as for 50",
+    target: "all ready within 4 minutes, and the rest as for 50",
     what: "50 validators and 50 full nodes on one cluster",
     measure: measure(50, 50),
   },

@@ -1,5 +1,5 @@
 // `npm run stress`: a large network on the cluster of `npm start`, from `kubectl apply` to a report. The network is
-// removed at the end, the cluster stays. It ends with code 0 where every figure holds, 1 where one does not, 2 for a
+// removed at the end, the cluster stays. It exits with 0 if every figure holds, 1 where one does not, 2 for a
 // wrong command line.
 
 import { formatFailure, ToolingError } from "../tools/coded-error.ts";

@@ -76,13 +76,13 @@ async function measureMemory(say: Say, scale: number): Promise<Measurement> {
 export const LEDGER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "ledger.apply",
-    bar: ">= 5,000/s with signatures, >= 15,000/s verified before",
+    target: ">= 5,000/s with signatures, >= 15,000/s verified before",
     what: "payments with two inputs and two outputs in a full block, on one core",
     measure: measureApply,
   },
   {
     name: "ledger.memory",
-    bar: `< ${MOST_MB} MB`,
+    target: `< ${MOST_MB} MB`,
     what: "resident memory of a daemon with a million unspent outputs",
     measure: measureMemory,
   },

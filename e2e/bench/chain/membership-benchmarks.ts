@@ -39,13 +39,13 @@ async function measureChurn(_say: Say, scale: number): Promise<Measurement> {
 export const MEMBERSHIP_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "chain.membership",
-    bar: "50,000 runs: 0 unsafe, 0 stuck; every planted bug found",
+    target: "50,000 runs: 0 unsafe, 0 stuck; every planted bug found",
     what: "simulated sets of 4, 5, 6, 5, 4 with new keys, tiers, one silent validator and others that die",
     measure: measureMembership,
   },
   {
     name: "chain.churn",
-    bar: "safe and live, one change in each of 60 epochs",
+    target: "safe and live, one change in each of 60 epochs",
     what: "a simulated hour in which more joins and exits are asked for than the chain allows",
     measure: measureChurn,
   },

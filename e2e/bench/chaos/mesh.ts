@@ -136,9 +136,10 @@ async function delayRows(kube: KubeAccess, run: Run): Promise<Row[]> {
   ];
 }
 
-export const MESH_BAR: Benchmark = {
+export const CHAOS_MESH_BENCHMARK: Benchmark = {
   name: "chaos.mesh",
-  bar: "refused where Chaos Mesh is missing or not allowed; Passed where its fault bites; Inconclusive where not; no fault stays",
+  target:
+    "refused where Chaos Mesh is missing or not allowed; Passed where its fault bites; Inconclusive where not; no fault stays",
   what: "4 validators and the real Chaos Mesh, built from its Go module, on a kind cluster of its own",
   measure: async (say, scale) => {
     if (givenCluster(process.env) !== undefined) {

@@ -200,9 +200,9 @@ async function mutated(say: Say): Promise<readonly Row[]> {
   ];
 }
 
-export const MUTATION_BAR: Benchmark = {
+export const CHAOS_MUTATION_BENCHMARK: Benchmark = {
   name: "chaos.mutation",
-  bar: "every verdict turns to Failed or Inconclusive under its mutation",
+  target: "every verdict turns to Failed or Inconclusive under its mutation",
   what: "the judge, on runs of four real daemons: faults that are never begun, a secret liar, false RPC answers, and edited records of a good run",
   async measure(say, scale) {
     const rows: Row[] = [];

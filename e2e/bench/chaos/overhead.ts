@@ -73,9 +73,9 @@ async function measure(say: Say, scale: number): Promise<Measurement> {
   return measurementOf([{ name: "idle fault injection", seen, misses }], scale);
 }
 
-export const OVERHEAD_BAR: Benchmark = {
+export const CHAOS_OVERHEAD_BENCHMARK: Benchmark = {
   name: "chaos.overhead",
-  bar: "throughput within 2 %",
+  target: "throughput within 2 %",
   what: "four daemons with fault injection loaded and idle, beside four without",
   measure,
 };

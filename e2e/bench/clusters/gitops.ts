@@ -276,7 +276,8 @@ async function measureGitops(say: Say): Promise<Measurement> {
 export const GITOPS_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "cluster.gitops",
-    bar: "InProgress until create, scale and upgrade end, Failed after a rollback; a prune and a restore lose and repeat nothing",
+    target:
+      "InProgress until create, scale and upgrade end, Failed after a rollback; a prune and a restore lose and repeat nothing",
     what: "a network under Helm 4 and the kstatus library, then a prune by instance label and a restore",
     measure: measureGitops,
   },

@@ -225,7 +225,7 @@ async function tryPlatform(platform: Platform, say: Say): Promise<readonly strin
 
 export const CLUSTER_PLATFORMS: Benchmark = {
   name: "cluster.platforms",
-  bar: "a final payment and a Passed experiment on each of 3 platforms",
+  target: "a final payment and a Passed experiment on each of 3 platforms",
   what: "a namespace that denies all traffic, a random UID, and an IPv6-only cluster",
   async measure(say, scale) {
     const all = [ipv6(), defaultDeny(), randomUid()];

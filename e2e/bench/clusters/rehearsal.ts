@@ -38,7 +38,7 @@ interface Stage {
 
 export const RELEASE_REHEARSAL: Benchmark = {
   name: "release.rehearsal",
-  bar: "a final payment with Helm and with plain YAML, and no key lost, in under 20 minutes",
+  target: "a final payment with Helm and with plain YAML, and no key lost, in under 20 minutes",
   what: "a signed release into a registry on loopback, then only the install page's commands on a new cluster",
   measure: rehearse,
 };

@@ -178,7 +178,7 @@ async function measure(say: Say): Promise<Measurement> {
 
 export const CLUSTER_UPGRADE: Benchmark = {
   name: "cluster.upgrade",
-  bar: "nothing is lost, the chain goes on, and a pod template changes only in its image",
+  target: "nothing is lost, the chain goes on, and a pod template changes only in its image",
   what: `a network of ${RELEASE} gets this checkout's CRDs, operator and node image, then the old image again`,
   measure,
 };

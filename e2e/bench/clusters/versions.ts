@@ -100,7 +100,7 @@ async function measure(say: Say): Promise<Measurement> {
 
 export const CLUSTER_VERSIONS: Benchmark = {
   name: "cluster.versions",
-  bar: "all 5 API servers, and the network on kind",
+  target: "all 5 API servers, and the network on kind",
   what: "CRDs and charts on real API servers 1.30 to 1.34; on kind with 1.30, a final payment and a rollout",
   measure,
 };

@@ -2,6 +2,7 @@
 // final where there are always more.
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { quantile } from "../../../node/src/chaos/verdict/timeline.ts";
 import type { Chain, Transactions } from "./chain.ts";
 import { OfferedLoad } from "./offered-load.ts";
 import type { Trial, TrialRun } from "./trial.ts";
@@ -27,9 +28,6 @@ async function drained(chain: Chain): Promise<void> {
   // The last block leaves the pool before everybody can ask for it.
   await sleep(SETTLE_MS);
 }
-
-const quantile = (sorted: readonly number[], share: number): number =>
-  sorted[Math.ceil(share * sorted.length) - 1] ?? Number.NaN;
 
 /** When each transaction was final, by its place. */
 async function finalTimes(

@@ -21,7 +21,7 @@ interface MutationResult {
 }
 
 async function measureMutation(say: Say, scale: number): Promise<Measurement> {
-  const scratch = mkdtempSync(join(tmpdir(), "timecoin-mutation-bar-"));
+  const scratch = mkdtempSync(join(tmpdir(), "timecoin-mutation-bench-"));
   const file = join(scratch, "result.json");
   try {
     const every = Math.max(1, Math.round(1 / scale));
@@ -127,13 +127,13 @@ async function measureProcesses(say: Say, scale: number): Promise<Measurement> {
 export const CONSENSUS_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "consensus.mutation",
-    bar: "every mutant killed",
+    target: "every mutant killed",
     what: "guards and comparisons of the consensus rules",
     measure: measureMutation,
   },
   {
     name: "consensus.processes",
-    bar: "0 forks, signs again < 10 s, view change < 1 s",
+    target: "0 forks, signs again < 10 s, view change < 1 s",
     what: "4, 7, 15 and 31 daemons, killed and stopped; 20 with links cut for good, 6 of them killed",
     measure: measureProcesses,
   },

@@ -74,19 +74,19 @@ async function measureSpeed(say: Say, scale: number): Promise<Measurement> {
 export const DRIVER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "sim.crash-points",
-    bar: "all recover, 0 double signs",
+    target: "all recover, 0 double signs",
     what: "a crash at every boundary of log, sign state and database",
     measure: measureCrashPoints,
   },
   {
     name: "chain.crash-points",
-    bar: "every death recovered, 0 double signs",
+    target: "every death recovered, 0 double signs",
     what: "a crash at every boundary while a validator joins and another changes its key, beside a silent one",
     measure: (say, scale) => measureCrashPoints(say, scale, "members"),
   },
   {
     name: "sim.speed",
-    bar: ">= 300 and >= 100 runs/s",
+    target: ">= 300 and >= 100 runs/s",
     what: "simulated runs a second of CPU time: fast and whole ones",
     measure: measureSpeed,
   },

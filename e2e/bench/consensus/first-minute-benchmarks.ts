@@ -108,7 +108,7 @@ async function measure(say: Say, scale: number): Promise<Measurement> {
 export const FIRST_MINUTE_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "chain.first-minute",
-    bar: "all 200 go on",
+    target: "all 200 go on",
     what: "new networks of four, up to 5 s apart, one killed in the first 15 s",
     measure,
   },

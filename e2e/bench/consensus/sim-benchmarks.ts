@@ -125,25 +125,26 @@ async function measureRoundZero(say: Say, scale: number): Promise<Measurement> {
 export const SIM_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "sim.safety",
-    bar: "0 violations in 300,000 fast and 30,000 whole runs",
+    target: "0 violations in 300,000 fast and 30,000 whole runs",
     what: "Byzantine runs of 3 to 31 nodes",
     measure: measureSafety,
   },
   {
     name: "sim.liveness",
-    bar: "0 stuck",
+    target: "0 stuck",
     what: "the runs of sim.safety, after healing",
     measure: measureLiveness,
   },
   {
     name: "sim.view-change",
-    bar: "silent < 1 s up to 100 ms; equivocating < 0.6 s up to 50 ms, p99 < 1 s and max < 1.3 s at 100 ms",
+    target:
+      "silent < 1 s up to 100 ms; equivocating < 0.6 s up to 50 ms, p99 < 1 s and max < 1.3 s at 100 ms",
     what: "f = 1, 3, 7 with one-way delays of 2 to 500 ms",
     measure: measureViewChange,
   },
   {
     name: "sim.round-zero",
-    bar: ">= 99.9 %",
+    target: ">= 99.9 %",
     what: "heights decided in round 0 without faults",
     measure: measureRoundZero,
   },

@@ -112,19 +112,19 @@ async function measureConnectivity(say: Say, scale: number): Promise<Measurement
 export const SIM_COVER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "sim.coverage",
-    bar: "no counter at zero",
+    target: "no counter at zero",
     what: "rare paths of the protocol in 10,000 runs of mixed sizes",
     measure: measureCoverage,
   },
   {
     name: "sim.plants",
-    bar: "each found in < 600 CPU seconds, the median in < 20",
+    target: "each found in < 600 CPU seconds, the median in < 20",
     what: "planted bugs, looked for by random seeds",
     measure: measurePlantedBugs,
   },
   {
     name: "sim.connectivity",
-    bar: "0 stuck",
+    target: "0 stuck",
     what: "20,000 runs with links dead for good and up to f silent, n = 4 to 34",
     measure: measureConnectivity,
   },

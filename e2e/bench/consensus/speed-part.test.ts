@@ -1,4 +1,4 @@
-// That the measurement measures: the figure itself is the bar's business.
+// That the measurement measures: the figure itself is checked by the benchmark.
 
 import { expect, it } from "vitest";
 import { simulationSpeed } from "./speed-part.ts";

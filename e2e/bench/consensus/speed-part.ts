@@ -1,5 +1,5 @@
 // How fast the simulator runs: complete runs of four nodes and eight heights a second of CPU time, faults
-// drawn as for any seed: nine in ten have a Byzantine validator. The figure is the bar's, sim.speed;
+// drawn as for any seed: nine in ten have a Byzantine validator. The figure belongs to the benchmark sim.speed;
 // `node e2e/bench/consensus/speed-part.ts [SECONDS]` prints it as JSON, from a process that does nothing else.
 
 import type { DisksMode } from "../../../node/sim/modes/node-config.ts";

@@ -65,7 +65,8 @@ async function measureConvergence(
 export const CONVERGENCE_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "net.convergence",
-    bar: "3, 7, 15 nodes with mishaps for 20 minutes: equal states at every height, no final payment lost",
+    target:
+      "3, 7, 15 nodes with mishaps for 20 minutes: equal states at every height, no final payment lost",
     what: "kills, stops, wiped disks, damaged stores, late joiners, all killed at once",
     measure: (say, scale) =>
       measureConvergence(say, { minutes: MINUTES * scale, seed: SEED, sizes: SIZES }),

@@ -144,7 +144,7 @@ async function measureCores(say: Say, scale: number): Promise<Measurement> {
 export const CORES_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "perf.cores",
-    bar: `>= ${LEAST_GAIN} × as fast as without`,
+    target: `>= ${LEAST_GAIN} × as fast as without`,
     what: "one daemon with a thread that verifies signatures, in catch-up and gossip",
     measure: measureCores,
   },

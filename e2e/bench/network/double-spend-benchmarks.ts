@@ -117,7 +117,7 @@ async function measurePairs(say: Say, scale: number): Promise<Measurement> {
 export const DOUBLE_SPEND_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "net.double-spend",
-    bar: "of each pair exactly one is final, the same everywhere; balances exact",
+    target: "of each pair exactly one is final, the same everywhere; balances exact",
     what: "10,000 pairs that spend the same coin, sent to different nodes while links are cut",
     measure: measurePairs,
   },

@@ -201,7 +201,7 @@ async function measureFuzz(say: Say, scale: number): Promise<Measurement> {
 export const FUZZ_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "net.fuzz",
-    bar: "0 faults, bounded memory",
+    target: "0 faults, bounded memory",
     what: "10,000,000 mutated frames, transactions and blocks; 20,000 bodies to a daemon's RPC",
     measure: measureFuzz,
   },

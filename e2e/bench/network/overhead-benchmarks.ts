@@ -175,7 +175,7 @@ async function measureOverhead(say: Say, loads: readonly Load[]): Promise<Measur
 export const OVERHEAD_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "net.overhead",
-    bar: "< 1 MB/s a node, in and out: 4 and 16 validators with 200 tx/s, 50 with 50 tx/s",
+    target: "< 1 MB/s a node, in and out: 4 and 16 validators with 200 tx/s, 50 with 50 tx/s",
     what: "bytes on all links of a node, by type of message",
     measure: (say) => measureOverhead(say, LOADS),
   },

@@ -29,7 +29,7 @@ async function measurePartition(say: Say, scale: number): Promise<Measurement> {
 export const PARTITION_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "net.partition",
-    bar: "no fork, progress within 2 timeouts of the round at the healing, all links < 30 s",
+    target: "no fork, progress within 2 timeouts of the round at the healing, all links < 30 s",
     what: "seven daemons: 33/67, 50/50, one-way, ring, flapping",
     measure: measurePartition,
   },

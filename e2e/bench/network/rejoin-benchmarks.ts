@@ -156,7 +156,7 @@ async function measureRejoin(say: Say, wipes: number, seed: number): Promise<Mea
 export const REJOIN_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "net.rejoin",
-    bar: "a wiped validator with its key signs nothing until past its last signed height",
+    target: "a wiped validator with its key signs nothing until past its last signed height",
     what: `${WIPES} wiped validators, one after the other, under payments`,
     measure: (say, scale) => measureRejoin(say, Math.max(1, Math.round(WIPES * scale)), SEED),
   },

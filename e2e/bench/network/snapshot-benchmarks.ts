@@ -97,7 +97,7 @@ async function measureSnapshot(say: Say, scale: number): Promise<Measurement> {
 export const SNAPSHOT_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "sync.snapshot",
-    bar: "< 15 s at height 100,000 with 100,000 outputs, root equal",
+    target: "< 15 s at height 100,000 with 100,000 outputs, root equal",
     what: "a fresh node joins by snapshot, process start included",
     measure: measureSnapshot,
   },

@@ -121,13 +121,14 @@ async function measureEclipse(): Promise<Measurement> {
 export const STRANGER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "net.strangers",
-    bar: "interval p99 < 2 × idle, signs < 10 s, probes < 1 s, < 300 MiB, liars end in bans, no validator banned",
+    target:
+      "interval p99 < 2 × idle, signs < 10 s, probes < 1 s, < 300 MiB, liars end in bans, no validator banned",
     what: "attacks on four daemons, each alone and all at once, 60 s each",
     measure: (say, scale) => measureAttacks(say, ATTACK_MS * scale, []),
   },
   {
     name: "net.eclipse",
-    bar: "at least a quorum's links to validators",
+    target: "at least a quorum's links to validators",
     what: "1,000 sybils of one /16 on a restarted validator",
     measure: measureEclipse,
   },

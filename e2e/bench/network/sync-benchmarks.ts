@@ -70,7 +70,7 @@ async function measureThousand(say: Say, scale: number): Promise<Measurement> {
 export const SYNC_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "sync.thousand",
-    bar: "< 3 s empty, < 8 s with 50 payments a block",
+    target: "< 3 s empty, < 8 s with 50 payments a block",
     what: "a fresh node to height 1,000, process start included",
     measure: measureThousand,
   },

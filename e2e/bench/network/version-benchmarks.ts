@@ -100,7 +100,7 @@ async function measureVersions(say: Say): Promise<Measurement> {
 export const VERSION_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "net.versions",
-    bar: "all sign and payments are final at each stage; no fork, no ban",
+    target: "all sign and payments are final at each stage; no fork, no ban",
     what: "daemons of the last version of the peer protocol beside today's, and their upgrade",
     measure: measureVersions,
   },

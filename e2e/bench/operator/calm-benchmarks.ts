@@ -182,19 +182,19 @@ async function measureStarved(say: Say, scale: number): Promise<Measurement> {
 export const OPERATOR_CALM_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.calm",
-    bar: "in 10 minutes < 20 requests and < 20 log lines",
+    target: "in 10 minutes < 20 requests and < 20 log lines",
     what: "a network that cannot be made",
     measure: measureCalm,
   },
   {
     name: "operator.rest",
-    bar: "in 10 minutes at most 11 writes",
+    target: "in 10 minutes at most 11 writes",
     what: "a network in which nothing happens",
     measure: measureRest,
   },
   {
     name: "operator.starved",
-    bar: "< 10 condition changes in 10 minutes, and no condition twice in a minute",
+    target: "< 10 condition changes in 10 minutes, and no condition twice in a minute",
     what: "50 members on a worker that has too little CPU for them",
     measure: measureStarved,
   },

@@ -101,19 +101,19 @@ async function measureBadImage(say: Say): Promise<Measurement> {
 export const OPERATOR_CHANGE_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.rollout",
-    bar: "no payment lost, no interval over 3 s, every payment final under 5 s",
+    target: "no payment lost, no interval over 3 s, every payment final under 5 s",
     what: "7 validators get a new image under 100 payments a second",
     measure: measureRollout,
   },
   {
     name: "operator.scale",
-    bar: "no payment lost, no interval over 3 s, no restart of others",
+    target: "no payment lost, no interval over 3 s, no restart of others",
     what: "4, 10 and 4 validators by kubectl scale under 50 payments a second",
     measure: measureScale,
   },
   {
     name: "operator.bad-image",
-    bar: "each reaches one member and is rolled back; no payment lost, no interval over 3 s",
+    target: "each reaches one member and is rolled back; no payment lost, no interval over 3 s",
     what: "an image that crashes, and one that slows finality, under 10 payments a second",
     measure: measureBadImage,
   },

@@ -185,7 +185,7 @@ async function measureControlPlane(say: Say, scale: number): Promise<Measurement
 export const OPERATOR_CONTROL_PLANE_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.control-plane",
-    bar: "the chain goes on, at most one member away, no key, claim or genesis lost",
+    target: "the chain goes on, at most one member away, no key, claim or genesis lost",
     what: "no API server for 10 minutes, an older etcd, no way to the pods, two leaders, custom resources deleted",
     measure: measureControlPlane,
   },

@@ -126,13 +126,14 @@ async function measureThousand(say: Say, scale: number): Promise<Measurement> {
 export const OPERATOR_COST_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.api-cost",
-    bar: "<= 8 writes a member to create, < 0.2 reads a member and minute beside watches, <= 120 MB",
+    target:
+      "<= 8 writes a member to create, < 0.2 reads a member and minute beside watches, <= 120 MB",
     what: "a network of 50 validators is made, and rests",
     measure: measureCost,
   },
   {
     name: "operator.thousand-pods",
-    bar: "99 % of the passes within 500 ms",
+    target: "99 % of the passes within 500 ms",
     what: "ten networks of 100 pods on nodes that kwok plays",
     measure: measureThousand,
   },

@@ -28,7 +28,7 @@ async function measureCrash(say: Say, scale: number): Promise<Measurement> {
 export const OPERATOR_CRASH_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.crash",
-    bar: "the same end state after each",
+    target: "the same end state after each",
     what: "the operator dies at every API write of every kind of change",
     measure: measureCrash,
   },

@@ -192,13 +192,14 @@ async function measureReplace(say: Say): Promise<Measurement> {
 export const OPERATOR_DRAIN_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.drain",
-    bar: "no interval over 5 s; a validator that signs nothing does not keep its worker from being drained",
+    target:
+      "no interval over 5 s; a validator that signs nothing does not keep its worker from being drained",
     what: "kubectl drain of one of three workers, then uncordon",
     measure: measureDrain,
   },
   {
     name: "operator.drain-replace",
-    bar: "the drain ends by itself; no interval over 5 s; no other validator is touched",
+    target: "the drain ends by itself; no interval over 5 s; no other validator is touched",
     what: "kubectl drain of a worker with two of four validators on its own disks, with onDrain: Replace",
     measure: measureReplace,
   },

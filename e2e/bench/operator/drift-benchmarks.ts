@@ -235,7 +235,8 @@ function verdictOf({ outcomes, toldMs, lies }: Findings, scale: number): Measure
 export const OPERATOR_DRIFT_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.drift",
-    bar: "each refused, put back or told within 60 s, never Ready beside a failing member, nothing lost",
+    target:
+      "each refused, put back or told within 60 s, never Ready beside a failing member, nothing lost",
     what: "edits and deletions of a network's parts, at rest and during rollouts",
     measure: measureDrift,
   },

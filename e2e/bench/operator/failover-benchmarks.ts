@@ -116,7 +116,8 @@ async function measureFailover(say: Say): Promise<Measurement> {
 export const OPERATOR_FAILOVER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.failover",
-    bar: "leader killed: the other acts within 20 s; stopped: within 2 s; none: the network goes on",
+    target:
+      "leader killed: the other acts within 20 s; stopped: within 2 s; none: the network goes on",
     what: "the loss of the leading operator, and of both",
     measure: measureFailover,
   },

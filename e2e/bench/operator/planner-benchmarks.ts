@@ -94,7 +94,8 @@ async function measurePlanner(say: Say, scale: number): Promise<Measurement> {
 export const OPERATOR_PLANNER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.planner",
-    bar: "1,000,000 states: never below quorum and reserve by an act of ours, every safe request ends, each missing guard is noticed",
+    target:
+      "1,000,000 states: never below quorum and reserve by an act of ours, every safe request ends, each missing guard is noticed",
     what: "the plan against a model, with rollouts, scaling, drains, tasks, experiments, crashes, late answers and an operator that dies",
     measure: measurePlanner,
   },

@@ -39,7 +39,7 @@ async function measureRaces(say: Say, scale: number): Promise<Measurement> {
 export const OPERATOR_RACES_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.races",
-    bar: "no interval over 10 s, and all validators sign after each",
+    target: "no interval over 10 s, and all validators sign after each",
     what: "drain, rollout and restart at once; evictions, a frozen worker, a missing image, a quota, a sidecar",
     measure: measureRaces,
   },

@@ -99,7 +99,8 @@ async function measureSpecs(say: Say, scale: number): Promise<Measurement> {
 export const OPERATOR_SPECS_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.specs",
-    bar: "all 40 told within 10 s with the field, nothing made, corrected in place and Quorate within 60 s",
+    target:
+      "all 40 told within 10 s with the field, nothing made, corrected in place and Quorate within 60 s",
     what: "specs that cannot work",
     measure: measureSpecs,
   },

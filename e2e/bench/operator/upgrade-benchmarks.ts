@@ -91,7 +91,7 @@ async function measureUpgrade(say: Say): Promise<Measurement> {
 export const OPERATOR_UPGRADE_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.upgrade",
-    bar: "no interval over 10 s, and the same keys, claims and genesis afterwards",
+    target: "no interval over 10 s, and the same keys, claims and genesis afterwards",
     what: "the operator is upgraded, taken back and upgraded again under a running network",
     measure: measureUpgrade,
   },

@@ -1,4 +1,4 @@
-// The chaos bars that need a cluster: latency, crashes, liars, load and random seeds. Each row is one experiment, which
+// The chaos benchmarks that need a cluster: latency, crashes, Byzantine validators, load and random seeds. Each row is one experiment, which
 // must be Passed and keep the row's own figures.
 
 import type { ExperimentInput } from "@timecoin/node/chaos-experiment";
@@ -188,10 +188,11 @@ async function randomRow(run: Run, seed: number, scale: number): Promise<Row> {
   return rowOf(`seed ${seed}`, ran, `${ran.steps.length} steps`);
 }
 
-export const CLUSTER_BARS: readonly Benchmark[] = [
+export const CHAOS_CLUSTER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "chaos.latency",
-    bar: "Passed, no block later than 10 s, and the measured delay within 5 % of the injected one; the view change stands beside its bound",
+    target:
+      "Passed, no block later than 10 s, and the measured delay within 5 % of the injected one; the view change stands beside its bound",
     what: "50 validators with 100, 250 and 500 ms, as round trip and one way",
     measure: onNetworks((withNetwork, scale) =>
       withNetwork(validatorsAt(scale, FIFTY), (run) =>
@@ -201,7 +202,8 @@ export const CLUSTER_BARS: readonly Benchmark[] = [
   },
   {
     name: "chaos.crashes",
-    bar: "16 killed at once: the chain goes on, all back within 60 s; one every 20 s for 10 minutes; all 50 at once: a block within 60 s; nothing lost",
+    target:
+      "16 killed at once: the chain goes on, all back within 60 s; one every 20 s for 10 minutes; all 50 at once: a block within 60 s; nothing lost",
     what: "50 validators that are killed: many at once under a load, and one by one without",
     measure: onNetworks((withNetwork, scale) =>
       withNetwork(validatorsAt(scale, FIFTY), (run) => crashRows(run, scale)),
@@ -209,7 +211,8 @@ export const CLUSTER_BARS: readonly Benchmark[] = [
   },
   {
     name: "chaos.byzantine",
-    bar: "no fork; evidence against all who sign twice, and they are ejected; a silent leader is replaced within the simulator's 1 s",
+    target:
+      "no fork; evidence against all who sign twice, and they are ejected; a silent leader is replaced within the simulator's 1 s",
     what: "as many as may fail of 4, 7, 16 and 50 are silent, equivocate, or vote twice",
     measure: onNetworks((withNetwork, scale) =>
       inTurn(shareOf(scale, [4, 7, 16, FIFTY]), (validators) =>
@@ -221,7 +224,8 @@ export const CLUSTER_BARS: readonly Benchmark[] = [
   },
   {
     name: "chaos.load",
-    bar: "the rate is held for a minute with finality p99 within 10 s; one winner of each pair; nothing lost",
+    target:
+      "the rate is held for a minute with finality p99 within 10 s; one winner of each pair; nothing lost",
     what: "200, 80 and 15 payments a second on 4, 16 and 50 validators, and as many conflicting pairs",
     measure: onNetworks((withNetwork, scale) =>
       inTurn(shareOf(scale, LOADS), (load) =>
@@ -233,7 +237,7 @@ export const CLUSTER_BARS: readonly Benchmark[] = [
   },
   {
     name: "chaos.random",
-    bar: "25 seeds in a row Passed",
+    target: "25 seeds in a row Passed",
     what: "e2e/scenarios/random.ts on three networks of 4 validators side by side, from a seed of the present minute on",
     measure: onNetworks(async (withNetwork, scale) => {
       const seeds = Array.from(
