@@ -1,5 +1,5 @@
 // The real Chaos Mesh on a kind cluster, without an image registry: its controller and its daemon are built from their
-// Go module, and installed by the Helm chart of that module. It needs Linux, Go and a C compiler. Used by mesh.ts.
+// Go module, and installed by the Helm chart of that module. It needs Linux, Go and a C compiler.
 
 import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

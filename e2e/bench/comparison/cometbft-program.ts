@@ -1,4 +1,4 @@
-// CometBFT's program, built from its Go module once and kept in the cache by version. Called by cometbft.ts.
+// CometBFT's program, built from its Go module once and kept in the cache by version.
 
 import { join } from "node:path";
 import { cachedFolder } from "../../tools/cluster/cache.ts";

@@ -1,5 +1,5 @@
 // The node of the control plane, as its administrator has it: stops parts of Kubernetes, and puts an older state of
-// etcd back. Used by operator.control-plane.
+// etcd back.
 
 import { docker } from "../../tools/cluster/docker.ts";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";

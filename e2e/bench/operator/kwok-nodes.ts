@@ -1,5 +1,5 @@
-// Nodes without kubelets in a real cluster. kwok runs on this machine and says that their pods run; no process does. Only
-// pods that ask for these nodes get there. Used by cost-benchmarks.ts.
+// Nodes without kubelets in a real cluster. kwok runs on this machine and says that their pods run; no process does.
+// Only pods that ask for these nodes get there.
 
 import { spawn } from "node:child_process";
 import { openSync } from "node:fs";

@@ -1,5 +1,4 @@
-// What the running operator has counted of itself, and what that says of the time between two readings. Used by
-// calm-benchmarks.ts and cost-benchmarks.ts.
+// What the running operator has counted of itself, and what that says of the time between two readings.
 
 import { KubeAccess } from "../../tools/network/kube-access.ts";
 import { OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";

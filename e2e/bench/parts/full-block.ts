@@ -1,5 +1,4 @@
-// A full block of payments with two inputs and two outputs, and a store on disk that holds their coins. Used by parts.ts
-// and ledger-apply.ts.
+// A full block of payments with two inputs and two outputs, and a store on disk that holds their coins.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,5 +1,5 @@
 // A large network on one cluster, from `kubectl apply` to a report: it starts, holds its blocks under load, and loses
-// as many validators at once as it tolerates. Called by `npm run stress` and the benchmarks of the same name.
+// as many validators at once as it tolerates.
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";

@@ -1,5 +1,5 @@
-// The daemon as it is shipped: compiled to JavaScript. From its sources a daemon takes 27 MiB more, because Node
-// then loads a TypeScript parser. Used by benchmarks of memory.
+// The daemon as it is shipped: compiled to JavaScript. From its sources a daemon takes 27 MiB more, because Node then
+// loads a TypeScript parser.
 
 import { execFileSync } from "node:child_process";
 import { fromRoot } from "../network/product-images.ts";

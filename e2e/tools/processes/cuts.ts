@@ -1,5 +1,4 @@
-// The shapes in which a network of daemons is cut, as lists of members: who no longer reaches whom. Pure. Used by
-// the benchmarks net.partition and net.double-spend.
+// The shapes in which a network of daemons is cut, as lists of members: who no longer reaches whom. Pure.
 
 /** One member, and one that its bytes no longer reach. */
 export interface CutWay {

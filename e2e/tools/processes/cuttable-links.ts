@@ -1,6 +1,6 @@
-// A local network whose links can be cut and healed while its daemons run. Each daemon dials each other one
-// through a relay of that pair, and tells nobody its own address, so there is no way around the relays. Made
-// before the daemons start. Used by the benchmarks net.partition and net.double-spend.
+// A local network whose links can be cut and healed while its daemons run. Each daemon dials each other one through a
+// relay of that pair, and tells nobody its own address, so there is no way around the relays. Made before the daemons
+// start.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { parse, stringify } from "yaml";

@@ -1,5 +1,5 @@
-// A daemon as a process of its own that can be started again and again: its output goes to a log file, and it ends
-// with this process. What it costs is read from /proc. Called by local-network.ts and cometbft-network.ts.
+// A daemon as a process of its own that can be started again and again: its output goes to a log file, and it ends with
+// this process. What it costs is read from /proc.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";

@@ -1,6 +1,6 @@
-// The trial of double spends: pairs of payments that spend the same coin, the two of a pair sent to two daemons at
-// the same moment while links are cut, in another shape for each batch. At the end exactly one of each pair must be
-// final, the same everywhere, and the balances must be what those say. Used by the benchmark net.double-spend.
+// The trial of double spends: pairs of payments that spend the same coin, the two of a pair sent to two daemons at the
+// same moment while links are cut, in another shape for each batch. At the end exactly one of each pair must be final,
+// the same everywhere, and the balances must be what those say.
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";

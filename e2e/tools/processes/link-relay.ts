@@ -1,7 +1,6 @@
-// One way from a daemon to a peer, as a small TCP relay that can be cut while both run. A held direction stops
-// as at a firewall that drops: nobody is told, bytes and ends wait, and nobody can link. A broken one closes what
-// stands and refuses dials. No byte is lost or changed by a cut that is healed, so encrypted links go on.
-// Used by cuttable-links.ts, which has a relay for each pair of daemons.
+// One way from a daemon to a peer, as a small TCP relay that can be cut while both run. A held direction stops as at a
+// firewall that drops: nobody is told, bytes and ends wait, and nobody can link. A broken one closes what stands and
+// refuses dials. No byte is lost or changed by a cut that is healed, so encrypted links go on.
 
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";

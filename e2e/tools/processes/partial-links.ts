@@ -1,6 +1,5 @@
-// Real daemons whose links are cut for good by the transport: each is linked only with its neighbours on a
-// circle, f of them are killed, and the chain must go on. Used by the benchmark consensus.processes and,
-// small, by a process test.
+// Real daemons whose links are cut for good by the transport: each is linked only with its neighbours on a circle, f of
+// them are killed, and the chain must go on.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { parseGenesis } from "@timecoin/node/genesis";

@@ -1,7 +1,6 @@
 // The trial of partitions: real daemons whose links are cut in one shape after the other, each silently (as by a
 // firewall that drops) and with closed connections, and healed. For each cut it says how soon those that had stood
-// still commit a new block, and how soon all links stand. At the end all blocks of all members are compared. Used
-// by the benchmark net.partition.
+// still commit a new block, and how soon all links stand. At the end all blocks of all members are compared.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeStatus } from "@timecoin/node/status";

@@ -1,5 +1,4 @@
-// Somebody who follows a guide outside Kubernetes: a folder, the two programs, and ports for one node. Used by the
-// tests of those guides.
+// Somebody who follows a guide outside Kubernetes: a folder, the two programs, and ports for one node.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,6 +1,5 @@
-// A client of a node's admin API. The node shows the certificate of its node key, so its node id says whom
-// one talks to. The token is sent only when that is the id that was asked for; on this machine it
-// may be left out. Called by commands/admin-commands.ts.
+// A client of a node's admin API. The node shows the certificate of its node key, so its node id says whom one talks
+// to. The token is sent only when that is the id that was asked for; on this machine it may be left out.
 
 import { connect, type TLSSocket } from "node:tls";
 import * as z from "zod";

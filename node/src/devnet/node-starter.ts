@@ -1,5 +1,4 @@
-// How the nodes of a devnet are started and ended, one by one or all together. Used by run-devnet.ts, and by chaos
-// experiments, which kill some of them.
+// How the nodes of a devnet are started and ended, one by one or all together.
 
 import { compileCacheDirectory } from "./compile-cache.ts";
 import { devnetPaths } from "./devnet-plan.ts";

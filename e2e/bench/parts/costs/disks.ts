@@ -1,5 +1,5 @@
-// What the files of a node take: a sync of the log, the double-sign guard's file, a block in the database,
-// on the disk under the given directory. Called by main.ts.
+// What the files of a node take: a sync of the log, the double-sign guard's file, a block in the database, on the disk
+// under the given directory.
 
 import { join } from "node:path";
 import type { Costs } from "../../../../node/sim/timed/costs.ts";

@@ -1,6 +1,6 @@
-// What the driver and the core take for each input: production nodes in one process, measured as they run
-// (meter.ts), at several sizes and with blocks of many transactions. The figures of a type become a line
-// over its frames' bytes, or over the number of peers where its frames have one size. Called by main.ts.
+// What the driver and the core take for each input: production nodes in one process, measured as they run (meter.ts),
+// at several sizes and with blocks of many transactions. The figures of a type become a line over its frames' bytes, or
+// over the number of peers where its frames have one size.
 
 import { assertOk } from "../../../../node/sim/command/run-report.ts";
 import { simulate } from "../../../../node/sim/modes/simulation.ts";

@@ -1,5 +1,5 @@
-// What a daemon takes that has nothing to do: its timers, its metrics, its garbage. A devnet of one
-// validator that makes no block for an hour; of several windows the one that took least. Linux only, as /proc has the figure. Called by main.ts.
+// What a daemon takes that has nothing to do: its timers, its metrics, its garbage. A devnet of one validator that
+// makes no block for an hour; of several windows the one that took least. Linux only, as /proc has the figure.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

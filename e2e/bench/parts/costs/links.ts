@@ -1,7 +1,6 @@
-// What a link takes for a frame: real transports in two processes on loopback. One node broadcasts to
-// eight others, which live in the second process, a broadcast every few milliseconds: so each process
-// wakes up for a handful of frames, as a daemon does. `fork`ed with an address, this file is the second
-// process. Called by main.ts.
+// What a link takes for a frame: real transports in two processes on loopback. One node broadcasts to eight others,
+// which live in the second process, a broadcast every few milliseconds: so each process wakes up for a handful of
+// frames, as a daemon does. `fork`ed with an address, this file is the second process.
 
 import { fork } from "node:child_process";
 import type { CostLine, Costs } from "../../../../node/sim/timed/costs.ts";

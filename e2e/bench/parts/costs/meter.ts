@@ -1,6 +1,6 @@
-// Measures what production code takes for each input, while a simulated network runs it: the real time of
-// a task without the time that its ports take, which have rows of their own in the table of costs. Ports
-// of a daemon that count and log are given as a daemon has them. Called by handling.ts.
+// Measures what production code takes for each input, while a simulated network runs it: the real time of a task
+// without the time that its ports take, which have rows of their own in the table of costs. Ports of a daemon that
+// count and log are given as a daemon has them.
 
 import { type TaskType, transactionsOf } from "../../../../node/sim/timed/costs.ts";
 import type { Message } from "../../../../node/src/codec/frames.ts";

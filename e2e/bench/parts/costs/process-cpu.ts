@@ -1,4 +1,4 @@
-// CPU time of other processes as Linux tells it in /proc. Called by idle-daemon.ts.
+// CPU time of other processes as Linux tells it in /proc.
 
 import { readdirSync, readFileSync } from "node:fs";
 

@@ -1,5 +1,5 @@
-// How the measuring tools take a figure on a machine that others use too: CPU time of this process, or the
-// best of several rounds. Called by the files beside it.
+// How the measuring tools take a figure on a machine that others use too: CPU time of this process, or the best of
+// several rounds.
 
 const cpuUs = (): number => {
   const { user, system } = process.cpuUsage();

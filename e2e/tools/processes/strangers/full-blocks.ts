@@ -1,5 +1,5 @@
-// Fills a few blocks of a local network, so that answers with blocks cost something: payments that split coins
-// in hundreds of parts, then one payment from each part. Used by the benchmark net.strangers.
+// Fills a few blocks of a local network, so that answers with blocks cost something: payments that split coins in
+// hundreds of parts, then one payment from each part.
 
 import type { LocalNetwork } from "../local-network.ts";
 import { SpreadCoins } from "../spread-coins.ts";

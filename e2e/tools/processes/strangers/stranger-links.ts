@@ -1,6 +1,5 @@
-// Strangers that link with the nodes and do something for as long as they are let, from addresses of
-// 127.1.0.0/16: one provider's network. A stranger that is thrown out comes back with a new key and another address.
-// Used by the tables of attacks.
+// Strangers that link with the nodes and do something for as long as they are let, from addresses of 127.1.0.0/16: one
+// provider's network. A stranger that is thrown out comes back with a new key and another address.
 
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,6 +1,5 @@
 // Four real daemons under the attacks of strangers: how far apart blocks are, how fast probes answer, whether a
-// validator that is restarted meanwhile signs again, how much memory it takes, and who is banned. Used by the
-// benchmarks net.strangers and net.eclipse.
+// validator that is restarted meanwhile signs again, how much memory it takes, and who is banned.
 
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
