@@ -48,7 +48,7 @@ const HELP = `${USAGE}
   --repeats N      runs of each program (2)
   --try            records nothing
 
-Results go to docs/benchmarks/comparison.md. Exit code 0 if every target is met, 1 if not.`;
+Results go to docs/benchmarks/generated/comparison.md. Exit code 0 if every target is met, 1 if not.`;
 
 process.exitCode = await main();
 

@@ -12,7 +12,7 @@ const list = (cells: readonly object[], indent: string): string =>
     indent,
   )}]`;
 
-/** What is written to docs/benchmarks/consensus.json. */
+/** What is written to docs/benchmarks/generated/consensus.json. */
 export function figuresText({ tables, verdicts }: ConsensusFigures): string {
   const rows = Object.entries(verdicts).map(
     ([name, verdict]) => `${JSON.stringify(name)}: ${JSON.stringify(verdict)}`,

@@ -1,5 +1,5 @@
 // npm run benchmarks:consensus -- [NAME ...]: measures the consensus benchmarks (all, or those named), keeps what was
-// measured, tables too, in docs/benchmarks/consensus.json, and writes the page docs/benchmarks/consensus.md
+// measured, tables too, in docs/benchmarks/generated/consensus.json, and writes the page docs/benchmarks/generated/consensus.md
 // from it. Benchmarks that were not measured again keep their figure and date.
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -16,8 +16,8 @@ import { SIM_BENCHMARKS } from "./consensus/sim-benchmarks.ts";
 import { figuresText } from "./figures-file.ts";
 import { runProgram } from "./own-program.ts";
 
-const JSON_FILE = fromRoot("docs/benchmarks/consensus.json");
-const PAGE = fromRoot("docs/benchmarks/consensus.md");
+const JSON_FILE = fromRoot("docs/benchmarks/generated/consensus.json");
+const PAGE = fromRoot("docs/benchmarks/generated/consensus.md");
 const NAMES = [...SIM_BENCHMARKS, ...DRIVER_BENCHMARKS, ...CONSENSUS_BENCHMARKS].map(
   ({ name }) => name,
 );

@@ -126,7 +126,7 @@ async function crashRows(run: Run, scale: number): Promise<readonly Row[]> {
 
 type Lie = "Silent" | "Equivocate" | "DoubleVote";
 
-/** Above the longest that the simulator has on links without delay, which is 908 ms (docs/benchmarks/consensus.md). */
+/** Above the longest that the simulator has on links without delay, which is 908 ms (docs/benchmarks/generated/consensus.md). */
 const VIEW_CHANGE_MS = 1_000;
 
 /** The proof is the evidence against all liars. One that equivocates must lead for that, so its step is longer. */

@@ -32,10 +32,10 @@ describe("the page", () => {
     const sent = result({ figure: "sent", ours: [1234.5], cometbft: [] });
     expect(tableOf([result({}), sent], FIGURES, last)).toBe(
       `
-| figure          | validators | ours      | CometBFT | ratio | must be           | bar   | since the last |
-|-----------------|------------|-----------|----------|-------|-------------------|-------|----------------|
-| cost of a block | 4          | 22 ms     | 110 ms   | 0.2 × | ≤ 25 ms, ≤ 0.25 × | holds | +100 %         |
-| bytes sent      | 4          | 1235 kB/s | –        |       |                   |       |                |`.trim(),
+| figure          | validators | ours      | CometBFT | ratio | target            | result | change |
+|-----------------|------------|-----------|----------|-------|-------------------|--------|--------|
+| cost of a block | 4          | 22 ms     | 110 ms   | 0.2 × | ≤ 25 ms, ≤ 0.25 × | met    | +100 % |
+| bytes sent      | 4          | 1235 kB/s | –        |       |                   |        |        |`.trim(),
     );
   });
 
@@ -43,7 +43,7 @@ describe("the page", () => {
     const failed = result({ ours: [], failures: ["ours: no leader was missing"] });
     const page = pageOf([failed, { ...failed, figure: "sent" }], FIGURES, new Map());
     expect(page).toContain("kvstore verifies no signature");
-    expect(page).toContain("2026-01-01, commit abc, Node v24, CometBFT 0.38; 2 cores");
+    expect(page).toContain("commit abc, Node v24, CometBFT 0.38; 2 cores");
     expect(pageOf([result({})], FIGURES, new Map())).toContain("Runs of each: 3.");
     expect(page.split("- 4 validators, ours: no leader was missing")).toHaveLength(2);
   });

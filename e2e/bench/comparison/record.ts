@@ -1,13 +1,13 @@
-// The record of `npm run bench`: docs/benchmarks/comparison.json, and the page beside it. What was not measured again
-// keeps its result.
+// The record of `npm run bench`: docs/benchmarks/generated/comparison.json, and the page beside it.
+// A figure that was not measured again keeps its result.
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { type Figures, pageOf } from "./page.ts";
 import { keyOf, type Result } from "./results.ts";
 
-const JSON_FILE = fromRoot("docs/benchmarks/comparison.json");
-const PAGE = fromRoot("docs/benchmarks/comparison.md");
+const JSON_FILE = fromRoot("docs/benchmarks/generated/comparison.json");
+const PAGE = fromRoot("docs/benchmarks/generated/comparison.md");
 
 /** The results on record by `keyOf`. */
 export function lastRecord(): ReadonlyMap<string, Result> {
@@ -16,7 +16,7 @@ export function lastRecord(): ReadonlyMap<string, Result> {
   return new Map(results.map((result) => [keyOf(result), result]));
 }
 
-/** Writes both files; the figures stand in their own order. */
+/** Writes both files; the results follow the order of `figures`. */
 export function record(results: readonly Result[], figures: Figures): void {
   const last = lastRecord();
   const all = new Map([...last, ...results.map((result) => [keyOf(result), result] as const)]);

@@ -1,5 +1,5 @@
 // The cells of the timed runs as whole tables, and as markdown. Called by command.ts, the bars and through
-// them docs/benchmarks/consensus.md.
+// them docs/benchmarks/generated/consensus.md.
 
 import { measuredCosts } from "./costs.ts";
 import {

@@ -19,7 +19,7 @@ const STORAGE_EXAMPLE = "10Gi or 0.5Ti";
 const MEMORY_EXAMPLE = "512Mi, 0.5Gi or 1G";
 const CPU_EXAMPLE = '500m, "0.5" or 2';
 /**
- * The daemon takes 140 MiB at rest, 217 under load and up to 290 under attack (docs/benchmarks/memory.md). This is
+ * The daemon takes 140 MiB at rest, 217 under load and up to 290 under attack (docs/benchmarks/node.md#memory). This is
  * also the default request, which can be no higher: it must fit below every valid limit.
  */
 export const LEAST_MEMORY = "256Mi";

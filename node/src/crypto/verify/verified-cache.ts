@@ -1,7 +1,7 @@
 // Remembers signatures that verified. A transaction that was checked in a proposal then costs a hash, and
 // no curve equation, when it comes back by gossip or in another proposal. Only successes are kept, and only the
 // holder of the key can make one. The verdict never depends on what is cached, so nodes with different
-// caches agree. Bound: maxEntries. A hit costs 3.5 µs, a verification 50 µs (docs/benchmarks/crypto.md).
+// caches agree. Bound: maxEntries. A hit costs 3.5 µs, a verification 50 µs (docs/benchmarks/node.md#cryptography).
 
 import { LRUCache } from "lru-cache";
 import { toHex } from "../../codec/hex.ts";

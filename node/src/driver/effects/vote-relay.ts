@@ -186,7 +186,7 @@ export class VoteRelay {
 
   /**
    * A leader whose precommits come late proposes late, and loses its round. So the leader before it does not wait.
-   * With four validators and late frames that saves a third of the lost rounds (docs/benchmarks/seeds.md).
+   * With four validators and late frames that saves a third of the lost rounds.
    */
   #showNextLeader(certificate: Certificate): void {
     const { core, outbound, peers } = this.#options;
