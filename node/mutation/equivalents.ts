@@ -1,5 +1,5 @@
-// Mutants that no test can kill, because the program does the same for every caller, each with the
-// reason. An entry that names no mutant any more fails targets.test.ts.
+// Equivalent mutants, each with its reason: no test can kill them, because no caller sees a difference. An entry
+// whose mutant no longer exists fails targets.test.ts.
 
 export interface Equivalent {
   readonly id: string;

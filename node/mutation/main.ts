@@ -1,6 +1,6 @@
-// npm run mutation -- [--only TEXT] [--every N] [--jobs J] [--json FILE]: tries the mutants of the
-// consensus rules and lists the survivors. --only keeps mutants whose id contains the text, --every N
-// every Nth of them. Exit code 0 where none survives but the known equivalents; 2 for a wrong option.
+// npm run mutation -- [--only TEXT] [--every N] [--jobs J] [--json FILE]: tries the mutants of the consensus rules
+// and lists the survivors. --only keeps mutants whose id contains the text, --every N every Nth of them. Exit code 0
+// if none survives but the known equivalents; 2 for a wrong option.
 
 import { writeFileSync } from "node:fs";
 import { readToolOptions } from "../sim/command/tool-options.ts";

@@ -54,7 +54,7 @@ describe("mutantsOf", () => {
     );
   });
 
-  it("names a mutant by what it changes, not by where", () => {
+  it("names a mutant by what it changes, not by if", () => {
     const source = "function f(a: number) { return a < 1 && a < 2 && a < 1; }";
     const ids = mutantsOf("a.ts", source).map(({ id }) => id);
     expect(ids).toContain("a.ts f: a < 1 -> a <= 1");

@@ -1,11 +1,10 @@
-// Makes the mutants of a source file: one small change each, to every guard, comparison, logical
-// operator, sign, early return and effectful statement. Types are left alone, and so are messages and
-// notes. Called by run-mutants.ts; mutants.test.ts shows each kind.
+// Makes the mutants of a source file: one small change each, to every guard, comparison, logical operator, sign,
+// early return and effectful statement. Types are left alone, and so are messages and notes.
 
 import { parseAst } from "vitest/node";
 
 export interface Mutant {
-  /** Stable over unrelated edits: file, function, what becomes what; numbered where it repeats. */
+  /** Stable over unrelated edits: file, function, what becomes what; numbered if it repeats. */
   readonly id: string;
   readonly file: string;
   readonly line: number;
@@ -26,7 +25,7 @@ interface Change {
   readonly start: number;
   readonly end: number;
   readonly replacement: string;
-  /** The node shown in the mutant's id, where it is more than what changes. */
+  /** The node shown in the mutant's id, if it is more than what changes. */
   readonly shown?: AstNode;
 }
 
@@ -52,7 +51,7 @@ const SWAPPED: Readonly<Record<string, readonly string[]>> = {
   "??=": ["="],
 };
 
-/** Calls that only speak: without them nothing is decided otherwise. */
+/** Calls that only report: removing them changes no decision. */
 const SPEAKING = new Set(["note", "invariant"]);
 
 /** All mutants of `source`, in the order of the text. */
@@ -163,7 +162,7 @@ function updateChanges(
   return (SWAPPED[operator] ?? []).map((other) => replaced(node, text.replace(operator, other)));
 }
 
-/** An early return goes; a returned truth turns. The last statement of a function may stay. */
+/** Removes an early return, or negates a returned boolean. A function's last statement may stay. */
 function returnChanges(node: AstNode, parents: readonly AstNode[]): readonly Change[] {
   const argument = node["argument"];
   if (isNode(argument) && typeof argument["value"] === "boolean") {

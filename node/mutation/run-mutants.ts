@@ -1,6 +1,6 @@
-// Tries mutants, each in processes of its own and in a copy of node/, over all cores: first the quick
-// trial (goldens and simulated runs), then the target's unit tests, then the simulator's. A mutant that
-// none of them kills has survived. Called by main.ts.
+// Tries mutants, each in processes of its own and in a copy of node/, over all cores: first the quick trial (goldens
+// and simulated runs), then the target's unit tests, then the simulator's. A mutant that none of them kills has
+// survived.
 
 import { spawn } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -78,7 +78,7 @@ export async function runMutants({ mutants, jobs, judged }: RunOptions): Promise
   return verdicts;
 }
 
-/** What kills the unchanged program: nothing, or no verdict on a mutant means anything. */
+/** Runs the unmutated program. If any stage fails it, no result for a mutant means anything. */
 export async function checkBaseline(): Promise<string | undefined> {
   let killedBy: string | undefined;
   await inCopy(async (copy) => {
@@ -112,7 +112,7 @@ async function killerOf(copy: string, stages: readonly Stage[]): Promise<string 
   return undefined;
 }
 
-/** What a stage says against the mutant; undefined where it passes. */
+/** Why a stage kills the mutant; undefined if it survives. */
 function failureOf(stage: Stage, copy: string): Promise<string | undefined> {
   return new Promise((resolve, reject) => {
     const node = [process.execPath, "--max-old-space-size=768", ...stage.args];

@@ -1,6 +1,5 @@
-// The modules whose every guard must be missed by a test when it goes: the rules of consensus, the check
-// of certificates, and what stands between a validator and its own punishment or the chain's. Called by
-// main.ts and run-mutants.ts, and by the test of the list of equivalents.
+// The modules in which a test must notice the removal of any guard: the consensus rules, certificate verification,
+// and whatever keeps a validator from double signing or the chain from forking.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

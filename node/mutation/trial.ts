@@ -12,7 +12,7 @@ const RUNS = [
   { nodes: 1, seeds: 2, heights: 3 },
 ] as const;
 
-/** What kills the mutant; undefined where it survives. */
+/** What kills the mutant; undefined if it survives. */
 async function killer(): Promise<string | undefined> {
   const { runScenario } = await import("../sim/scenario/scenario.ts");
   const folder = join(import.meta.dirname, "../scenarios");

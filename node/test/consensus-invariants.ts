@@ -1,5 +1,4 @@
-// What every state of the core must satisfy, after any input. Called by the core's tests and by the runner of
-// the scenarios.
+// What every state of the core must satisfy, after any input.
 
 import { type ConsensusState, FUTURE_ROUNDS, RETAINED_ROUNDS } from "../src/consensus/state.ts";
 import type { Tally } from "../src/consensus/tally.ts";
@@ -23,7 +22,7 @@ function checkTally(state: ConsensusState, tally: Tally): void {
   invariant(sum === power && best === tally.best, "the values' power adds up");
 }
 
-/** @throws InvariantError where the state contradicts itself. */
+/** @throws InvariantError if the state contradicts itself. */
 export function checkInvariants(state: ConsensusState): void {
   const { lock, valid, validRound, round, rounds, context } = state;
   invariant(lock === undefined || lock.round <= validRound, "a lock has a PoLC at least as late");

@@ -1,6 +1,6 @@
-// Whole nodes on one virtual clock and one network in memory: validators and full nodes with real keys
-// and signatures, links that can be cut, and peers that do what they like. A run is a function of its
-// options, so a failing test fails again. Used by node/src/driver/*.test.ts and the daemon's tests.
+// Whole nodes on one virtual clock and one network in memory: validators and full nodes with real keys and
+// signatures, links that can be cut, and peers that do what they like. A run is a function of its options, so a
+// failing test fails again.
 
 import { decodeFrame, encodeFrame, type Message } from "../src/codec/frames.ts";
 import { toHex } from "../src/codec/hex.ts";
@@ -69,11 +69,11 @@ export interface DriverNetworkOptions {
   readonly coins?: number;
 }
 
-/** A peer that is no node: it sends what the test tells it to, and remembers what it heard. */
+/** A scripted peer: it sends what the test gives it, and records what it receives. */
 export interface LoosePeer {
   readonly id: string;
   readonly heard: readonly Message[];
-  /** Links that stand now. */
+  /** Links that are up now. */
   readonly links: readonly Peer[];
   send(to: TestNode, message: Message): void;
   sendBytes(to: TestNode, frame: Uint8Array): void;
@@ -92,7 +92,7 @@ export class DriverNetwork {
   readonly nodes: TestNode[] = [];
   /** Two different signatures for one place, if there ever were. */
   readonly doubleSigned: string[] = [];
-  /** Every place that a validator signed, "name/height/round/step", in order. */
+  /** Every position that a validator signed, as "name/height/round/step", in order. */
   readonly signed: string[] = [];
   readonly #keys: readonly SigningKey[];
   readonly #hub: MemoryHub;
@@ -178,7 +178,7 @@ export class DriverNetwork {
     this.clock.advance(forMs);
   }
 
-  /** Runs until the condition holds; throws where it does not within `limitMs` of virtual time. */
+  /** Runs until the condition holds; throws if it does not within `limitMs` of virtual time. */
   until(what: string, holds: () => boolean, limitMs = 60_000): void {
     const endMs = this.clock.monotonicMs() + limitMs;
     while (!holds()) {
@@ -188,7 +188,7 @@ export class DriverNetwork {
     }
   }
 
-  /** Until each of the nodes (all that run, if none is named) stands at `height` or above. */
+  /** Until each of the nodes (all that run, if none is named) is at `height` or above. */
   untilHeight(height: Height, ...nodes: readonly TestNode[]): void {
     const awaited = nodes.length === 0 ? this.nodes.filter(({ isRunning }) => isRunning) : nodes;
     this.until(`height ${height}`, () => awaited.every((node) => node.height >= height));
@@ -261,7 +261,7 @@ export class DriverNetwork {
     return checkedOf(payments, node.store, { params, verify: verifySignature });
   }
 
-  /** The proposal of `block` in `round` as its leader signs it; for messages that are said again. */
+  /** The proposal of `block` in `round` as its leader signs it; for messages that are sent again. */
   proposalOf(block: Block, round: Round, by: Uint8Array = block.header.proposer): ProposalMessage {
     const proposerIndex = this.set.findIndex(({ publicKey }) => toHex(publicKey) === toHex(by));
     const key = this.#keys.find(({ publicKey }) => toHex(publicKey) === toHex(by));
@@ -272,7 +272,7 @@ export class DriverNetwork {
     return { proposal: { ...body, proposerIndex, signature }, block, polc: undefined };
   }
 
-  /** The public key of whoever leads `round` of the height in progress at a node. */
+  /** The public key of whoever leads `round` of the current height at a node. */
   leaderKey({ node }: TestNode, round: Round): Uint8Array {
     const { validators, leaderOrder, height } = node.chain.nextContext();
     const key = validators[leaderOf({ leaderOrder, height }, round)]?.publicKey;
@@ -292,7 +292,7 @@ export class DriverNetwork {
     return certified === undefined ? undefined : toHex(blockHashOf(certified.block.header));
   }
 
-  /** What must hold at every moment of every run. Throws where it does not. */
+  /** What must hold at every moment of every run. Throws if it does not. */
   checkSafety(): void {
     invariant(this.doubleSigned.length === 0, `signed twice: ${this.doubleSigned.join("; ")}`);
     const top = Math.max(...this.nodes.map(({ height }) => height));

@@ -98,7 +98,7 @@ export class TestNode {
   store: MemoryStore;
   wal = new MemoryWal();
   signer: LastingSigner | undefined;
-  /** What stands between the node and its ports from its next start on. */
+  /** What is between the node and its ports from its next start on. */
   around: (ports: NodePorts) => NodePorts = (ports) => ports;
   /** How far the node's wall clock is ahead. */
   skewMs = 0;
@@ -126,7 +126,7 @@ export class TestNode {
     return this.#running !== undefined;
   }
 
-  /** The running node; throws where it is down. */
+  /** The running node; throws if it is down. */
   get node(): ConsensusNode & { readonly transport: MemoryTransport } {
     invariant(this.#running !== undefined, `${this.name} is running`);
     return this.#running;

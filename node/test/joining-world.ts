@@ -108,7 +108,7 @@ export const butFor =
 const DELAY_MS = 20;
 const ignore = (): void => {};
 
-/** A joining node and its peers, in virtual time. Each answers 20 ms after it was asked. */
+/** A joining node and its peers, in virtual time. Each responses 20 ms after it was asked. */
 export class JoiningWorld {
   readonly clock = new VirtualClock();
   readonly banned: string[] = [];
@@ -182,7 +182,7 @@ export class JoiningWorld {
     if (this.#answers.delete(id)) this.#events?.disconnected({ id } as Peer, "gone");
   }
 
-  /** So long, or until it has ended. */
+  /** This long, or until it has ended. */
   run(ms = 60_000): void {
     for (let passed = 0; passed < ms && this.outcome === undefined; passed += 10)
       this.clock.advance(10);

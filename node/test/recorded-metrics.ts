@@ -38,7 +38,7 @@ export class RecordedMetrics implements Metrics {
     this.#observed.set(key, values);
   }
 
-  /** A counter's sum or a gauge's last value; 0 where nothing was written. */
+  /** A counter's sum or a gauge's last value; 0 if nothing was written. */
   value(name: CounterName | GaugeName, labels: Labels = {}): number {
     return this.#values.get(keyOf(name, labels)) ?? 0;
   }

@@ -1,6 +1,6 @@
-// What must hold in a run, whatever the faults; judged where something becomes visible: a signature that
-// left its signer, a block that became durable, a line of a log, a process that ended, a peer that was
-// refused. Nothing is taken from the nodes' own word but what they wrote and signed, and what they note.
+// The invariants of a run, whatever the faults. They are checked on observable events: a signature that leaves its
+// signer, a block that becomes durable, a log line, a process that ends, a peer that is banned. No check reads a
+// node's internal state.
 
 import { equalBytes } from "../../src/codec/bytes.ts";
 import { decodeFrame, type Message } from "../../src/codec/frames.ts";
@@ -63,10 +63,10 @@ export class Checks {
   readonly #heights = new Map<Machine, Height>();
   /** By height: the highest round that an honest node entered. */
   readonly #entered: number[] = [];
-  /** The round of the height in progress. */
+  /** The round of the current height. */
   readonly #rounds = new Map<Machine, { readonly height: number; readonly round: number }>();
   readonly #first: Height;
-  /** The last question for a proposal. */
+  /** The last request for a proposal. */
   readonly #asked = new Map<Machine, { readonly frame: Uint8Array; readonly atMs: number }>();
 
   constructor(options: ChecksOptions) {
@@ -76,7 +76,7 @@ export class Checks {
     const report = (what: string) => this.report(what);
     this.decisions = new Decisions(options, report);
     this.#signatures = new Signatures(chain.set.length, {
-      // Its own words: a quorum of the product's may be what is wrong.
+      // Computed here, because the product's quorum may be the bug.
       quorumAt: (height) => Math.floor((2 * this.decisions.setAt(height).length) / 3) + 1,
       report,
       coverage: this.coverage,
@@ -143,10 +143,7 @@ export class Checks {
     if (isHonest && type === PREVOTE) this.#trueWords.prevotes(machine, vote);
   }
 
-  /**
-   * An honest node reads a message that peer `from` sent. With f + 1 faulty, nothing follows from what it is shown
-   * but a fork.
-   */
+  /** An honest node reads a message from peer `from`. With f + 1 faulty, messages are checked only for a fork. */
   hears(machine: Machine, message: Message, from: string): void {
     if (!this.isHonest(machine)) return;
     if (this.#options.mayFork === true) return this.#hearsFork(machine, message);
@@ -174,8 +171,8 @@ export class Checks {
   }
 
   /**
-   * The guard of the key is the last line: in one life of a process, nothing comes to it that it must refuse.
-   * Over a restart it may: of several signatures that were given at once, the log may know none.
+   * The double-sign guard is the last defence: within one process it must never have to refuse. After a restart it
+   * may, because the log may lack several signatures that were made together.
    */
   refuses(machine: Machine, reason: string): void {
     if (!this.isHonest(machine) || this.#options.mayFork === true) return;
@@ -200,7 +197,7 @@ export class Checks {
     if (aheadMs > MAX_AHEAD_MS)
       this.report(`time: ${place} decides a block of ${aheadMs} ms ahead`);
     const { coins, genesis } = this.#options.chain;
-    // New ones come with slots of rewards only; when they do, the second ledger says.
+    // Coins are minted only in reward slots. The second ledger checks when.
     const minted = coinsIn(head) - coins;
     if (minted < 0n || minted % genesis.parameters.slotReward !== 0n)
       this.report(`coins: ${place} has ${coinsIn(head)} with fees and bonds, from ${coins}`);
@@ -211,7 +208,7 @@ export class Checks {
       this.coverage.once("epochs");
   }
 
-  /** A process starts on what the disks kept: the head may be one write further than what was heard of. */
+  /** A process starts from what the disks kept. Its head may be one write ahead of the last reported one. */
   resumes(machine: Machine): void {
     this.#shown.starts(machine);
     this.#found.starts(machine);
@@ -231,7 +228,7 @@ export class Checks {
       );
   }
 
-  /** Its disk is empty now, or as it was at the beginning: it begins anew. */
+  /** Its disk is empty now, or as it was at the beginning: it begins again. */
   wiped(machine: Machine): void {
     this.coverage.count("wipes");
     this.#heights.set(machine, machine.height);
@@ -301,7 +298,7 @@ export class Checks {
     this.report(`punished: validator ${machine.options.index} refuses honest ${peer}: ${reason}`);
   }
 
-  /** Only a round that an honest node can have left the one before for. */
+  /** A round may be entered only if an honest node can have left the previous one. */
   #enters(machine: Machine, { height, round }: { height: number; round: number }): void {
     this.#rounds.set(machine, { height, round });
     // Beyond f faults the culprits' votes alone pull an honest node ahead.
@@ -317,7 +314,7 @@ export class Checks {
     this.report(`rounds: validator ${index} enters ${height}/${round}, honest ones ${highest}`);
   }
 
-  /** Nobody honest is accused. */
+  /** Nobody honest is reported. */
   #accuses(machine: Machine, { validator, kind, height }: Accusation): void {
     const { chain, culprits } = this.#options;
     const accused = indexOfKey(chain, fromHex(validator));
@@ -340,7 +337,7 @@ interface Accusation {
   readonly height: Height;
 }
 
-/** Of a block that was written together with the head's, what can be told of the chain's end at it. */
+/** The chain head as of a block that was written in one batch with later ones, as far as it can be derived. */
 function headAt({ block: { header }, certificate }: CertifiedBlock, head: ChainHead): ChainHead {
   const { height, timestampMs, stateRoot } = header;
   return height === head.height

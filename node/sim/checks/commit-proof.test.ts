@@ -49,7 +49,7 @@ describe("a commit certificate", () => {
       "a signature that is not its validator's",
     ],
     ["its round is another", { ...whole, round: 2 }, "a signature that is not its validator's"],
-  ])("proves nothing where %s", (_name, certificate, fault) => {
+  ])("proves nothing if %s", (_name, certificate, fault) => {
     expect(commitFault(certificate, claim)).toBe(fault);
   });
 });

@@ -1,5 +1,5 @@
-// Whether a certificate proves that a block is final, or what else a quorum said, judged by the simulator's own few lines: a bug in the
-// product's check, planted or not, must not be in its judge as well. Shares types and the signed bytes only.
+// The simulator's own check of certificates. It shares only types and signed bytes with the product, so that a bug in
+// the product's check, planted or not, is not in its judge too.
 
 import { equalBytes } from "../../src/codec/bytes.ts";
 import { voteSignBytes } from "../../src/codec/sign-bytes.ts";
@@ -15,7 +15,7 @@ export interface CommitClaim {
   readonly blockHash: Uint8Array;
 }
 
-/** What is wrong with a commit certificate; undefined where it holds. */
+/** What is wrong with a commit certificate; undefined if it holds. */
 export function commitFault(certificate: Certificate, claim: CommitClaim): string | undefined {
   if (certificate.type !== PRECOMMIT || certificate.height !== claim.height)
     return "no commit of its height";

@@ -1,5 +1,5 @@
-// What a run met: counters that say whether the rare paths of the protocol were taken at all. Summed over
-// the runs of a command; `--covers` makes a counter at zero a failure.
+// Coverage counters, which show whether the rare paths of the protocol were taken. They are summed over all runs of a
+// command. With `--covers`, a counter at zero is a failure.
 
 export const COUNTERS = [
   /** An honest validator precommitted another block than before at one height. */
@@ -8,7 +8,7 @@ export const COUNTERS = [
   "olderPolcs",
   /** A block was decided by precommits of a round that its node had left. */
   "olderCommits",
-  /** A block was asked for again, as the first question brought nothing. */
+  /** A block was asked for again, as the first request brought nothing. */
   "fetchedAgain",
   /** A validator was convicted, and left the set. */
   "setChanges",
@@ -21,7 +21,7 @@ export const COUNTERS = [
   "signHolds",
   /** Two votes that exclude each other, the second of which came after the decision. */
   "lateEvidence",
-  /** Runs whose honest validators were not all linked with each other, for good. */
+  /** Runs whose honest validators were not all linked with each other, permanently. */
   "deadLinks",
   /** Disks lost, and members that started late. */
   "wipes",

@@ -84,7 +84,7 @@ export class Decisions {
     const known = this.#decided[height];
     if (known === undefined) {
       this.#decided[height] = head;
-      // On the other side of a fork it stands on another parent.
+      // On the other side of a fork it is on another parent.
       if (!this.isForked) this.#judge(place, certified, head);
       this.#convict(block);
       this.#sets.move(block);

@@ -1,5 +1,5 @@
-// What an honest node says when it has seen a fork, and halts: that there are two true certificates, and who
-// signed both. Nobody honest is named a culprit.
+// Checks what an honest node reports when it halts on a fork: two valid certificates, and who signed both. No honest
+// validator may be named a culprit.
 
 import type { HaltMarker } from "../../src/adapters/halt-marker.ts";
 import { equalBytes } from "../../src/codec/bytes.ts";

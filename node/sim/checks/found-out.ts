@@ -1,11 +1,10 @@
-// Whoever shows an honest validator a certificate that does not prove what it says loses its link there
-// (driver/peers/penalties.ts). Where it keeps the link, the node has taken the certificate for good: so a gap in
-// what is verified shows at the first lie that goes through it, whatever comes of that lie. And where a true one
-// proves that a later round may be entered, the node enters it.
+// A peer that sends an honest validator an invalid certificate must lose its link (driver/peers/penalties.ts). If it
+// keeps the link, the node has accepted the certificate. So a gap in verification shows at the first forgery, whether
+// or not that does harm. Likewise, a node must enter a later round once a valid certificate justifies it.
 //
-// A node drops what is no news before it looks at signatures. Judged are only certificates that are news for sure: of
-// the height that the machine is in, and the first of their kind, or leading on from its round. Holds with at most f
-// faulty. Bound: one height for each machine.
+// A node drops known messages before it verifies them. So only certificates that are certainly new are checked: those
+// of the machine's height that are the first of their kind or advance its round. Holds with at most f faulty. Bound:
+// one height per machine.
 
 import type { Message } from "../../src/codec/frames.ts";
 import { toHex } from "../../src/codec/hex.ts";
@@ -40,7 +39,7 @@ interface Heard {
 
 export interface FoundOutOptions {
   readonly genuine: Genuine;
-  /** Whether a peer votes at a height: the words of others are not looked at. */
+  /** Whether a peer votes at a height. Messages of other peers are ignored. */
   readonly votes: (peerId: string, height: Height) => boolean;
   readonly report: (what: string) => void;
 }

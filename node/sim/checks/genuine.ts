@@ -1,5 +1,5 @@
-// Whether what somebody signed, or shows as a proof, is what it says, judged by the simulator's own few lines
-// (commit-proof.ts). A message that goes to many is judged once. Shared by the checks of one run.
+// Verifies signed messages and proofs with the simulator's own code (commit-proof.ts). A message with many receivers
+// is verified once per run.
 
 import { proposalSignBytes, voteSignBytes } from "../../src/codec/sign-bytes.ts";
 import { type Certificate, type Height, PRECOMMIT, PREVOTE } from "../../src/types/chain.ts";

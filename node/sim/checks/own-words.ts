@@ -1,9 +1,7 @@
-// What honest validators stand for with their own names: a decided block of theirs is one that they proposed,
-// no honest validator finds fault with it, it carries the evidence that its maker had, and nothing is signed
-// at a height that is over, nor soon after one at which a lost disk may have signed before, nor soon after the blocks
-// that it then had to learn.
-//
-// Bound: one entry for each proposal and accusation of honest validators.
+// Checks what honest validators do in their own name. A decided block of theirs is one that they proposed, no honest
+// validator refuses it, and it carries the evidence that its proposer had. Nothing is signed at a finished height,
+// nor soon after a height that a lost disk may have signed, nor soon after the blocks that the node then had to catch
+// up on. Bound: one entry per proposal and evidence report of honest validators.
 
 import { equalBytes } from "../../src/codec/bytes.ts";
 import { toHex } from "../../src/codec/hex.ts";
@@ -12,8 +10,8 @@ import type { Block, Height, Round } from "../../src/types/chain.ts";
 import { type Chain, indexOfKey } from "../world/chain.ts";
 
 /**
- * A key without a past waits ten heights from the last block that it had to learn. That is the one before the height
- * it signed at last, or the one before that, which it had decided before others.
+ * A key whose sign state was lost waits ten heights from the last block that it caught up on. That block is one or
+ * two below the height that it last signed.
  */
 const WAITS_HEIGHTS = 8;
 /** Blocks that come in one write were learned for sure. */
@@ -47,7 +45,7 @@ interface Learning {
 
 interface Accused {
   readonly publicKey: string;
-  /** The height of the evidence; Infinity where it is not known. */
+  /** The height of the evidence; Infinity if it is not known. */
   readonly height: Height;
 }
 

@@ -39,7 +39,7 @@ describe("a round", () => {
     ["a quorum prevoted nil", 1, [NIL, NIL, NIL]],
     ["a quorum precommitted, whatever", 2, [A, NIL, B]],
     ["no value can have a quorum of prevotes any more", 1, [A, A, NIL, NIL]],
-  ])("may be entered where %s", (_name, type, values) => {
+  ])("may be entered if %s", (_name, type, values) => {
     const reported = judge((reasons) => {
       cast(reasons, type, ...values);
       entersNext(reasons);
@@ -52,7 +52,7 @@ describe("a round", () => {
     ["one prevote for nil is missing", 1, [NIL, NIL]],
     ["one precommit is missing", 2, [A, NIL]],
     ["three may still prevote one block", 1, [A, A, NIL]],
-  ])("may not be entered where %s", (_name, type, values) => {
+  ])("may not be entered if %s", (_name, type, values) => {
     const reported = judge((reasons) => {
       cast(reasons, type, ...values);
       entersNext(reasons);
@@ -60,7 +60,7 @@ describe("a round", () => {
     expect(reported).toEqual(["rounds: validator 1 is in 5/1, honest in 0: nothing ended that"]);
   });
 
-  it("may be entered where a validator that voted twice can be shown with either vote", () => {
+  it("may be entered if a validator that voted twice can be shown with either vote", () => {
     const reported = judge((reasons) => {
       cast(reasons, 1, A, A, NIL, A);
       reasons.votes(0, { type: 1, height: HEIGHT, round: 0, blockHash: NIL });

@@ -1,10 +1,8 @@
-// Whether a round that an honest validator enters was entered for a reason, judged from all votes that were
-// ever signed, the culprits' too. The first honest signature of a round stands on votes that ended the round
-// before: a quorum for nil, a quorum of precommits, or prevotes after which no value can reach a quorum. All
-// later ones stand on that one, as f + 1 votes of a round are proof that somebody honest is there. Shares no
-// rule with the product. Holds with at most f faulty.
-//
-// Bound: one entry for each value that was signed in a round.
+// Checks that each round that an honest validator enters is justified by the votes signed so far, the culprits'
+// included. The first honest signature of a round needs votes that ended the previous one: a quorum for nil, a quorum
+// of precommits, or prevotes after which no value can reach a quorum. Later signatures rest on that one, because f +
+// 1 votes of a round prove that an honest node is there. Shares no rule with the product. Holds with at most f
+// faulty. Bound: one entry per value signed in a round.
 
 import { equalBytes } from "../../src/codec/bytes.ts";
 import { type Height, PREVOTE, type Round, type VoteType } from "../../src/types/chain.ts";

@@ -1,7 +1,6 @@
-// A second opinion of the chain that the honest decide: each block goes once through the naive ledger, which
-// shares only types with the product's, and its leader is judged beside it. So
-// a rule that all nodes break alike is seen, too. It costs as much as the nodes' own work on a block, or more:
-// not every run has one.
+// Runs each decided block through the naive ledger, which shares only types with the product's, and checks its leader
+// too. So a rule that all nodes break alike is detected. It costs at least as much as the nodes' own work, so only
+// some runs have it.
 
 import { ledgerParamsOf } from "../../src/genesis/ledger-start.ts";
 import type { Block } from "../../src/types/chain.ts";
@@ -12,7 +11,7 @@ import { NaiveLedger } from "../../test/naive/naive-ledger.ts";
 import type { Chain } from "../world/chain.ts";
 import { fakeVerify } from "../world/keyring.ts";
 
-/** Ledgers after blocks that stand when a run begins: those blocks are the same in many runs, and judged once. */
+/** The ledgers after a run's initial blocks. Many runs share these, so they are checked once. */
 const beginnings = new WeakMap<readonly BlockCommit[], NaiveLedger>();
 
 export class SecondLedger {
@@ -25,7 +24,7 @@ export class SecondLedger {
     this.#ledger = beginning.copy();
   }
 
-  /** What is wrong with the block that the honest decided next; undefined where it is right. */
+  /** What is wrong with the block that the honest decided next; undefined if it is right. */
   fault(block: Block): string | undefined {
     const { header } = block;
     const leaders = this.#ledger.validators.leaders();

@@ -60,7 +60,7 @@ const TOLD = ["conflict: validator 0 was shown two commits at 5, and decides"];
 it.each<[string, readonly Show[]]>([
   ["by certificates", [certificates(0, commitOf(1), commitOf(2))]],
   ["by votes and a certificate", [votes(1, [1, 2, 3]), certificates(0, commitOf(2))]],
-])("does not decide where it was shown two: %s", (_name, acts) => {
+])("does not decide if it was shown two: %s", (_name, acts) => {
   expect(judge(acts)).toEqual(TOLD);
 });
 
@@ -71,7 +71,7 @@ it.each<[string, readonly Show[]]>([
   ["a voter had voted for the other", [certificates(0, commitOf(1)), votes(2, [1, 2, 3])]],
   ["it was decided already", [certificates(0, commitOf(1)), certificates(NOW_MS, commitOf(2))]],
   ["it has started since", [certificates(0, commitOf(1), commitOf(2)), (f) => f.starts(machine)]],
-])("may where %s", (_name, acts) => {
+])("may if %s", (_name, acts) => {
   expect(judge(acts)).toEqual([]);
 });
 

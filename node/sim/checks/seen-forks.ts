@@ -1,9 +1,8 @@
-// With f + 1 faulty: an honest node that was shown commits of two blocks of one height, by votes or by
-// certificates, halts and does not decide. Somebody else may see the fork later, when more is built on it.
+// With f + 1 faulty: an honest node that has received commits of two blocks at one height, as votes or certificates,
+// must halt instead of deciding. It is not enough that another node sees the fork later.
 //
-// Judged from what a node reads of the height in progress. As in the node, the first precommit of a validator
-// in a round counts, however it came. What comes in the last moments before a block is durable comes after
-// the decision, and counts for nothing. Bound: one height for each machine.
+// As in the node, a validator's first precommit of a round counts, however it arrived. Messages in the last moments
+// before a block is durable arrive after the decision, and are ignored. Bound: one height per machine.
 
 import type { Message } from "../../src/codec/frames.ts";
 import { toHex } from "../../src/codec/hex.ts";

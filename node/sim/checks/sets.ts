@@ -1,5 +1,5 @@
-// Who votes at a height, and with which key: the checks' own reading of the decided blocks. What block h changes holds
-// from h + 2 on. Shares no rule with the product. Called by decisions.ts.
+// Who votes at a height, and with which key: the checks' own reading of the decided blocks. What block h changes
+// holds from h + 2 on. Shares no rule with the product.
 
 import type { Block, Height, ValidatorSet } from "../../src/types/chain.ts";
 import { wishIn } from "../../test/naive/naive-wishes.ts";

@@ -114,7 +114,7 @@ describe("a node that has the block, and was shown its commit", () => {
         proofs.starts(machine);
       },
     ],
-  ])("may, where %s", (_name, act) => {
+  ])("may, if %s", (_name, act) => {
     const reported = judge((proofs) => {
       act(proofs);
       enters(proofs, 1);
@@ -138,7 +138,7 @@ describe("a node that has the block, and was shown its polka", () => {
     expect(proposal(0)).toEqual([]);
   });
 
-  it("may, where it was shown after the round began", () => {
+  it("may, if it was shown after the round began", () => {
     const reported = judge((proofs) => {
       signs(proofs, 1, 0);
       enters(proofs, 1);

@@ -1,13 +1,12 @@
-// What a node has been shown it must use. An honest node that has been shown a commit of the height, and has
-// the block, enters no further round; one that has been shown a polka, and has the block, does not propose an
-// older value when it leads a later round, nor votes nil where the polka is of the round that it is in; one that
-// has been shown a quorum for nil has left that round.
-// So a rule that only spares others a round is seen where it is missing: in a run as a whole, somebody else
-// makes up for it.
+// A node must act on the proofs that it has received. An honest node
+// - with a commit and its block enters no further round;
+// - with a polka and its block proposes no older value later, and does not vote nil in the polka's round;
+// - with a quorum for nil has left that round.
+// This detects missing rules that only save a round, which other nodes would make up for in the run as a whole.
 //
-// What is shown is judged here, from the frames that a node reads: certificates as a whole, votes of honest
-// validators one by one, as those of others may exclude each other. What a node had been shown before it
-// started counts as nothing. Bound: the height in progress of each machine.
+// Proofs are derived from the frames that a node reads: certificates as a whole, and single votes only of honest
+// validators, because those of others may conflict. What it received before its last start is ignored. Bound: the
+// current height of each machine.
 
 import type { Message } from "../../src/codec/frames.ts";
 import { toHex } from "../../src/codec/hex.ts";
@@ -28,7 +27,7 @@ interface Judged {
   readonly options: { readonly index: number };
 }
 
-/** What one machine was shown of the height in progress. */
+/** What one machine was shown of the current height. */
 interface Shown {
   readonly height: Height;
   round: Round;

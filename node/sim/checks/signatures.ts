@@ -1,6 +1,6 @@
-// What honest validators may sign, judged by their signatures alone: one thing at each place for the life of
-// the key, over crashes and lost disks; a precommit only on a polka; a prevote against the signer's own lock only
-// with a polka that came later. Whatever Byzantine validators sign counts towards a polka, sent or not.
+// Checks honest validators by their signatures alone: one message per height, round and step for the life of the key,
+// across crashes and lost disks; a precommit only after a polka; a prevote against the signer's lock only with a
+// later polka. Whatever Byzantine validators sign counts towards a polka, sent or not.
 
 import { equalBytes } from "../../src/codec/bytes.ts";
 import { isNil } from "../../src/consensus/tally.ts";
@@ -82,7 +82,7 @@ export class Signatures {
     else this.#locksOnPolka(index, signed);
   }
 
-  /** False where it was signed before. */
+  /** False if it was signed before. */
   #isOnce(index: number, { height, round, step, signBytes }: Signed): boolean {
     const signed = this.#signed[index];
     const key = `${height}/${round}/${step}`;

@@ -122,7 +122,7 @@ it("refuses whoever lies to it, and follows whoever does not", () => {
   expect(taken(certificate([0, 1, 2]))).toEqual([]);
   expect(taken(certificate([0, 1]))).toEqual(TAKEN);
   expect(taken(certificate([0, 1]), (found) => found.punishes(machine, "liar"))).toEqual([]);
-  // Another height's is no news, and neither is what it was shown before.
+  // Another height's is not new, and neither is what it was shown before.
   expect(taken(certificate([0, 1], { height: HEIGHT - 1 }))).toEqual([]);
   expect(
     taken(certificate([0, 1, 2]), (found) =>

@@ -1,7 +1,7 @@
-// An honest validator shows nothing that does not prove what it says: neither in its own name, nor where it
-// passes on what others have said. And it prevotes no block but one that it was shown a sound proposal of, in that
-// round. So a node that takes a false message for good gives itself away as soon as it uses it, and long before a
-// block comes of it. Judged once a message, where it is read. Bound: one entry for each proposal of a run.
+// An honest validator sends nothing invalid, whether its own message or a forwarded one. It prevotes only a block for
+// which it received a valid proposal in that round. So a node that accepts a forged message is detected as soon as it
+// uses it, long before a block results. Each message is checked once, when it is read. Bound: one entry per proposal
+// of a run.
 
 import { equalBytes } from "../../src/codec/bytes.ts";
 import type { Message } from "../../src/codec/frames.ts";

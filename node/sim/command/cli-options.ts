@@ -13,7 +13,7 @@ import { DEFAULT_MODE, MIXED_SIZES, MODES, type Mode, type RunRequest } from "./
 import { wholeNumber } from "./tool-options.ts";
 
 export interface CliOptions extends Omit<RunRequest, "nodes"> {
-  /** Runs of each size; undefined where time is the bound. */
+  /** Runs of each size; undefined if time is the bound. */
   readonly runs: number;
   readonly seconds: number | undefined;
   readonly sizes: readonly number[];
@@ -66,7 +66,7 @@ export const USAGE = `npm run sim -- [--seed N|today] [--nodes 4,7|mixed] [--hei
   Tables of timed runs have options of their own: npm run sim -- --table scaling --help
   What each option does: node/sim/README.md`;
 
-/** @throws RangeError or TypeError with the reason where an option is wrong. */
+/** @throws RangeError or TypeError with the reason if an option is wrong. */
 export function readOptions(args: readonly string[], nowMs: number): CliOptions {
   const { values } = parseArgs({ args: [...args], options: OPTIONS });
   const { faulty, covers, json, trace, twins, members, idle } = values;

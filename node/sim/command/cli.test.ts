@@ -40,7 +40,7 @@ const PLOTTERS = [0, 1].map((index) => ({ index, kind: "plotter" }));
 const BROKEN = ["--plan", JSON.stringify({ culprits: PLOTTERS })];
 
 describe("simCli", () => {
-  it("ends with one JSON line and 0 where all runs are safe and live", async () => {
+  it("ends with one JSON line and 0 if all runs are safe and live", async () => {
     const { code, logged, errors } = await call("--seed", "7", "--runs", "3", "--json");
     expect(code).toBe(0);
     expect(errors).toEqual([]);
@@ -113,7 +113,7 @@ describe("simCli", () => {
     expect(Object.keys(coverage)).toEqual([...COUNTERS]);
   });
 
-  it("fails where something was never met, if asked to", async () => {
+  it("fails if something was never met, if asked to", async () => {
     const { code, errors } = await call("--only-faults", "none", "--covers", "--json");
     expect(code).toBe(1);
     expect(errors).toContain("not met in these runs: roundsAbove64");
@@ -146,7 +146,7 @@ describe("simCli", () => {
     expect(seed).toBeGreaterThan(2e11);
   });
 
-  it("finds forks with one culprit too many, which is no failure", async () => {
+  it("finds forks with one culprit too many, which is not a failure", async () => {
     const { code, logged } = await call("--faulty", "f+1", "--runs", "12", "--json");
     expect(code).toBe(0);
     expect(outcome(logged)["forked"]).toBeGreaterThan(0);

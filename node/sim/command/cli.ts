@@ -1,6 +1,6 @@
-// The simulator's command line: runs from a seed on, or as long as told, over as many jobs as told; the
-// line that repeats each failure, and the smallest that still fails; one JSON line at the end. Answers
-// the exit code: 0 all safe and live, 1 a failure, 2 a wrong option.
+// The simulator's command line. It runs a range of seeds, or seeds for a given time, over several jobs. For each
+// failure it prints the command that repeats it and the smallest run that still fails, and it ends with one JSON
+// line. Exit code: 0 if all runs are safe and live, 1 on a failure, 2 on a wrong option.
 
 import { setPriority } from "node:os";
 import { COUNTERS } from "../checks/coverage.ts";
@@ -91,7 +91,7 @@ async function runAll(options: CliOptions, out: Console) {
   return { result, lastSeed };
 }
 
-/** All runs asked for, cut into batches of about equal work; endless where time is the bound. */
+/** All runs asked for, cut into batches of about equal work; endless if time is the bound. */
 function* batchesOf(
   options: CliOptions,
   endsAtMs: number | undefined,

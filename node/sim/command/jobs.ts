@@ -6,7 +6,7 @@ import { Worker } from "node:worker_threads";
 import { plantedName } from "../planted/plant.ts";
 import { type Batch, type BatchResult, runBatch } from "./batch.ts";
 
-/** Tells `done` each result, in no particular order where there are several jobs. */
+/** Passes each result to `done`, in no particular order if there are several jobs. */
 export async function runJobs(
   batches: Iterator<Batch>,
   jobs: number,

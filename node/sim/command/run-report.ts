@@ -1,4 +1,4 @@
-// What a run answers.
+// The result of a run.
 
 import type { Counts } from "../checks/coverage.ts";
 
@@ -27,7 +27,7 @@ export interface RunReport {
 export const isFailure = ({ outcome }: RunReport, faulty: "f" | "f+1" = "f"): boolean =>
   outcome === "unsafe" || (outcome === "stuck" && faulty !== "f+1");
 
-/** For runs that measure. @throws Error where the run did not end well. */
+/** For runs that measure. @throws Error if the run did not end well. */
 export function assertOk({ seed, outcome, reason }: RunReport): void {
   if (outcome !== "ok") throw new Error(`seed ${seed}: ${outcome}: ${reason}`);
 }

@@ -1,6 +1,6 @@
-// Makes a failing run smaller while it fails in the same way: fewer heights, culprits, deaths, partitions,
-// true clocks, a better network. One greedy search over what may be taken from the fault plan: what may go
-// stays gone. Bounded by runs and events. Called by the command line for the first failures.
+// Shrinks a failing run while it keeps failing in the same way: fewer heights, culprits, crashes and partitions,
+// accurate clocks, a better network. It is one greedy search over the parts of the fault plan, bounded by runs and
+// events.
 
 import { drawFaults } from "../faults/draw.ts";
 import type { FaultName, PlanChange } from "../faults/plan.ts";
@@ -11,7 +11,7 @@ import { type RunRequest, runRequest } from "./run-request.ts";
 const MAX_RUNS = 250;
 const MAX_EVENTS = 3_000_000;
 
-/** What went wrong, without where; of what ended a process, also the error. */
+/** The kind of failure, without its position. For a process that ended, also the error. */
 export function kindOf({ outcome, reason }: RunReport): string {
   if (outcome !== "unsafe") return outcome;
   const [line = ""] = reason.split("\n");

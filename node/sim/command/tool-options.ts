@@ -8,7 +8,7 @@ export interface Console {
   error(line: string): void;
 }
 
-/** @throws RangeError where the value of option `name` is no whole number from `least` on. */
+/** @throws RangeError if the value of option `name` is no whole number from `least` on. */
 export function wholeNumber(name: string, given: string, least: number): number {
   const value = Number(given);
   if (Number.isSafeInteger(value) && value >= least) return value;

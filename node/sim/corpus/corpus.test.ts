@@ -1,5 +1,5 @@
-// Runs that found something once are run for ever, fast and whole. Each is a plan by itself, not a seed, so
-// that it stays what it is when other faults are drawn.
+// Runs that found something once are run forever, fast and whole. Each is a plan by itself, not a seed, so that it
+// stays what it is when other faults are drawn.
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
@@ -7,7 +7,7 @@ import type { PlanChange } from "../faults/plan.ts";
 import { simulate } from "../modes/simulation.ts";
 
 interface Entry {
-  /** What went wrong before it was mended. */
+  /** What went wrong before it was fixed. */
   readonly why: string;
   readonly nodes: number;
   readonly plan: PlanChange;

@@ -1,6 +1,6 @@
-// Certificates that prove less than they say: made of true votes just below a threshold, with a signer
-// counted twice, of another height or of another set; or forged outright. A node that takes one of them
-// for good counts wrong. Sent seldom, as whoever finds one out closes the link.
+// Invalid certificates: real votes just below a threshold, a signer counted twice, another height or set, or outright
+// forgeries. A node that accepts one miscounts. They are sent rarely, because a node that detects one closes the
+// link.
 
 import type { Message } from "../../src/codec/frames.ts";
 import { voteSignBytes } from "../../src/codec/sign-bytes.ts";
@@ -86,8 +86,8 @@ function shortenedRound(
 }
 
 /**
- * With its vote or in place of it, a certificate that one of its parts makes worthless. It comes when others have
- * voted, too: so it says what the receiver is about to learn, and only one vote is missing.
+ * An invalid certificate, sent with or instead of the culprit's vote. It is sent once others have voted, so it claims
+ * what the receiver is about to learn and lacks only one vote.
  */
 function shortCertificates(culprit: CulpritAdapter, vote: Vote): readonly Outgoing[] | undefined {
   const { rng, seen } = culprit;
@@ -119,7 +119,7 @@ function oneShort({ quorum, seen, count }: CulpritAdapter, tally: VotesFor): Cer
   return certificateOf({ ...tally, votes }, seen.height, count);
 }
 
-/** As many signatures as a quorum has, but one of them stands there for another validator too. */
+/** As many signatures as a quorum, but one of them is used for two validators. */
 function signerTwice(culprit: CulpritAdapter, tally: VotesFor): Certificate {
   const short = oneShort(culprit, tally);
   const signers = [...short.signers];
@@ -162,7 +162,7 @@ function misquoted(culprit: CulpritAdapter, tally: VotesFor): Certificate {
   return { ...certificateOf(tally, seen.height, count), blockHash: seen.anyHash(rng) };
 }
 
-/** Said of the height before or after, or signed by one validator more than the set has. */
+/** Claims the previous or the next height, or has one signer more than the set. */
 function otherSet(culprit: CulpritAdapter, tally: VotesFor): Certificate {
   const { seen, count, rng } = culprit;
   const whole = certificateOf(tally, seen.height, count);

@@ -52,7 +52,7 @@ function badCommit(block: Block, rng: Rng): Block {
   };
   const wrong = {
     ...lastCommit,
-    // The last one is beyond a quorum where all have signed.
+    // The last one is beyond a quorum if all have signed.
     signatures: lastCommit.signatures.with(rng.pick([0, -1]), new Uint8Array(64).fill(1)),
   };
   const other = rng.pick([short, wrong, wrong]);

@@ -1,5 +1,5 @@
-// What each kind of Byzantine validator makes of the messages of its node. One row a kind; the longer ones
-// stand in modules of their own. Undefined: the frame goes out as it is.
+// How each kind of Byzantine validator alters the messages of its node. One row per kind; the longer ones have their
+// own modules. Undefined means that the frame is sent unchanged.
 
 import { ZERO_HASH } from "../../src/codec/bytes.ts";
 import { encodeFrame, type Message } from "../../src/codec/frames.ts";
@@ -76,7 +76,7 @@ const hider: Behaviour = (culprit) => (message, to) => {
   return place < 2 * quorum - count + 1 ? undefined : NOTHING;
 };
 
-/** Says nothing any more from one of its first votes on: a validator that stops for good. */
+/** Goes silent permanently at one of its first votes. */
 const quitter: Behaviour = (culprit) => {
   const votesLeft = culprit.rng.int(QUITS_WITHIN);
   const said = new Set<Vote>();
@@ -108,7 +108,7 @@ const delayer: Behaviour = (culprit) => (message, to) => {
   return [{ frame: encodeFrame(message), delayMs }];
 };
 
-/** Other proposals only, where they are whole. */
+/** Other proposals only, if they are whole. */
 const proposals =
   (
     change: (culprit: CulpritAdapter, message: ProposalMessage) => ProposalMessage | undefined,

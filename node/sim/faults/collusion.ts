@@ -1,11 +1,10 @@
 // Colluders have two blocks and two sides, as plotters do (plot.ts). A plotter tries to fork the chain; colluders try
 // to make rounds fail, which is what the view-change table measures. They are honest until one of them leads, as
 // whoever votes twice is out two heights later. Then all follow one of three plans in each round, drawn by the seed:
-//   like: each half is voted with, in both steps: the larger half may decide alone;
-//   lock: each half is prevoted with, and precommitted nil: the larger half locks and nobody decides;
-//   swap: each half is prevoted against: no polka anywhere, and all votes are in at once.
-// In a round of an honest leader half of the honest hear the culprits' votes, the others nil. They show no
-// certificates. Called by modes/simulation.ts.
+// like: each half is voted with, in both steps: the larger half may decide alone; lock: each half is prevoted with,
+// and precommitted nil: the larger half locks and nobody decides; swap: each half is prevoted against: no polka
+// anywhere, and all votes are in at once. In a round of an honest leader half of the honest hear the culprits' votes,
+// the others nil. They show no certificates.
 
 import { ZERO_HASH } from "../../src/codec/bytes.ts";
 import { PREVOTE } from "../../src/types/chain.ts";

@@ -1,5 +1,5 @@
-// The names of what Byzantine validators do; behaviours.ts says how, README.md what. Twins and amnesia
-// need no change of what is sent: two processes with one key, and a machine that forgets what it signed.
+// The kinds of Byzantine validator. behaviours.ts implements them, and README.md describes them. Twins and amnesia
+// alter no message: they are two processes with one key, and a machine that forgets what it signed.
 
 export const CULPRIT_KINDS = [
   "silent",

@@ -1,6 +1,5 @@
-// A Byzantine validator: an adapter at the transport port of an unmodified node. It sees each frame that the
-// node sends, as the node meant it for each peer, and sends what it likes instead, signed anew with the
-// node's own key; the node goes on believing in what it wanted to say. What it likes: behaviours.ts.
+// A Byzantine validator: an adapter at the transport port of an unmodified node. It intercepts each frame for each
+// peer and sends what it likes instead (behaviours.ts), signed with the node's key. The node does not notice.
 
 import { encodeFrame, type Message } from "../../src/codec/frames.ts";
 import { proposalSignBytes, voteSignBytes } from "../../src/codec/sign-bytes.ts";
@@ -36,7 +35,7 @@ export interface Outgoing {
   /** Or what makes it once the delay is over, of what is known by then; undefined: nothing. */
   readonly frame: Uint8Array | (() => Uint8Array | undefined);
   readonly delayMs: number;
-  /** Where there is nothing to say yet, it is tried again with each of so many frames that come. */
+  /** If there is nothing to say yet, it is tried again with each of so many frames that come. */
   readonly tries?: number;
 }
 
@@ -51,7 +50,7 @@ export interface CulpritWorld {
   readonly collusion: Behaviour;
   /** In how many ms the last timer that the validator started will fire. */
   readonly dueMs: (index: number) => number;
-  /** Told of every vote that is signed here: a polka with it is a polka. */
+  /** Receives every vote signed here, because the checks count it towards polkas. */
   readonly voted: (vote: Vote) => void;
 }
 
@@ -90,7 +89,7 @@ export class CulpritAdapter {
     return keyOf(this.world.chain, this.index).publicKey;
   }
 
-  /** Stands between a node and its links. */
+  /** Is between a node and its links. */
   corrupt(transport: Transport): Transport {
     return around(transport, {
       start: (events) => transport.start(this.#listening(events)),
@@ -109,7 +108,7 @@ export class CulpritAdapter {
     });
   }
 
-  /** The vote, where it is one that the node itself has signed. */
+  /** The vote, if it is one that the node itself has signed. */
   ownVote(message: Message): Vote | undefined {
     if (message.type !== "vote") return undefined;
     const { vote } = message;
@@ -117,7 +116,7 @@ export class CulpritAdapter {
     return fakeVerify(vote.signature, bytes, this.publicKey) ? vote : undefined;
   }
 
-  /** The proposal, whole or compact, where it is one that the node itself has signed. */
+  /** The proposal, whole or compact, if it is one that the node itself has signed. */
   ownProposal(message: Message): ProposalMessage | undefined {
     if (message.type !== "proposal" && message.type !== "compactProposal") return undefined;
     const { proposal } = message.proposal;
@@ -130,7 +129,7 @@ export class CulpritAdapter {
     const changed = { ...vote, ...change };
     const signature = this.sign(voteSignBytes(this.world.chain.genesisHash, changed));
     const signed = { ...changed, signature };
-    // The checks know validators by their place at genesis, whoever has left the set since.
+    // The checks identify validators by their index at genesis, even after others have left.
     this.world.voted({ ...signed, validatorIndex: this.index });
     return signed;
   }
@@ -167,7 +166,7 @@ export class CulpritAdapter {
     };
   }
 
-  /** What others garble is no news. */
+  /** What others garble is not new. */
   #hear(frame: Uint8Array): void {
     const message = this.world.reader.tryRead(frame);
     if (message === undefined) return;

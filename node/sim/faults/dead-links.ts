@@ -1,6 +1,6 @@
-// Links that are dead for good: all shapes in which the honest validators still reach each other, each
-// over links that stand both ways, while up to f others are silent, mostly f of them. In half of the runs the silent
-// ones have no link at all. What is promised then: the chain begins and goes on (docs/concepts/consensus.md).
+// Permanently dead links. It draws any topology in which the honest validators are still connected over two-way
+// links, while up to f others, usually f, are silent. In half of the runs the silent ones have no links. The chain
+// must still start and advance (docs/concepts/consensus.md).
 
 import { faultyPower } from "../../src/crypto/certificate.ts";
 import { newRng, type Rng, shuffled } from "../world/rng.ts";
@@ -8,7 +8,7 @@ import { newRng, type Rng, shuffled } from "../world/rng.ts";
 /** How often fewer than f are silent: rounds then fail in other ways, as more votes are seen. */
 const FEWER = 0.4;
 
-/** The validators that say nothing where links are dead. */
+/** The validators that say nothing if links are dead. */
 export function silentOnes(seed: number, nodes: number): readonly number[] {
   const rng = newRng(seed, "silent");
   const first = rng.int(nodes);
@@ -19,7 +19,7 @@ export function silentOnes(seed: number, nodes: number): readonly number[] {
 
 type Way = readonly [from: number, to: number];
 
-/** A ring, a star, or a random connected graph of the others; of the rest some stand, some one way only. */
+/** A ring, a star or a random connected graph. Of the remaining links some work, and some work one way only. */
 export function drawDeadLinks(nodes: number, silent: readonly number[], rng: Rng): readonly Way[] {
   const honest = shuffled(
     [...Array(nodes).keys()].filter((index) => !silent.includes(index)),

@@ -1,5 +1,5 @@
 // Who is Byzantine in a run, and how: mostly f validators, side by side, so that they lead in a row; one less for
-// each machine that loses its disk. Each is of one kind, and many do other things besides. Called by draw.ts.
+// each machine that loses its disk. Each is of one kind, and many do other things besides.
 
 import { faultyPower } from "../../src/crypto/certificate.ts";
 import type { Rng } from "../world/rng.ts";
@@ -41,7 +41,7 @@ export function drawCulprits(setting: CulpritSetting, rng: Rng): readonly Culpri
   return Array.from({ length: count }, (_, place) => ({
     kind: kind ?? drawKind(),
     index: (first + place) % nodes,
-    // Beyond f they are to fork, and not to be found out before.
+    // Beyond f they are to fork, and not to be detected before.
     also: kind === undefined && !isBeyond && !isSilent ? drawBesides(rng) : [],
   }));
 }

@@ -1,5 +1,5 @@
-// Which steps of which rounds do not pass which ways, in the first rounds of one height of three or of more:
-// by chance, or so that a lock has to move. What one round has left meets the next one.
+// Draws which steps of a height's first rounds are blocked on which links, for every third height or more. The cuts
+// are random, or arranged so that a lock has to move.
 
 import { quorumPower } from "../../src/crypto/certificate.ts";
 import type { Rng } from "../world/rng.ts";
@@ -9,16 +9,16 @@ const STEPS = ["proposal", "prevote", "precommit"] as const;
 /** The share of the ways that a step does not pass. */
 const SHARES = [0, 0.15, 0.3, 0.5] as const;
 const LARGE_SHARE = 0.5;
-/** How often nobody hears one validator prevote nil; and where all culprits are silent, so that each is needed. */
+/** How often nobody hears one validator prevote nil; and if all culprits are silent, so that each is needed. */
 const UNHEARD = 0.15;
 const NEEDED_UNHEARD = 0.7;
-/** How often one validator alone is to see the first round's polka, where all are heard. */
+/** How often one validator alone is to see the first round's polka, if all are heard. */
 const LONE = 0.6;
 /** How often only some see the second round's polka then, and how many. */
 const SPLIT = 0.6;
 const SEES = 0.4;
 
-/** @param silent validators that say nothing, where nobody else is Byzantine. */
+/** @param silent validators that say nothing, if nobody else is Byzantine. */
 export function drawRoundCuts(
   nodes: number,
   silent: readonly number[],
@@ -34,8 +34,8 @@ export function drawRoundCuts(
 }
 
 /**
- * Where a leader is silent, all prevote nil. One is not heard then: where its vote is needed, it alone sees the round
- * end. When the others hear it again, it has voted in the next round and has to say why it left.
+ * With a silent leader all prevote nil. One validator is not heard, so if its vote is needed, it alone sees the round
+ * end. When the others hear it again it is in the next round, and must justify that.
  */
 function unheard(nodes: number, silent: readonly number[], rng: Rng): readonly RoundCut[] {
   const one = rng.pick([...Array(nodes).keys()].filter((index) => !silent.includes(index)));

@@ -1,5 +1,5 @@
-// That plans are drawn as they say: each part by itself, within what the protocol bears, and that links
-// which are dead for good leave the honest connected.
+// That plans are drawn as they say: each part by itself, within what the protocol bears, and that links which are
+// dead permanently leave the honest connected.
 
 import { describe, expect, it } from "vitest";
 import { faultyPower } from "../../src/crypto/certificate.ts";
@@ -32,7 +32,7 @@ describe("a plan", () => {
     }
   });
 
-  it("keeps all other parts where one is left out", () => {
+  it("keeps all other parts if one is left out", () => {
     for (const [place, plan] of plans({ nodes: 4, without: ["deaths", "loss"] }).entries()) {
       expect([plan.deaths, plan.loss]).toEqual([[], 0]);
       expect(plan).toEqual({ ...drawn[place], deaths: [], loss: 0 });
@@ -62,7 +62,7 @@ describe("a plan", () => {
   );
 });
 
-describe("links that are dead for good", () => {
+describe("links that are dead permanently", () => {
   it.each([4, 5, 7, 10, 22])("leave the honest of %i connected, both ways", (nodes) => {
     for (const plan of plans({ nodes, only: ["deadLinks"] })) {
       const dead = new Set(plan.deadLinks.map(([from, to]) => `${from}-${to}`));

@@ -1,6 +1,6 @@
-// Draws the fault plan of a run. Each part has a random stream of its own, named after it, so a part that
-// is added, left out or replaced changes no other. The order of WEIGHTS is the order of drawing: a draw may
-// look at what stands before it.
+// Draws the fault plan of a run. Each part has a random stream of its own, named after it, so a part that is added,
+// left out or replaced changes no other. The order of WEIGHTS is the order of drawing: a draw may look at what is
+// before it.
 
 import { faultyPower } from "../../src/crypto/certificate.ts";
 import { EPOCH_BLOCKS } from "../../src/ledger/epochs.ts";
@@ -46,7 +46,7 @@ const SLOW_WAY_MS = 400;
 const LARGE_OUTPUTS = 500;
 /** How often a partition is one validator that hears all and is heard by nobody. */
 const MUTE = 0.2;
-/** How often a disk is lost where many blocks stand: there is most to learn. */
+/** How often a disk is lost late in a long chain, when there is most to catch up on. */
 const WIPED_LATE = 0.4;
 /** How often it is an older copy that takes its place, and that of a machine which had started late. */
 const OLD_COPY = 0.5;
@@ -208,7 +208,7 @@ const DRAWS: { readonly [K in FaultName]: Draw<FaultPlan[K]> } = {
   prevoteLoss: among(0.15, 0.3, 0.45),
   precommitLoss: among(0.3, 0.6, 0.9),
   straggle: among(0.02, 0.1),
-  // Over links that are missing, what is so far takes minutes a height.
+  // With missing links, such a distance would take minutes per height.
   farMs: ({ deadLinks }, rng) => rng.pick(deadLinks.length > 0 ? [110, 200] : [110, 200, 300, 800]),
   unevenLinks: ({ nodes }, rng) => {
     const factors = Array.from({ length: nodes * nodes }, () => rng.pick([0.2, 1, 1, 1, 3]));

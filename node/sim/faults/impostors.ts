@@ -1,6 +1,6 @@
-// Byzantine validators that speak for others: with votes and proposals in another's name, with bodies that
-// are not a leader's, with evidence against whoever they like, and with proof of their own guilt that comes
-// when it counts no more. Sent seldom, as whoever finds one out closes the link.
+// Byzantine validators that impersonate others: votes and proposals in another's name, bodies that are not the
+// leader's, false evidence, and proof of their own guilt after it has expired. These are sent rarely, because a node
+// that detects one closes the link.
 
 import { newEvidence } from "../../src/codec/evidence.ts";
 import { encodeFrame, type Message } from "../../src/codec/frames.ts";
@@ -89,7 +89,7 @@ export function accuser(culprit: CulpritAdapter, vote: Vote): readonly Outgoing[
   return sent({ type: "vote", vote }, { type: "evidence", evidence });
 }
 
-/** Signs two votes at a place and shows one; what proves it comes out soon, or heights later. */
+/** Signs two conflicting votes and sends one. The evidence follows soon, or heights later. */
 export const confessor: Behaviour = (culprit) => {
   const kept: Evidence[] = [];
   const waits = culprit.rng.pick([0, LATE_HEIGHTS]);

@@ -94,7 +94,7 @@ function changed({ rng, seen }: CulpritAdapter, certificate: Certificate): Certi
   return { ...certificate, ...change };
 }
 
-/** Claims heights that do not exist, and answers with blocks that are not the ones. */
+/** Claims heights that do not exist, and responses with blocks that are not the ones. */
 export const liar: Behaviour = (culprit) => (message) => {
   const { rng } = culprit;
   if (message.type === "status") {
@@ -108,7 +108,7 @@ export const liar: Behaviour = (culprit) => (message) => {
   if (blocks.length === 0) {
     return sent({ type: "blocks", requestId, blocks: uncommitted(culprit) });
   }
-  // Whoever finds it out asks no more: the lie that is hardest to see comes first most often.
+  // A node that detects a lie stops asking, so the subtlest lie most often comes first.
   if (rng.chance(0.4)) return sent({ type: "blocks", requestId, blocks: blocks.map(twin) });
   return rng.pick([
     () => sent({ type: "blocks", requestId: requestId + rng.int(2), blocks: [] }),
@@ -124,7 +124,7 @@ const twin = ({ block, certificate }: CertifiedBlock): CertifiedBlock => ({
   block: { ...block, header: { ...block.header, timestampMs: block.header.timestampMs + 1 } },
 });
 
-/** The block of the height in progress, with its polka in place of a commit, where both are known. */
+/** The block of the current height, with its polka in place of a commit, if both are known. */
 function uncommitted({ seen, quorum, count }: CulpritAdapter): readonly CertifiedBlock[] {
   return seen
     .polkasBefore(Infinity, quorum, count)

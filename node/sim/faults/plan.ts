@@ -1,7 +1,7 @@
-// The faults of a run as data, drawn from its seed before it begins (draw.ts). Each part is a list or a
-// number; an empty list or 0 is no fault. So parts can be taken away one by one, which is how a failure
-// shrinks, and replaced from the command line (--plan). Until `healAtMs` all of them work; after that
-// only what never heals: Byzantine validators, strangers, cut links, and how fast links are.
+// The faults of a run as data, drawn from its seed before it begins (draw.ts). Each part is a list or a number, and
+// an empty list or 0 means no fault. So parts can be removed one by one to shrink a failure, or replaced with --plan.
+// All are active until `healAtMs`. After that only the permanent ones remain: Byzantine validators, hostile peers,
+// dead links and link speeds.
 
 import type { PaymentFault } from "../world/chain.ts";
 import type { DiskTrouble } from "../world/disks.ts";
@@ -22,7 +22,7 @@ export interface Partition {
   readonly isRing: boolean;
   /** On and off in turns of this length; 0 is on throughout. */
   readonly flapMs: number;
-  /** Standing links break at the beginning; otherwise their frames are lost. */
+  /** Open links break when it begins. Otherwise their frames are lost. */
   readonly breaksLinks: boolean;
 }
 
@@ -57,7 +57,7 @@ export interface Death extends MachineAt {
   readonly afterPoints: number;
   /** It dies at the next point of this kind then; sync: what it has written may be there in part. */
   readonly kind?: "disk" | "sync";
-  /** The same of the next process, where that one dies, too. */
+  /** The same of the next process, if that one dies, too. */
   readonly againAfterPoints?: number;
 }
 
@@ -91,7 +91,7 @@ interface Conditions {
   readonly healAtMs: number;
   /** How far wall clocks are off at most after healing. */
   readonly clockErrorMs: number;
-  /** The validators stand in the 13 regions, and links have their delays in place of `delayMs`. */
+  /** The validators are in the 13 regions, and links have their delays in place of `delayMs`. */
   readonly inRegions: boolean;
   /** 0.2: each frame takes 0.8 to 1.2 of its link's delay. */
   readonly spread: number;
@@ -113,15 +113,15 @@ export interface FaultPlan extends Conditions {
   /** Of precommits, on top: nodes lock and do not decide. */
   readonly precommitLoss: number;
   readonly straggle: number;
-  /** On top of every delay: more than clocks may be apart. For good. */
+  /** On top of every delay: more than clocks may be apart. Permanently. */
   readonly farMs: number;
-  /** By from × nodes + to: how many times the delay; empty where all links are alike. For good. */
+  /** By from × nodes + to: how many times the delay; empty if all links are alike. Permanently. */
   readonly unevenLinks: readonly number[];
-  /** As unevenLinks, in milliseconds on top, and of one way only. For good. */
+  /** As unevenLinks, in milliseconds on top, and of one way only. Permanently. */
   readonly slowWays: readonly number[];
-  /** Bytes a millisecond on each way of each link; 0 is no bound. For good. */
+  /** Bytes a millisecond on each way of each link; 0 is no bound. Permanently. */
   readonly bandwidth: number;
-  /** From which validator to which nothing ever arrives; the honest still reach each other. For good. */
+  /** From which validator to which nothing ever arrives; the honest still reach each other. Permanently. */
   readonly deadLinks: readonly (readonly [from: number, to: number])[];
   readonly partitions: readonly Partition[];
   readonly roundCuts: readonly RoundCut[];
@@ -131,7 +131,7 @@ export interface FaultPlan extends Conditions {
   readonly cuts: readonly { readonly atMs: number; readonly a: number; readonly b: number }[];
   /** Byzantine validators. */
   readonly culprits: readonly Culprit[];
-  /** Peers that are no validators. */
+  /** Peers that are not validators. */
   readonly strangers: readonly StrangerKind[];
   /** The nodes that start later than the others. */
   readonly lateStarts: readonly MachineAt[];
@@ -163,7 +163,7 @@ export type PlanChange = Partial<FaultPlan>;
 /** One run in so many has its blocks judged by a second ledger; a number that nothing else of a seed turns on. */
 const RUNS_PER_SECOND_LEDGER = 7;
 
-/** Where somebody puts into blocks what is no block's, and where an epoch ends, a second ledger always looks. */
+/** If somebody puts into blocks what is no block's, and if an epoch ends, a second ledger always looks. */
 export const isJudgedTwice = (
   seed: number,
   { culprits, payments, startHeight }: FaultPlan,
@@ -177,12 +177,12 @@ export const isJudgedTwice = (
 export const wordsFor = ({ kind, index, also = [] }: Culprit): string =>
   `${[kind, ...also].join("+")} at ${index}`;
 
-/** Are links slow or dead for good? */
+/** Are links slow or dead permanently? */
 export const isSlow = (plan: FaultPlan): boolean =>
   plan.deadLinks.length + plan.slowWays.length + plan.farMs + plan.bandwidth + plan.lineMegabits >
   0;
 
-/** Can a frame of `from` not reach `to` while the partition stands? */
+/** Whether the partition blocks frames from `from` to `to`. */
 export function isApart(partition: Partition, from: number, to: number): boolean {
   const { groups, bridge, isOneWay, isRing } = partition;
   if (isRing) {

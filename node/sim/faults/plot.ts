@@ -1,6 +1,6 @@
-// Two blocks in one round, each for its side of the honest, and votes for both: what an equivocator does
-// alone and plotters do together. Where both blocks have a commit, some of those who have not decided yet are
-// shown both. Colluders have the same plot and vote otherwise (collusion.ts).
+// Two blocks in one round, each for its side of the honest, and votes for both: what an equivocator does alone and
+// plotters do together. If both blocks have a commit, some of those who have not decided yet are shown both.
+// Colluders have the same plot and vote otherwise (collusion.ts).
 
 import type { Message } from "../../src/codec/frames.ts";
 import { quorumPower } from "../../src/crypto/certificate.ts";
@@ -49,7 +49,7 @@ export class Plot {
     this.isFirst = isFirst;
   }
 
-  /** The hashes of a round's two blocks: first that of the side of `index`. Undefined where there is no pair. */
+  /** The hashes of a round's two blocks: first that of the side of `index`. Undefined if there is no pair. */
   blocksFor(index: number, { height, round }: Vote): readonly [Uint8Array, Uint8Array] | undefined {
     const pair = this.#pairs.get(`${height}/${round}`);
     if (pair === undefined) return undefined;
@@ -74,7 +74,7 @@ export class Plot {
     this.#precommits = [...this.#precommits.slice(1 - MAX_PRECOMMITS), vote];
   }
 
-  /** The commit of a block, where `culprit` knows of a quorum. */
+  /** The commit of a block, if `culprit` knows of a quorum. */
   commitOf(culprit: CulpritAdapter, { height, round }: Vote, hash: Uint8Array) {
     const { seen, quorum, count } = culprit;
     if (seen.height !== height) return undefined;

@@ -1,5 +1,5 @@
-// What a Byzantine validator knows of the height in progress, from the frames that it hears and sends:
-// proposals, votes and polkas, as material for what it makes up. Bounds: MAX_PROPOSALS, MAX_TALLIES.
+// What a Byzantine validator knows of the current height, from the frames that it hears and sends: proposals, votes
+// and polkas, as material for what it makes up. Bounds: MAX_PROPOSALS, MAX_TALLIES.
 
 import type { Message } from "../../src/codec/frames.ts";
 import { type Certificate, PREVOTE, type VoteType } from "../../src/types/chain.ts";

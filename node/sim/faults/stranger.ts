@@ -1,6 +1,6 @@
-// Peers that are no validators and mean harm: they claim heights, flood with questions, or send what is no
-// transaction. They hold no key that counts, so they can sign nothing. A run starts them with the nodes;
-// each sends PER_TURN frames to every node a turn, TURNS of them.
+// Hostile peers that are not validators. They claim false heights, flood nodes with requests or send invalid
+// transactions, but can sign nothing that counts. They start with the nodes, and each sends PER_TURN frames to every
+// node in each of TURNS turns.
 
 import { encodeFrame, type Message } from "../../src/codec/frames.ts";
 import { nodeIdOf } from "../../src/crypto/pure-keys.ts";
@@ -32,7 +32,7 @@ export class Stranger {
   readonly #transport: MemoryTransport;
   #requestId = 0;
 
-  /** @param place tells strangers of a run apart. */
+  /** @param place tells untrusted peers of a run apart. */
   constructor(kind: StrangerKind, place: number, world: StrangerWorld) {
     this.#kind = kind;
     this.#world = world;

@@ -1,15 +1,13 @@
-// How often each fault is drawn: in which share of the runs its part of the plan is not empty.
-// Change a weight here, and the corpus may need new seeds.
-//
-// Where all of them work at once, each round fails for many reasons, and what a single one does is seldom seen: so
-// some runs are calm. They have few faults, and mostly some of those that need quiet around them.
+// How often each fault is drawn, as the share of runs that have it. If you change a weight, the corpus may need new
+// seeds. With all faults at once, each round fails for many reasons and the effect of a single one is rarely visible.
+// So some runs are calm: they have few faults, mostly those that need a quiet network.
 
 import type { FaultName } from "./plan.ts";
 
 export interface Weight {
   /** Share of the runs that are not calm. */
   readonly share: number;
-  /** The same of the calm ones, where it is not the usual CALM_PART of that. */
+  /** The same of the calm ones, if it is not the usual CALM_PART of that. */
   readonly calm?: number;
 }
 

@@ -1,6 +1,5 @@
-// What all runs share: the virtual clock, the network, machines that tell the checks what they do, and the one loop
-// that runs the clock. A kind of run says how long a frame takes, what happens to its machines and when it is over.
-// Extended by simulation.ts, twins.ts, members-run.ts and crash-scenario.ts.
+// What all runs share: the virtual clock, the network, machines that report to the checks, and the loop that advances
+// the clock. Each kind of run defines how long a frame takes, what happens to its machines and when it ends.
 
 import type { SignRequest } from "../../src/ports.ts";
 import type { CertifiedBlock } from "../../src/types/chain.ts";
@@ -48,7 +47,7 @@ export abstract class CheckedRun implements MachineEvents {
   protected readonly counts = { events: 0, transactions: 0, deaths: 0 };
   readonly #options: CheckedRunOptions;
   readonly #events: MachineEvents;
-  /** The checks, where all of them are wanted. */
+  /** The checks, if all of them are wanted. */
   readonly #all: Checks | undefined;
   /** Undefined in a run that does not judge what a node is shown. */
   readonly heard: MachineEvents["heard"];
@@ -71,7 +70,7 @@ export abstract class CheckedRun implements MachineEvents {
   /** One way, of a frame or without one of a dial; undefined: it is lost. */
   protected abstract delayMs(from: string, to: string, frame?: Uint8Array): number | undefined;
 
-  /** Asked before each event: how the run has ended, or undefined where it goes on. */
+  /** Asked before each event: how the run has ended, or undefined if it goes on. */
   protected abstract end(isDrained: boolean): End | undefined;
 
   /** Runs the clock until a check fails, the run has ended or nothing happens any more. */
@@ -103,7 +102,7 @@ export abstract class CheckedRun implements MachineEvents {
     machine.start(dieAt);
   }
 
-  /** For the reason of a run that is stuck: where each machine stands. */
+  /** Each machine's height, for the report of a stuck run. */
   protected get standing(): string {
     return this.machines.map(({ height }) => height).join();
   }

@@ -1,4 +1,4 @@
-// A sample of the crash points; the bar sim.crash-points visits all of them.
+// A sample of the crash points; the benchmark sim.crash-points visits all of them.
 
 import { describe, expect, it } from "vitest";
 import { crashPoints } from "./crash-points.ts";
@@ -23,12 +23,12 @@ describe("a crash at a boundary of log, sign state or store", () => {
     expect(report.recovered).toBeGreaterThan(20);
   });
 
-  it("is found out where a disk lies about what is durable", () => {
+  it("is detected if a disk lies about what is durable", () => {
     const { failures } = crashPoints({ stride: 997, lyingDisks: true });
     expect(failures.length).toBeGreaterThan(0);
   });
 
-  it("is found out where log and sign state are lost", () => {
+  it("is detected if log and sign state are lost", () => {
     const report = crashPoints({ stride: 499, forgetful: true });
     expect(report.doubleSigns).toBeGreaterThan(0);
     expect(report.failures[0]).toContain("double sign: validator");

@@ -1,6 +1,6 @@
-// One run of four whole nodes in which nothing goes wrong but what the caller plans: a death at one point
-// of one node, or of all at once, with given losses. The script provokes what makes a log long: two heights
-// whose first round fails, and payments. Called by crash-points.ts; same options, same run.
+// One run of four whole nodes in which nothing goes wrong but what the caller plans: a death at one point of one
+// node, or of all at once, with given losses. The script provokes what makes a log long: two heights whose first
+// round fails, and payments.
 
 import { decodeFrame } from "../../src/codec/frames.ts";
 import type { SignRequest } from "../../src/ports.ts";
@@ -41,11 +41,11 @@ export interface CrashOutcome {
   /** Undefined: it recovered, rejoined, and all agree. */
   readonly failure: string | undefined;
   readonly doubleSigns: number;
-  /** The points of each node, where no death was planned. */
+  /** The points of each node, if no death was planned. */
   readonly traces: readonly (readonly PointKind[])[];
 }
 
-/** Plays the script, with the death if one is planned, until all stand above it and the victim signs. */
+/** Plays the script, with the planned crash if any, until all nodes are past it and the victim signs again. */
 export const playCrash = (node: number, death?: PlannedDeath): CrashOutcome =>
   new CrashScenario(node, death).run();
 

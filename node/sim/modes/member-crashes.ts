@@ -1,5 +1,5 @@
 // The second script of crash-points.ts: a fifth validator joins, and a founder changes its key. Another founder never
-// starts, so the chain goes on only where the node that died comes back and signs. Log and sign state have their file
+// starts, so the chain goes on only if the node that died comes back and signs. Log and sign state have their file
 // formats. The points of a node are counted over all its processes. Same options, same run.
 
 import { chainOf } from "../world/chain.ts";

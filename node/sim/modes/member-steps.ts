@@ -21,7 +21,7 @@ import { type Chain, keyOf, REQUESTS, requesting, WALLETS } from "../world/chain
 export type Step = {
   /** Whom it is about. */
   readonly index: number;
-  /** `member`: undefined where the chain does not know it. */
+  /** `member`: undefined if the chain does not know it. */
   readonly isDone: (member: Member | undefined) => boolean;
 } & (
   | {

@@ -1,10 +1,11 @@
-// A run in which the validators change while the chain goes on. Every node is the production one. The run does what a
-// person would do. It sends the steps one after the other, each again with every block until the chain shows it done. It
-// starts a joiner's node, without a sign state, before `register`, and sends `ready` once that node has caught up and may
-// sign. It starts a node again that has died. Before `rotate` it gives the node its next key, and two blocks after the
-// change it takes the old one away. One founder is silent for good, so all others are needed.
-// A run ends well where the last set has decided some blocks. The checks are those of every other run.
-// Extended by members.ts, member-crashes.ts and churn.ts.
+// A run in which the validator set changes while the chain advances. The run acts as a person would:
+// - It sends each step again with every block until the chain shows it as done.
+// - It starts a joiner's node, without a sign state, before `register`, and sends `ready` once that node has caught
+//   up and may sign.
+// - It restarts a node that has crashed.
+// - It gives a node its next key before `rotate`, and removes the old one two blocks after the change.
+// One founder is permanently silent, so all others are needed. A run passes once the last set has decided some
+// blocks.
 
 import { encodeFrame } from "../../src/codec/frames.ts";
 import type { PeerState } from "../../src/driver/peers/peer-book.ts";
@@ -21,7 +22,7 @@ import { type DisksMode, newDisksFor } from "./node-config.ts";
 
 /** Blocks of the last set. */
 const LAST_BLOCKS = 3;
-/** A joiner is ready where it is no further behind. */
+/** A joiner is ready if it is no further behind. */
 const CAUGHT_UP_BLOCKS = 2;
 
 export interface MembersRunOptions extends Omit<CheckedRunOptions, "culprits"> {

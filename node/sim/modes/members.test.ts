@@ -1,4 +1,4 @@
-// A bounded sample; the bar chain.membership has 50,000 runs and a whole hour.
+// A bounded sample; the benchmark chain.membership has 50,000 runs and a whole hour.
 
 import { describe, expect, it } from "vitest";
 import { simulateChurn } from "./churn.ts";
@@ -35,7 +35,7 @@ describe("validators that come and go", () => {
     expect(simulateMembers({ seed: 3 })).toEqual(simulateMembers({ seed: 3 }));
   });
 
-  it("change once in every epoch where more is asked for, and those that left are forgotten", () => {
+  it("change once in every epoch if more is asked for, and those that left are forgotten", () => {
     // Seven have been members.
     const changes = [1, 1, 1, 1, 1, 1];
     expect(simulateChurn(6)).toMatchObject({ outcome: "ok", changes, mostMembers: 6 });

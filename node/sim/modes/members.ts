@@ -1,11 +1,11 @@
-// Validators come and go by seed: 4, 5, 6, 5, 4 of them, of any tier, also over the end of an epoch. One or two change
-// their key. One founder falls silent for good, which is f of each of these sets, and others die and come back. Where the
-// silent one has left, evidence convicts it afterwards. Same options, same report.
+// Validators come and go by seed: 4, 5, 6, 5, 4 of them, of any tier, also over the end of an epoch. One or two
+// change their key. One founder falls silent permanently, which is f of each of these sets, and others die and come
+// back. If the silent one has left, evidence convicts it afterwards. Same options, same report.
 //
-// Two kinds of seeds add to that. In a busy run a payment waits for every block, and the joiners, in every second such
-// run also a founder, are further away than a block takes. The silent founder is heard until the first joiner votes, so
-// no failed round lets that one catch up. A large run has 31 founders: its set grows past the size at which votes go by
-// way of the leader and heights are announced in turns, and shrinks again.
+// Two kinds of seeds add to that. In a busy run a payment waits for every block, and the joiners, in every second
+// such run also a founder, are further away than a block takes. The silent founder is heard until the first joiner
+// votes, so no failed round lets that one catch up. A large run has 31 founders: its set grows past the size at which
+// votes go by way of the leader and heights are announced in turns, and shrinks again.
 
 import { equalBytes } from "../../src/codec/bytes.ts";
 import { txidOf } from "../../src/crypto/ids.ts";

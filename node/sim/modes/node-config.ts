@@ -1,7 +1,6 @@
-// How the nodes of a run are configured: as in production but for short waits. Every second seed sends
-// compact proposals, every fourth votes by way of the leader, every fifth has fixed timeouts, as has every second
-// where all frames take long, every third waits less for blocks that it asks for; a run with a storm has tiny, fixed
-// timeouts.
+// How the nodes of a run are configured: as in production but for short waits. Every second seed sends compact
+// proposals, every fourth votes by way of the leader, every fifth has fixed timeouts, as has every second if all
+// frames take long, every third waits less for blocks that it asks for; a run with a storm has tiny, fixed timeouts.
 
 import type { NodeOptions } from "../../src/daemon/consensus-node.ts";
 import type { FaultPlan } from "../faults/plan.ts";
@@ -42,7 +41,7 @@ export function nodeConfigFor(seed: number, { storms, farMs }: FaultPlan): NodeO
   const voteRelay = seed % 4 === 2 ? "leader" : consensus.voteRelay;
   const adaptive = seed % (farMs > 0 ? 2 : 5) !== 1;
   const waits = storms.length > 0 ? STORMY : { adaptive };
-  // Before a run heals, some questions of those who catch up can fail, too.
+  // Before a run heals, some requests of those who catch up can fail, too.
   const requestTimeoutMs = seed % 3 === 1 ? QUICK_REQUEST_MS : NODE_CONFIG.sync.requestTimeoutMs;
   const sync = { ...NODE_CONFIG.sync, requestTimeoutMs };
   return {

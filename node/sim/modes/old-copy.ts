@@ -1,5 +1,5 @@
-// When an old copy of a machine's disk may be put back: a node finds out by its own signatures in the blocks that it
-// catches up with. Where no block has one, nobody can tell, and its key may sign twice. Asked by simulation.ts.
+// When an old copy of a machine's disk may be restored. A node detects that from its own signatures in the blocks
+// that it catches up on. If no block has one, it cannot know, and its key may sign twice.
 
 import type { Machine } from "../world/machine.ts";
 

@@ -17,7 +17,7 @@ interface World {
   readonly machines: readonly Machine[];
   /** Machines whose disk is in trouble, or was since their process started. */
   readonly troubled: Set<Machine>;
-  /** A machine loses all of its disk, or gets an old copy of it; false where it is too early for that. */
+  /** A machine loses all of its disk, or gets an old copy of it; false if it is too early for that. */
   readonly wiped: (machine: Machine, isOld: boolean) => boolean;
   readonly heal: () => void;
 }

@@ -88,7 +88,7 @@ describe("simulate", () => {
     expect(runs(40, 2, { mode: "timed" })).toEqual(runs(40, 2, { mode: "timed" }));
   });
 
-  it("takes longer where work takes time", () => {
+  it("takes longer if work takes time", () => {
     const tookMs = (mode: "fast" | "timed") => simulate({ seed: 1, mode, only: [] }).virtualMs;
     expect(tookMs("timed")).toBeGreaterThan(tookMs("fast"));
   });

@@ -1,8 +1,8 @@
-// One run by seed: the production node, as many of it as asked for, on a virtual clock, network and disks,
-// under the faults of the seed's plan. A run is unsafe where a check fails, and stuck where nothing happens
-// any more or where, after all faults have healed, the honest nodes do not reach the target within
-// LIVENESS_BOUND_MS of virtual time, or over slow links the next height within SLOW_BOUND_MS. Same options,
-// same report. The tables of timed runs are such runs with a plan of their own (timed/run.ts).
+// One run by seed: the production node, as many of it as asked for, on a virtual clock, network and disks, under the
+// faults of the seed's plan. A run is unsafe if a check fails, and stuck if nothing happens any more or where, after
+// all faults have healed, the honest nodes do not reach the target within LIVENESS_BOUND_MS of virtual time, or over
+// slow links the next height within SLOW_BOUND_MS. Same options, same report. The tables of timed runs are such runs
+// with a plan of their own (timed/run.ts).
 
 import type { CertifiedBlock } from "../../src/types/chain.ts";
 import type { ChainHead } from "../../src/types/ledger.ts";
@@ -43,7 +43,7 @@ import { schedule } from "./schedule.ts";
 
 /** Virtual time after healing within which all honest nodes must reach the target. */
 const LIVENESS_BOUND_MS = 60_000;
-/** For each height where links are slow or dead for good: there one takes seconds, with dozens of nodes a minute. */
+/** For each height if links are slow or dead permanently: there one takes seconds, with dozens of nodes a minute. */
 const SLOW_BOUND_MS = 240_000;
 /** Heights that must still be decided after healing. */
 const HEIGHTS_AFTER_HEAL = 2;
@@ -72,7 +72,7 @@ export interface SimulationOptions extends SeedOptions, Omit<FaultOptions, "node
   readonly processors?: Processors;
   readonly judges?: CheckedRunOptions["judges"];
   readonly maxEvents?: number;
-  /** What a node gets in place of its ports, where the mode is not timed. */
+  /** What a node gets in place of its ports, if the mode is not timed. */
   readonly ports?: MachineOptions["ports"];
 }
 

@@ -1,7 +1,7 @@
-// What a twins run is told, as in the scenarios of the Twins paper: for each of the rounds 0 to 6 who leads
-// it, and which processes hear each other in it. Five processes: validators 0 to 3, and process 4, which
-// holds the key of validator 0. Of two scenarios that differ only in the names of the
-// honest three or of the two copies, one is enough: so the first three rounds are covered whole.
+// The input of a twins run, as in the Twins paper: for each of the rounds 0 to 6, who leads it and which processes
+// hear each other. There are five processes: validators 0 to 3, and process 4 with the key of validator 0. Scenarios
+// that differ only by renaming the three honest validators or the two copies are run once, so the first three rounds
+// are covered exhaustively.
 
 import { newRng } from "../world/rng.ts";
 

@@ -1,9 +1,8 @@
-// Twins, systematically: four validators, one of whose keys runs twice, so that unmodified nodes are the
-// Byzantine ones. In each round of the scenario a process reaches only its own group with what it says,
-// until it says it again (T_rebroadcast): so a partition shapes the round, and cannot stand for ever. After
-// the last round of the scenario, and above the first height, nobody is kept apart. Who leads which round
-// of the first height is the scenario's, too. The checks are those of every other run; stuck is where the
-// honest three do not decide in time. Same options, same report.
+// Systematic twins runs: four validators, one of whose keys runs twice, so that unmodified nodes are the Byzantine
+// ones. In each round of the scenario a process reaches only its own group until it rebroadcasts. So a partition
+// shapes the round but cannot last forever. After the scenario's last round, and above height 1, there are no
+// partitions. The scenario also sets the leaders of height 1. A run is stuck if the three honest validators do not
+// decide in time.
 
 import { rebroadcastMs } from "../../src/consensus/timeouts.ts";
 import type { ConsensusNode } from "../../src/daemon/consensus-node.ts";

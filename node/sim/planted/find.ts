@@ -1,5 +1,5 @@
-// npm run sim:planted: looks for planted bugs by random seeds, all of them where none is named. Each has processes of
-// its own. Every bug gets a little CPU time first; those not found get more, until the budget. A finding counts where
+// npm run sim:planted: looks for planted bugs by random seeds, all of them if none is named. Each has processes of
+// its own. Every bug gets a little CPU time first; those not found get more, until the budget. A finding counts if
 // the same run is safe and live without the bug. With --state what is known is kept in a file, so that a search that
 // was cut short (--for-seconds) goes on where it stopped. --out writes planted-bugs.json and planted-bugs.md.
 
@@ -110,7 +110,7 @@ function firstSeed(): number {
   return values.seed === undefined ? Math.floor(Math.random() * 2 ** 40) : Number(values.seed);
 }
 
-/** The run is well where the bug is not planted. */
+/** The run is well if the bug is not planted. */
 function isTheBug({ request }: Finding): boolean {
   const isWell = !isFailure(runRequest(request), request.faulty);
   if (!isWell)

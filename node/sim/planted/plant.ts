@@ -1,6 +1,5 @@
-// Plants a bug in this thread: from now on, modules of node/src are loaded with its edits. It has to come
-// before the first import of any of them, and imports none itself. Called by sim/main.ts, by each of its
-// threads, and by trial.ts.
+// Plants a bug in this thread: from now on, modules of node/src are loaded with its edits. It has to come before the
+// first import of any of them, and imports none itself.
 
 import { registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
@@ -10,7 +9,7 @@ import { bugNamed } from "./planted-bugs.ts";
 const SOURCES = new URL("../../src/", import.meta.url).href;
 
 export interface Planted {
-  /** Edits whose file has not been loaded: where the program is running, they change nothing. */
+  /** Edits whose file has not been loaded: if the program is running, they change nothing. */
   missing(): readonly Edit[];
 }
 
@@ -19,7 +18,7 @@ let planted: string | undefined;
 /** The bug that this thread has, if any. */
 export const plantedName = (): string | undefined => planted;
 
-/** Plants the bug of this name, where there is one. */
+/** Plants the bug of this name, if there is one. */
 export function plantNamed(name: string | undefined): void {
   const bug = name === undefined ? undefined : bugNamed(name);
   if (bug !== undefined) plant(bug);

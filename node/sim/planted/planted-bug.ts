@@ -1,11 +1,11 @@
-// A planted bug is a change of the product's source, made while the source is loaded and never on disk
-// (plant.ts). Always: each edit's text stands exactly once in its file, so that a table that no longer
-// fits the sources fails (planted-bugs.test.ts) and never plants nothing.
+// A planted bug is an edit of the product's source, applied while the source is loaded and never on disk (plant.ts).
+// Each edit's text must occur exactly once in its file, so a stale entry fails planted-bugs.test.ts instead of
+// planting nothing.
 
 export interface Edit {
   /** Below node/src. */
   readonly file: string;
-  /** Exact text, which stands in the file exactly once. */
+  /** Exact text, which is in the file exactly once. */
   readonly find: string;
   readonly replace: string;
 }
@@ -13,11 +13,11 @@ export interface Edit {
 export interface PlantedBug {
   /** What the program does wrong. */
   readonly name: string;
-  /** More than one where another layer would make up for the first. */
+  /** More than one if another layer would make up for the first. */
   readonly edits: readonly Edit[];
   /** With f + 1 faulty, for bugs that a network with at most f of them cannot show. */
   readonly faulty?: "f+1";
-  /** Shows only where validators come and go. */
+  /** Shows only if validators come and go. */
   readonly members?: true;
 }
 
@@ -29,10 +29,10 @@ export const edit = (file: string, find: string, replace: string): Edit => ({
 
 export const bug = (name: string, ...edits: readonly Edit[]): PlantedBug => ({ name, edits });
 
-/** A bug that at most f faulty validators cannot bring to light. */
+/** A bug that shows only with more than f faulty validators. */
 export const beyondF = (planted: PlantedBug): PlantedBug => ({ ...planted, faulty: "f+1" });
 
-/** A bug that a set which stays the same cannot bring to light. */
+/** A bug that shows only if the validator set changes. */
 export const ofMembers = (planted: PlantedBug): PlantedBug => ({ ...planted, members: true });
 
 /** The source with the edit made. */

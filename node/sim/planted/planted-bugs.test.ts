@@ -34,7 +34,7 @@ describe("the table of planted bugs", () => {
     expect(new Set(PLANTED_BUGS.map(({ name }) => name)).size).toBe(PLANTED_BUGS.length);
   });
 
-  it.each(PLANTED_BUGS)("replaces what stands there once, by a program: $name", (bug) => {
+  it.each(PLANTED_BUGS)("replaces what is there once, by a program: $name", (bug) => {
     for (const source of edited(bug).values()) {
       expect(() => stripTypeScriptTypes(source)).not.toThrow();
     }

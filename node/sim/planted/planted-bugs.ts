@@ -1,4 +1,4 @@
-// All planted bugs. Each must be found by random seeds alone, or the simulator proves nothing where it finds
+// All planted bugs. Random seeds alone must find each of them. Otherwise it means nothing that the simulator finds
 // none in the real program. docs/benchmarks has the CPU seconds that each takes (find.ts).
 
 import { COUNTING_BUGS } from "./bugs/counting-bugs.ts";

@@ -21,7 +21,7 @@ export interface Trial {
   readonly name: string;
   readonly from: SearchPlace;
   readonly budgetCpuSeconds: number;
-  /** No bound but the CPU time where it is undefined. */
+  /** No bound but the CPU time if it is undefined. */
   readonly maxRuns?: number;
 }
 

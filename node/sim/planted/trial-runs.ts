@@ -1,4 +1,5 @@
-// The thread of trial.ts: plants the bug, then runs until one fails, saying each time what it runs next.
+// The worker thread of trial.ts. It plants the bug, then runs seeds until one fails, announcing each before it
+// starts.
 
 import { enableCompileCache, flushCompileCache } from "node:module";
 import { parentPort, workerData } from "node:worker_threads";
@@ -11,7 +12,7 @@ const { name, from } = workerData as Trial;
 const bug = bugNamed(name);
 if (bug === undefined) throw new Error(`no planted bug "${name}"`);
 const planted = plant(bug);
-// Most searches take less time than compiling. Node compiles a file anew where its text differs, so a planted one, too.
+// Most searches take less time than compiling. Node compiles a file again if its text differs, so a planted one, too.
 enableCompileCache();
 // The product's modules come with the simulator, and must not be here before the bug is.
 const { runRequest } = await import("../command/run-request.ts");
@@ -23,7 +24,7 @@ for (const request of runsFrom(from, bug)) {
   say({ type: "runs", request });
   const report = runRequest(request);
   if (!isFailure(report, request.faulty)) continue;
-  // What follows the first line is where it stands in a copy of the tree that is gone by then.
+  // The rest is a stack trace into a temporary copy of the tree.
   const [reason = ""] = report.reason.split("\n");
   say({ type: "found", found: { request, outcome: report.outcome, reason } });
   break;

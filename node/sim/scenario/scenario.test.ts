@@ -1,5 +1,5 @@
-// Every file in node/scenarios is replayed through the core and must come out as it stands there.
-// UPDATE_SCENARIOS=1 rewrites them; read the diff as you would read code.
+// Every file in node/scenarios is replayed through the core and must come out as it is there. UPDATE_SCENARIOS=1
+// rewrites them; read the diff as you would read code.
 
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,7 +1,7 @@
-// The scenario language: lines of input for one core, and under each the whole trace of its effects.
-// A file in node/scenarios is both test and golden: runScenario() returns it with the effects as they
-// are now, and the test compares. Values are letters; a block is of the round that first names it (of
-// its validRound, where a re-proposal is the first).
+// The scenario language: lines of input for one core, and under each the whole trace of its effects. A file in
+// node/scenarios is both test and golden: runScenario() returns it with the effects as they are now, and the test
+// compares. Values are letters; a block is of the round that first names it (of its validRound, if a re-proposal is
+// the first).
 
 import { ZERO_HASH } from "../../src/codec/bytes.ts";
 import type { ConsensusParams, Input, Step } from "../../src/consensus/api.ts";

@@ -1,6 +1,6 @@
-// The ports of a production node on a simulated processor: every input becomes a task of its thread, and
-// every way out of the node charges what it costs on a real machine (costs.ts). Nothing is done otherwise
-// than by the ports below; only when it is done changes. Called by timed-processes.ts.
+// The ports of a production node on a simulated processor: every input becomes a task of its thread, and every way
+// out of the node charges what it costs on a real machine (costs.ts). Nothing is done otherwise than by the ports
+// below; only when it is done changes.
 
 import type { VerifyFunction } from "../../src/crypto/verify/verify.ts";
 import type { NodePorts } from "../../src/daemon/consensus-node.ts";

@@ -1,10 +1,8 @@
-// What production code costs on a real machine: one table, costs.json, measured by e2e/bench/parts/costs. A task
-// of a node costs
-//   receiving its frame, and handling it: decoding, the core's step, the driver around it;
-//   each signature that it verifies or gives; each frame that it sends; each sync of a disk.
-// A line is base + perByte × the frame's bytes + perPeer × the node's links + perTx × the transactions in
-// the frame or block; 0 where something plays no part. All times are CPU time in microseconds, but for
-// `waitMs`, which a disk takes. Used by charged-ports.ts.
+// What production code costs on a real machine: one table, costs.json, measured by e2e/bench/parts/costs. A task of a
+// node costs receiving its frame, and handling it: decoding, the core's step, the driver around it; each signature
+// that it verifies or gives; each frame that it sends; each sync of a disk. A line is base + perByte × the frame's
+// bytes + perPeer × the node's links + perTx × the transactions in the frame or block; 0 if something plays no part.
+// All times are CPU time in microseconds, but for `waitMs`, which a disk takes.
 
 import { readFileSync } from "node:fs";
 import type { Message, MessageType } from "../../src/codec/frames.ts";
@@ -21,7 +19,7 @@ export interface DiskCost {
   readonly waitMs: number;
 }
 
-/** Tasks that are no frames: a timer fires, a block is durable, a link stands or ends. */
+/** Tasks that are no frames: a timer fires, a block is durable, a link is up or ends. */
 export type TaskType = "timer" | "written" | "linked";
 
 export interface Costs {

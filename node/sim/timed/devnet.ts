@@ -1,5 +1,5 @@
 // The chain, configuration and plan of a run that measures: a network as a devnet has it. Clocks agree, nothing dies,
-// and each node has a line of its own. Called by run.ts and by e2e/bench/parts.
+// and each node has a line of its own.
 
 import type { PlanChange } from "../faults/plan.ts";
 import { NODE_CONFIG } from "../modes/node-config.ts";

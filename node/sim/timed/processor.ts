@@ -1,11 +1,10 @@
-// The processor of one machine, or of several nodes that share one: so many cores, on which nodes run. A
-// node has one thread and a queue of tasks; a task is one input of its driver (a frame, a timer, a
-// finished write). The task's code runs at once, in no virtual time, and says as it goes what it costs:
-//   spend: time on the core. Nobody else has the core meanwhile;
-//   wait: time for a disk. The node does nothing meanwhile, the core is free for others.
-// What leaves the node in the middle of a task leaves at `aheadMs` after the task's beginning. Then the
-// next task begins, so frames queue before a busy node. Nodes that wait for a core get one in turn.
-// Used by charged-ports.ts and timed-processes.ts.
+// The cores of one machine, which several nodes may share. A node has one thread and a queue of tasks. A task is one
+// input of its driver: a frame, a timer or a finished write. Its code runs at once, in no virtual time, and reports
+// its costs as it goes:
+// - spend: time on the core, which nobody else can use meanwhile;
+// - wait: time for a disk. The node is blocked, but the core is free.
+// Output in the middle of a task leaves `aheadMs` after the task began. The next task starts only afterwards, so
+// frames queue up at a busy node. Nodes that wait for a core take turns.
 
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
 
@@ -72,7 +71,7 @@ export class Thread {
     this.#processor = processor;
   }
 
-  /** How far the task that runs has come: what it does now happens so long after its beginning. */
+  /** How far the task that runs has come: what it does now happens this long after its beginning. */
   get aheadMs(): number {
     return this.#spentMs + this.#waitedMs;
   }
@@ -99,7 +98,7 @@ export class Thread {
     this.#tasks = [];
   }
 
-  /** Runs the next task; the time that it spent on its core. Called by the processor. */
+  /** Runs the next task; the time that it spent on its core. */
   run(): number {
     const task = this.#tasks[this.#next++];
     if (this.#next === this.#tasks.length) {

@@ -1,5 +1,4 @@
-// How often a height decides in its first round where nobody is faulty and one frame in a hundred takes
-// four delays. Called by tables.ts and the bar sim.round-zero.
+// How often a height decides in its first round where nobody is faulty and one frame in a hundred takes four delays.
 
 import type { Costs } from "./costs.ts";
 import { runTimed } from "./run.ts";

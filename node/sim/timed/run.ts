@@ -1,7 +1,6 @@
 // One run of a table: a run of the simulator in timed mode, with no fault but its adversary, until every honest node
 // has decided the heights asked for. This module writes its plan and takes its times: view changes, how each height
-// went, and what each node spent and sent after the first few heights. Same options, same report. Called by
-// view-change.ts, round-zero.ts and scaling.ts.
+// went, and what each node spent and sent after the first few heights. Same options, same report.
 
 import type { HeightContext } from "../../src/consensus/api.ts";
 import { leaderOf } from "../../src/consensus/proposer.ts";
@@ -23,7 +22,7 @@ import { type ViewChange, ViewChangeClock } from "./view-change-clock.ts";
 const KINDS = { silent: "silent", equivocating: "colluder" } as const;
 export type Adversary = keyof typeof KINDS;
 
-/** Where the f stand in the order of leaders: drawn by the seed, or in a row. */
+/** Where the f are in the order of leaders: drawn by the seed, or in a row. */
 export type AdversaryPlace = "drawn" | "row";
 
 export interface RunOptions extends DevnetOptions, Processors {
@@ -69,7 +68,7 @@ export interface TimedReport {
   readonly stretch: Stretch;
 }
 
-/** @throws Error where a check fails or the nodes stop deciding: that is a finding, not a figure. */
+/** @throws Error if a check fails or the nodes stop deciding: that is a finding, not a figure. */
 export const runTimed = (options: RunOptions): TimedReport => new TimedRun(options).measure();
 
 function culpritsOf(options: RunOptions): readonly Culprit[] {
@@ -150,7 +149,7 @@ class TimedRun extends Simulation {
       transactions: transactions.length,
     });
     if (height === this.#warmUpHeights) this.#begin ??= this.#snapshot();
-    // The adversary is found out: it is gone in two heights.
+    // The adversary is detected: it is gone in two heights.
     if (evidence.length > 0) this.#lastHeight = Math.min(this.#lastHeight, height + 1);
     if (height === this.#lastHeight) this.#done++;
   }

@@ -1,6 +1,6 @@
-// What a network of so many validators does, without faults: pace, CPU time and bytes of each node, over
-// empty blocks at one a second, on links of one delay or in the regions of a table, with a core for each
-// node or cores that all share. Called by command.ts; docs/operations/sizing.md has the figures.
+// What a network of so many validators does, without faults: pace, CPU time and bytes of each node, over empty blocks
+// at one a second, on links of one delay or in the regions of a table, with a core for each node or cores that all
+// share.
 
 import { FAST_VALIDATORS } from "../../src/genesis.ts";
 import { measuredCosts } from "./costs.ts";

@@ -1,5 +1,4 @@
-// The cells of the timed runs as whole tables, and as markdown. Called by command.ts, the bars and through
-// them docs/benchmarks/generated/consensus.md.
+// The cells of the timed runs as whole tables, and as markdown.
 
 import { measuredCosts } from "./costs.ts";
 import {
@@ -37,9 +36,9 @@ interface Row {
 }
 
 /**
- * Rows of the view-change table: who misbehaves, and where the f stand in the order of leaders. Silent
- * ones are skipped from their second failure on, so one run shows each of them about twice; equivocating
- * ones are out after the first height that one of them leads, which ends the run.
+ * Rows of the view-change table: who misbehaves, and where the f are in the order of leaders. Silent ones are skipped
+ * from their second failure on, so one run shows each of them about twice; equivocating ones are out after the first
+ * height that one of them leads, which ends the run.
  */
 const ROWS: readonly Row[] = [
   { adversary: "silent", placement: "drawn", runs: 40, heights: 30 },
@@ -49,7 +48,7 @@ const ROWS: readonly Row[] = [
 
 /**
  * With up to four validators two late frames lose a round, at a few of 10,000 heights. A cell of 1,000 heights could
- * miss the bar of 99.9 % by chance.
+ * miss the benchmark of 99.9 % by chance.
  */
 const roundZeroHeights = (nodes: number): number => (nodes <= 4 ? 10_000 : 1_000);
 

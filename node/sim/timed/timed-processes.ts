@@ -1,5 +1,5 @@
 // The processes of a timed run: their work takes the time that a table of costs says. So frames and timers queue
-// before a busy node, under all faults and checks of that run. Called by modes/simulation.ts.
+// before a busy node, under all faults and checks of that run.
 
 import type { NodePorts } from "../../src/daemon/consensus-node.ts";
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";

@@ -85,7 +85,7 @@ describe("a timed run", () => {
     }
   });
 
-  it("ends when those who equivocate are found out, without any timeout of their own", () => {
+  it("ends when those who equivocate are detected, without any timeout of their own", () => {
     const run = options({ adversary: "equivocating", nodes: 10, heights: 40, delayMs: 2 });
     const { heights, viewChanges } = runTimed(run);
     expect(heights.length).toBeLessThan(40);
@@ -113,7 +113,7 @@ describe("what is charged", () => {
     expect(shared).toBeGreaterThan(own + 4 * 5);
   });
 
-  it("is the time of the run: what nodes spend stands in the report", () => {
+  it("is the time of the run: what nodes spend is in the report", () => {
     const { stretch } = runTimed(options({ costs: ROUND_COSTS }));
     const { verify, sign, link, disk, handle } = stretch.cpuMs;
     expect(handle).toBe(0);

@@ -1,6 +1,5 @@
-// The view-change table: f = 1, 3, 7 faulty validators, one-way delays from 2 to 500 ms, silent and
-// equivocating leaders, on production nodes with production's timeouts. Deterministic by the seeds. Called
-// by tables.ts and by the bar sim.view-change.
+// The view-change table: f = 1, 3, 7 faulty validators, one-way delays from 2 to 500 ms, silent and equivocating
+// leaders, on production nodes with production's timeouts. Deterministic by the seeds.
 
 import type { Costs } from "./costs.ts";
 import {
@@ -52,7 +51,7 @@ export interface Cell {
   /** Rounds of honest leaders that failed: late messages, or locks left behind by the adversary. */
   readonly honestLedViewChanges: number;
   readonly honestLedMaxMs: number;
-  /** Most rounds a height took; 1 where all decide in round 0. */
+  /** Most rounds a height took; 1 if all decide in round 0. */
   readonly worstRounds: number;
   readonly worstHeightMs: number;
 }

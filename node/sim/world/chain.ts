@@ -104,7 +104,7 @@ export function chainOf(validators: number, options: ChainOptions = {}): Chain {
   return chain;
 }
 
-/** A spend of wallet `from`'s genesis allocation to wallet `to`, in so many outputs. */
+/** A payment of wallet `from`'s genesis allocation to wallet `to`, split into `outputs` outputs. */
 export function payment({ genesisHash, state }: Chain, spend: Spend): Transaction {
   const { from, to, outputs: count, fault } = spend;
   const utxo = state.utxos[from];

@@ -1,5 +1,5 @@
-// Log and sign state as production keeps them: the file formats of both, every byte of them, on a disk in
-// memory that loses, tears, fills up and fails. Used by whole runs (modes/) and by the crash points.
+// Log and sign state as production keeps them: the file formats of both, every byte of them, on a disk in memory that
+// loses, tears, fills up and fails.
 
 import type { Disk } from "../../src/adapters/disk.ts";
 import { openFileWal } from "../../src/adapters/file-wal.ts";

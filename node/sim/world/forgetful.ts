@@ -1,4 +1,4 @@
-// The signer and the hold of a machine that remembers nothing of what its key has signed. Used by machine.ts.
+// The signer and the hold of a machine that remembers nothing of what its key has signed.
 
 import type { SigningKey } from "../../src/crypto/keys.ts";
 import { SignHold } from "../../src/driver/watches/sign-hold.ts";

@@ -5,7 +5,7 @@ import { FrameReader } from "./frame-reader.ts";
 const ping = (nonce: number) => encodeFrame({ type: "ping", nonce });
 
 describe("FrameReader", () => {
-  it("reads one array once, and another with the same bytes anew", () => {
+  it("reads one array once, and another with the same bytes again", () => {
     const reader = new FrameReader();
     const [frame, copy] = [ping(1), ping(1)];
     const message = reader.read(frame);

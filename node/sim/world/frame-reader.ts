@@ -1,7 +1,7 @@
-// Reads each frame once for all nodes of a run: a broadcast is the same bytes, in the same array, at every
-// receiver (memory-transport.ts), and messages are never changed. What a Byzantine validator sends to one
-// peer only is another array, and what does not decode is refused anew by each receiver. A message is kept for
-// as long as somebody holds its frame.
+// Reads each frame once for all nodes of a run: a broadcast is the same bytes, in the same array, at every receiver
+// (memory-transport.ts), and messages are never changed. What a Byzantine validator sends to one peer only is another
+// array, and what does not decode is refused again by each receiver. A message is kept for as long as somebody holds
+// its frame.
 
 import { decodeFrame, type Message } from "../../src/codec/frames.ts";
 import { CodedError } from "../../src/types/errors.ts";
@@ -19,7 +19,7 @@ export class FrameReader {
     return this.#senders.get(frame) ?? "";
   }
 
-  /** Undefined where it does not decode. */
+  /** Undefined if it does not decode. */
   tryRead(frame: Uint8Array): Message | undefined {
     try {
       return this.read(frame);

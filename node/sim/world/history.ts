@@ -1,5 +1,5 @@
-// Blocks that stand when a run begins, so that it need not be long to cross the end of an epoch: empty, one
-// a second, decided in round 0 by all. Made by the production ledger, once for each size and height.
+// The blocks that exist when a run begins, so that a short run can cross the end of an epoch. They are empty, one
+// second apart and decided in round 0 by all validators. The production ledger builds them, once per size and height.
 
 import type { SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
 import { toHex } from "../../src/codec/hex.ts";
@@ -28,7 +28,7 @@ export function historyOf(chain: Chain, height: Height, endMs: number): readonly
   return made;
 }
 
-/** What validator `index` signed last in the history; undefined where there is none. */
+/** What validator `index` signed last in the history; undefined if there is none. */
 export function lastSigned(
   history: readonly BlockCommit[],
   genesisHash: Uint8Array,

@@ -1,5 +1,5 @@
-// Holds a log to the promise of its port: what was appended before a sync() is there again after any crash
-// (ports.ts). One for each machine; it outlives the processes, each of which opens the log anew.
+// Checks the contract of the Wal port: whatever was appended before a sync() survives any crash. There is one per
+// machine, and it outlives the machine's processes.
 
 import type { Wal } from "../../src/ports.ts";
 import type { Height } from "../../src/types/chain.ts";
@@ -17,7 +17,7 @@ export class KeptLog {
 
   /**
    * The log as it was opened, watched from here on.
-   * @throws Error where it lacks what it had promised to keep.
+   * @throws Error if it lacks what it had promised to keep.
    */
   opened(wal: Wal): Wal {
     const kept = this.#records === 0 ? 0 : wal.replay(this.#height).length;

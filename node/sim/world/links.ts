@@ -1,6 +1,6 @@
-// The links of a run: how long a frame takes from one node to another now, or that it is lost. FIFO within a link,
-// as a TCP connection is, whatever the delays drawn (memory-hub.ts), unless the plan is unordered. No frame is doubled.
-// Where the plan gives each node a line, a frame waits until its sender's line is free and takes its size over the
+// The links of a run: how long a frame takes from one node to another now, or that it is lost. FIFO within a link, as
+// a TCP connection is, whatever the delays drawn (memory-hub.ts), unless the plan is unordered. No frame is doubled.
+// If the plan gives each node a line, a frame waits until its sender's line is free and takes its size over the
 // line's rate to leave. In timed runs it comes in through the receiver's line in the same way.
 
 import { PRECOMMIT } from "../../src/types/chain.ts";
@@ -38,7 +38,7 @@ export class Links {
   readonly #active = new Set<Partition>();
   /** By from × nodes + to. */
   readonly #dead: ReadonlySet<number>;
-  /** By from × nodes + to: when the last byte of what was sent has left; where bandwidth is bounded. */
+  /** By from × nodes + to: when the last byte of what was sent has left; if bandwidth is bounded. */
   readonly #freeAtMs: number[] = [];
   /** By validator: the same of its line, each way. */
   readonly #lines = { out: [] as number[], in: [] as number[] };
@@ -79,7 +79,7 @@ export class Links {
     const from = this.#indexOf.get(fromId);
     const to = this.#indexOf.get(toId);
     const { delayMs, jitterMs, farMs, straggle } = this.#plan;
-    // A link of a stranger has no faults.
+    // A link of an untrusted peer has no faults.
     if (from === undefined || to === undefined) return delayMs;
     const way = from * this.#nodes + to;
     if (this.#dead.has(way)) return undefined;

@@ -65,7 +65,7 @@ export interface MachineEvents {
   forked(machine: Machine, found: ForkFound): void;
   /** A line of its log, debug lines included: what the core notes comes this way. */
   logged(machine: Machine, message: string, fields: object): void;
-  /** The process is gone; the error, where it was not told to die. */
+  /** The process is gone; the error, if it was not told to die. */
   stopped(machine: Machine, error: unknown): void;
   /** Asked at each death. */
   losses(): Losses;
@@ -86,9 +86,9 @@ export interface MachineOptions {
   /** Blocks that the store holds from the beginning. */
   readonly history: readonly BlockCommit[];
   readonly events: MachineEvents;
-  /** Stands between the node and its links; a Byzantine one does what it likes there. */
+  /** Is between the node and its links; a Byzantine one does what it likes there. */
   readonly corrupt?: ((transport: Transport) => Transport) | undefined;
-  /** Its links, where it does not have those of its own id for itself. */
+  /** Its links, if it does not have those of its own id for itself. */
   readonly openLinks?: (() => ProcessLinks) | undefined;
   /** Last word on what was built, before it starts. */
   readonly prepare?: ((node: ConsensusNode) => void) | undefined;
@@ -115,7 +115,7 @@ export class Machine {
   haltMarker: HaltMarker | undefined;
   /** The point of its gate that the next process dies at. */
   nextDiesAt = Infinity;
-  /** Where set, later processes write their points down. */
+  /** If set, later processes write their points down. */
   trace: PointKind[] | undefined;
   /** It has a next key beside its own. */
   hasNextKey = false;
@@ -146,7 +146,7 @@ export class Machine {
     return this.#running !== undefined;
   }
 
-  /** Starts a process. Where it dies before it has started, `events.stopped` is called as for a later death. */
+  /** Starts a process. If it dies before it has started, `events.stopped` is called as for a later death. */
   start(dieAt = this.nextDiesAt): void {
     if (this.#running !== undefined || this.haltMarker !== undefined) return;
     this.nextDiesAt = Infinity;
@@ -180,7 +180,7 @@ export class Machine {
     this.crash();
   }
 
-  /** The process ends, and the next one has only this validator key. Nothing happens where it has the key already. */
+  /** The process ends, and the next one has only this validator key. Nothing happens if it has the key already. */
   changeKey(key: SigningKey): void {
     if (key === this.#key) return;
     this.#key = key;
@@ -189,7 +189,7 @@ export class Machine {
     this.crash();
   }
 
-  /** Breaks the link to a peer, where there is one. */
+  /** Breaks the link to a peer, if there is one. */
   cut(peerId: string): void {
     this.#running?.links.cut(peerId);
   }

@@ -1,6 +1,6 @@
-// Where a process can die: before any operation that changes a disk, any frame it sends and around any
-// block it writes. Passing is counted, so that a run can be repeated with a death at each point. What
-// has died passes nothing any more: the stack that is unwinding touches the world no further.
+// The points at which a process can crash: before each disk change, before each frame, and around each block write.
+// They are counted, so that a run can be repeated with a crash at each. A crashed process passes no further point, so
+// its unwinding stack has no more effects.
 
 /** Thrown at the point where the process dies. */
 export class ProcessDeath extends Error {
@@ -18,7 +18,7 @@ export class ProcessGate {
   #dieAt = Infinity;
   #kind: PointKind | undefined;
   #died = false;
-  /** What was passed, in order, where it is recorded. */
+  /** What was passed, in order, if it is recorded. */
   readonly trace: PointKind[] | undefined;
 
   constructor(trace?: PointKind[]) {

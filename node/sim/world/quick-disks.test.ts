@@ -22,7 +22,7 @@ const request = (round: number, byte: number): SignRequest => ({
 });
 
 describe("the quick sign state", () => {
-  it("signs a place once, for good, over crashes", () => {
+  it("signs a place once, permanently, over crashes", () => {
     const disks = newDisks();
     const first = disks.open(new ProcessGate()).signer.sign(request(1, 1));
     expect(first.ok).toBe(true);
@@ -44,7 +44,7 @@ describe("the quick sign state", () => {
     expect(signer.sign(request(1, 2))).toMatchObject({ code: "SIGN_CONFLICT" });
   });
 
-  it("forgets where it is told to, and where the disk lies", () => {
+  it("forgets if it is told to, and if the disk lies", () => {
     const disks = newDisks();
     disks.open(new ProcessGate()).signer.sign(request(1, 1));
     disks.wipe();

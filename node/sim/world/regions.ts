@@ -1,9 +1,8 @@
-// The delays between validators that stand in the regions of a table, which is data with a source and a date.
-// Called by links.ts.
+// The delays between validators that are in the regions of a table, which is data with a source and a date.
 
 import { PRESETS, placeByWeight } from "../../src/chaos/plan/regions.ts";
 
-/** The mean one-way delay between any two of so many validators that stand in the 13 regions, equally many in each. */
+/** The mean one-way delay between any two of so many validators that are in the 13 regions, equally many in each. */
 export function delayInRegions(nodes: number): (from: number, to: number) => number {
   const { regions, sameRegionMs, oneWayMs } = PRESETS["aws-13"];
   const placeOf = placeByWeight(

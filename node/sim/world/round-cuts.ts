@@ -1,6 +1,6 @@
-// Which frames a plan's round cuts swallow: those about one step of one round, in one direction. A partition
-// by time hits whatever is said meanwhile; this one hits a step as a whole, so that only some see a proposal,
-// a polka or a commit, and it stays so when things are said again. Asked by links.ts, for each frame.
+// Decides which frames a plan's round cuts drop: those of one step of one round, in one direction. A timed partition
+// drops whatever is sent meanwhile. A round cut drops a step as a whole, rebroadcasts included, so that only some
+// nodes see a proposal, a polka or a commit.
 
 import type { Message } from "../../src/codec/frames.ts";
 import { isNil } from "../../src/consensus/tally.ts";

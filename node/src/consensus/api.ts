@@ -1,10 +1,9 @@
-// The contract of the consensus core: what goes in and what comes out. The core is
-// step(state, input) -> { state, effects }; it never verifies a signature, reads a clock or waits.
-// Before an input arrives here the driver has checked its size, decoded it, verified every signature
-// in it against the validator set of its height and, for a proposal, judged its block.
+// The contract of the consensus core: step(state, input) -> { state, effects }. The core never verifies a signature,
+// reads a clock or waits. Before it gets an input, the driver has checked its size, decoded it, verified every
+// signature against the validator set of its height and, for a proposal, validated the block.
 //
 // Persist before sign: the driver makes an input durable in the write-ahead log before it performs an effect that
-// signs, and a signature durable in the sign state before it leaves the signer.
+// signs, and makes a signature durable in the sign state before it leaves the signer.
 
 import type {
   Block,
@@ -20,9 +19,9 @@ import type { ProposalMessage, RoundCertificate, Vote } from "../types/consensus
 
 export type Step = "newHeight" | "propose" | "prevote" | "precommit" | "rebroadcast";
 
-/** Timeouts and pacing; all of it local but the block limits and intervals, which genesis fixes. */
+/** Timeouts are local settings. The bounds on block time come from the genesis. */
 export interface ConsensusParams {
-  /** Round 0, where the height's context brings no measured ones. */
+  /** The timeout of round 0, unless the height's context has measured ones. */
   readonly timeoutProposeMs: number;
   readonly timeoutVoteMs: number;
   /** Factor per round, e.g. 1.2. */
@@ -40,7 +39,7 @@ export interface HeightTimeouts {
   readonly voteMs: number;
 }
 
-/** What fixes one height: all of it is known when the height before it is committed. */
+/** The parameters of one height. All are known once the previous height is committed. */
 export interface HeightContext {
   readonly height: Height;
   readonly validators: ValidatorSet;
@@ -49,10 +48,7 @@ export interface HeightContext {
   /** Own index in the set, or undefined for a node without a vote. */
   readonly self: number | undefined;
   readonly parentTimestampMs: UnixMs;
-  /**
-   * Absent: those of ConsensusParams. No state but running timers depends on them, so a replay may
-   * bring others than the run that wrote the log.
-   */
+  /** Defaults to those of ConsensusParams. Only timers depend on them, so a replay may use different ones. */
   readonly timeouts?: HeightTimeouts;
 }
 
@@ -60,10 +56,9 @@ export type Input =
   /** Begin `context.height`; startRound 0 follows when the driver fires the newHeight timeout. */
   | { readonly type: "enterHeight"; readonly context: HeightContext; readonly startInMs: number }
   /**
-   * A proposal of the current height; `valid` is the ledger's judgement of its block. The driver
-   * drops one whose block does not hash to proposal.blockHash or whose body does not match its
-   * header: those bytes are not under the leader's signature, so they are the sender's fault and
-   * must not cost the leader a vote.
+   * A proposal of the current height; `valid` is the ledger's result for its block. The driver drops a proposal whose
+   * block does not hash to proposal.blockHash, or whose body does not match its header. The leader's signature does
+   * not cover those bytes, so they are the sender's fault and must not cost the leader a vote.
    */
   | {
       readonly type: "proposal";
@@ -75,13 +70,13 @@ export type Input =
   | { readonly type: "certificate"; readonly certificate: Certificate }
   /** A verified round certificate of the current height. */
   | { readonly type: "roundCertificate"; readonly certificate: RoundCertificate }
-  /** A block with its verified commit certificate, from sync or from an answer to fetchBlock. */
+  /** A block with its verified commit certificate, from sync or from a response to fetchBlock. */
   | {
       readonly type: "certifiedBlock";
       readonly certified: CertifiedBlock;
       readonly blockHash: Uint8Array;
     }
-  /** The answer to buildBlock: the driver's new block for this round. */
+  /** The response to buildBlock: the driver's new block for this round. */
   | {
       readonly type: "blockBuilt";
       readonly round: Round;
@@ -101,14 +96,14 @@ export interface TimedInput {
   readonly input: Input;
 }
 
-/** Messages of one round that others than this node signed. */
+/** Messages of one round that other validators signed. */
 export interface HeldMessages {
   readonly proposal: ProposalMessage | undefined;
   readonly votes: readonly Vote[];
 }
 
 export type Effect =
-  /** Ask the driver for a new block; it answers with blockBuilt. */
+  /** Requests a new block, which the driver feeds back as blockBuilt. */
   | { readonly type: "buildBlock"; readonly height: Height; readonly round: Round }
   /** Sign and broadcast a proposal, then feed it back as an input. */
   | {
@@ -120,7 +115,7 @@ export type Effect =
       readonly blockHash: Uint8Array;
       readonly polc: Certificate | undefined;
     }
-  /** Sign and broadcast a vote, then feed it back as an input. Nil where blockHash is undefined. */
+  /** Sign and broadcast a vote, then feed it back as an input. Nil if blockHash is undefined. */
   | {
       readonly type: "signVote";
       readonly voteType: VoteType;
@@ -140,8 +135,8 @@ export type Effect =
   /** Send to every peer. */
   | { readonly type: "broadcastRoundCertificate"; readonly certificate: RoundCertificate }
   /**
-   * Sent again on a rebroadcast timeout: own last messages of this height, and why the round was
-   * entered, as a quorum for one value or as a round certificate.
+   * Sent again on a rebroadcast timeout: this node's last messages of the height, and the certificate or round
+   * certificate that justifies the round.
    */
   | {
       readonly type: "rebroadcast";
@@ -149,19 +144,19 @@ export type Effect =
       readonly votes: readonly Vote[];
       readonly certificate: Certificate | undefined;
       readonly roundCertificate: RoundCertificate | undefined;
-      /** What others signed in this round, as far as it is held: for peers that cannot hear them. */
+      /** Other validators' messages of this round, for peers that cannot hear them. */
       readonly held: HeldMessages;
     }
   /**
-   * STILL_ROUNDS of the height have failed, and another one has begun: perhaps some validators do not hear each
-   * other. A rebroadcast says the same.
+   * STILL_ROUNDS rounds have failed and another has begun, so some validators may not hear each other. A rebroadcast
+   * implies the same.
    */
   | { readonly type: "standsStill"; readonly height: Height; readonly round: Round }
   /** A commit certificate is held but not its block. */
   | { readonly type: "fetchBlock"; readonly height: Height; readonly blockHash: Uint8Array }
   /**
-   * A polka of `round` is known, but its block is not held: ask validators that signed it for a proposal
-   * of the block. The answer comes back as a proposal.
+   * A polka of `round` is known, but its block is not held: ask validators that signed it for a proposal of the
+   * block. The response comes back as a proposal.
    */
   | {
       readonly type: "fetchProposal";

@@ -1,6 +1,6 @@
-// A verified certificate is applied as one unit: its value has its quorum, even where one of the
-// signers voted otherwise to us (adding its votes one by one would fail then). The votes in it are
-// also counted one by one, for the rules that count voters, and compared, for evidence.
+// Applies a verified certificate as one unit: its value has a quorum even if one of its signers sent us a different
+// vote, which would make adding the votes one by one fail. Its votes are also counted singly, for the rules that
+// count voters, and compared, for evidence.
 
 import { equalBytes } from "../codec/bytes.ts";
 import type { Certificate } from "../types/chain.ts";
@@ -14,9 +14,8 @@ import { addVote, isNil, signersPower, type Tally, valueOf, voteIn } from "./tal
 import { noteAhead, noteQuorum } from "./vote.ts";
 
 /**
- * Takes a certificate of this height whose signatures the driver has verified: PoLC, nil polka, nil
- * precommits or commit.
- * @throws InvariantError where it is not a quorum: then nobody has verified it.
+ * Applies a verified certificate of this height: a PoLC, a nil polka, nil precommits or a commit.
+ * @throws InvariantError if it is not a quorum, which means that it was not verified.
  */
 export function applyCertificate(
   state: ConsensusState,
@@ -38,7 +37,7 @@ export function applyCertificate(
   const isAhead = round > state.round || state.step === "newHeight";
   const entry = { type: "certificate", certificate } as const;
   if (nil && isAhead) {
-    // The round it speaks of has failed: there is nothing to do in it any more.
+    // Its round has failed, so nothing is left to do in it.
     startRound(state, round + 1, entry, out);
   } else if (type === PREVOTE && round > state.round) {
     startRound(state, round, entry, out);
@@ -59,7 +58,7 @@ function merge(state: ConsensusState, certificate: Certificate, out: Effect[]): 
   noteQuorum(state, round, tally);
 }
 
-/** Counts the votes; the quorum stands already, whatever they add up to here. */
+/** Counts the votes. The quorum is already recorded, whatever they add up to here. */
 function countSigners(
   state: ConsensusState,
   tally: Tally,
@@ -67,7 +66,7 @@ function countSigners(
   out: Effect[],
 ): void {
   for (let i = 0; i < certificate.signers.length; i++) {
-    // Most votes of a certificate have come by themselves before it.
+    // Most votes of a certificate have already arrived singly.
     const known = tally.votes[i];
     if (known !== undefined && equalBytes(known.blockHash, certificate.blockHash)) continue;
     const vote = voteIn(certificate, i);

@@ -1,6 +1,6 @@
-// A verified round certificate is applied as one unit: it takes this node into its round whatever its
-// signers said to us. Its votes are also counted one by one, for the other rules (precommits of an old
-// round may still commit), and compared, for evidence.
+// Applies a verified round certificate as one unit: it moves this node to its round, whatever votes its signers sent
+// us. Its votes are also counted singly, because precommits of an old round may still commit, and compared, for
+// evidence.
 
 import { weighRoundCertificate } from "../crypto/round-certificate.ts";
 import type { RoundCertificate, VoteGroup } from "../types/consensus.ts";
@@ -15,8 +15,8 @@ import { type ConsensusState, roundOf } from "./state.ts";
 import { castPrecommit, receiveVote } from "./vote.ts";
 
 /**
- * Takes a round certificate of this height whose signatures the driver has verified.
- * @throws InvariantError where its votes do not justify its round: then nobody has verified it.
+ * Applies a verified round certificate of this height.
+ * @throws InvariantError if its votes do not justify its round, which means that it was not verified.
  */
 export function applyRoundCertificate(
   state: ConsensusState,
@@ -51,8 +51,8 @@ function isOverHere({ step, round }: ConsensusState, shown: RoundCertificate): b
 }
 
 /**
- * The block of a polka that these votes completed, else nil: a precommit takes those along who were
- * not shown the certificate.
+ * Precommits the block of a polka that these votes completed, or nil. That helps nodes that did not get the
+ * certificate.
  */
 function precommitAtLast(state: ConsensusState, out: Effect[]): void {
   if (precommitPolka(state, roundOf(state, state.round), out)) return;

@@ -8,9 +8,9 @@ import type { ConsensusState } from "./state.ts";
 import { step } from "./step.ts";
 
 /**
- * The state without what only saves a look-up or keeps the same from being said twice: evidence, the PoLC
- * that a voter's second vote calls for, and whether a polka's block was asked for, which a rebroadcast
- * (never logged) does anew.
+ * The state without what only saves a look-up or keeps the same from being said twice: evidence, the PoLC that a
+ * voter's second vote calls for, and whether a polka's block was asked for, which a rebroadcast (never logged) does
+ * again.
  */
 function comparable(state: ConsensusState): unknown {
   const rounds = [...state.rounds.values()].map(({ prevotes, precommits, ...rest }) => ({
@@ -40,7 +40,7 @@ function bothAfter(inputs: readonly Input[]): { all: ConsensusState; changes: Co
 }
 
 describe("a step says whether it changed the state", () => {
-  it("and says no only where a replay does not need the input", () => {
+  it("and says no only if a replay does not need the input", () => {
     fc.assert(
       fc.property(fc.array(anyInput, { maxLength: 60 }), (inputs) => {
         const { all, changes } = bothAfter(inputs);

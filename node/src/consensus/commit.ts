@@ -1,6 +1,6 @@
-// Decision: a quorum of precommits for one block, of any round, makes it final. The certificate goes
-// to all at once, as links relay nothing and a peer may never see these votes (docs/reference/protocol.md#locks).
-// A block that is missing is asked for; after the decision the core is silent until enterHeight.
+// The decision: a quorum of precommits for one block, in any round, makes it final. The certificate is broadcast,
+// because a peer may never see these votes (docs/reference/protocol.md#locks). A missing block is requested. After
+// the decision the core does nothing until enterHeight.
 
 import type { Certificate, CertifiedBlock } from "../types/chain.ts";
 import { invariant } from "../types/errors.ts";
@@ -9,10 +9,9 @@ import { type Commit, type ConsensusState, candidateOf } from "./state.ts";
 import { certificateOf, isNil, valueOf } from "./tally.ts";
 
 /**
- * Paper lines 49-54. Decides where a commit is known and its block held; asks once for a block that is not. One
- * that was judged invalid here is asked for, too, and never decided. It comes with its certificate, and the driver
- * then finds that the state here is not the quorum's and stops (docs/adr/0024). Until then the node votes on, as
- * one does that lacks the block.
+ * Paper lines 49-54. Decides if a commit is known and its block is held, and otherwise requests the block once. A
+ * block that was found invalid here is requested too, and never decided: when it arrives with its certificate, the
+ * driver finds that the local state has diverged, and halts (docs/adr/0024). Until then the node keeps voting.
  */
 export function tryDecide(state: ConsensusState, out: Effect[]): void {
   const { commit } = state;
@@ -27,7 +26,7 @@ export function tryDecide(state: ConsensusState, out: Effect[]): void {
   decide(state, { block: candidate.block, certificate }, candidate.hash, out);
 }
 
-/** Asks the driver for the block of the commit, where one is known. */
+/** Asks the driver for the block of the commit, if one is known. */
 export function askForBlock(state: ConsensusState, out: Effect[]): void {
   if (state.commit === undefined) return;
   state.fetchAsked = true;
@@ -35,10 +34,10 @@ export function askForBlock(state: ConsensusState, out: Effect[]): void {
   out.push({ type: "fetchBlock", height, blockHash: state.commit.hash });
 }
 
-/** All precommits held for the block, or the certificate received where those are no quorum. */
+/** All precommits held for the block, or the certificate received if those are not a quorum. */
 function commitCertificate(state: ConsensusState, commit: Commit): Certificate {
   const tally = state.rounds.get(commit.round)?.precommits;
-  // Not tally.quorum: beyond f faults a round may have two, and the other one would be no proof.
+  // Not tally.quorum: with more than f faults a round may have two quorums, and the other one proves nothing.
   const value = tally === undefined ? undefined : valueOf(tally, commit.hash);
   if (tally !== undefined && value !== undefined && value.power >= state.quorumPower) {
     return certificateOf(tally.votes, commit.hash);
@@ -48,7 +47,7 @@ function commitCertificate(state: ConsensusState, commit: Commit): Certificate {
   return certificate;
 }
 
-/** A block with its verified certificate, from sync: nothing more is needed, and nobody is told. */
+/** Decides a block from sync, whose certificate is verified. Nothing is broadcast. */
 export function receiveCertifiedBlock(
   state: ConsensusState,
   { certified, blockHash }: Extract<Input, { type: "certifiedBlock" }>,

@@ -1,4 +1,4 @@
-// Who is named where one height has two commit certificates.
+// Who is named if one height has two commit certificates.
 
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";

@@ -1,9 +1,8 @@
-// Names the validators behind a fork (docs/reference/protocol.md#forks). Two verified commit certificates for different blocks at
-// one height mean that more than f validators broke the protocol.
+// Names the validators behind a fork (docs/reference/protocol.md#forks). Two verified commit certificates for
+// different blocks at one height mean that more than f validators broke the protocol.
 // - Same round: every validator that signed both is guilty. There are at least f + 1 of them.
-// - Different rounds: the certificates prove nobody guilty. A validator that signed both has changed its lock. That is
-//   allowed with a PoLC for the second block, so each such validator must be asked for its PoLC.
-// Pure. The driver calls it before it halts. The simulator calls it after a run with f + 1 faulty validators.
+// - Different rounds: the certificates prove nobody guilty. A validator that signed both has changed its lock. That
+//   is allowed with a PoLC for the second block, so each such validator must be asked for its PoLC.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { type Certificate, PRECOMMIT } from "../types/chain.ts";
@@ -23,8 +22,8 @@ export const isCommit = ({ type, blockHash }: Certificate): boolean =>
   type === PRECOMMIT && !isNil(blockHash);
 
 /**
- * Who is to answer for the conflict; the order of the two does not matter.
- * @throws InvariantError where isConflict() does not hold, or the two are of different validator sets.
+ * The culprits or suspects of a conflict. The order of the two certificates does not matter.
+ * @throws InvariantError unless isConflict() holds and both are of the same validator set.
  */
 export function analyseConflict(a: Certificate, b: Certificate): Conflict {
   invariant(isConflict(a, b), "two commits of one height for different blocks");

@@ -1,5 +1,5 @@
-// The view on a core after any inputs: no question changes what the core holds or does next, and what it
-// names is what was fed.
+// The view on a core after any inputs: no request changes what the core holds or does next, and what it names is what
+// was fed.
 
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -13,7 +13,7 @@ import type { ConsensusState } from "./state.ts";
 import { step } from "./step.ts";
 import { isNil, signersPower } from "./tally.ts";
 
-/** A core that has taken these inputs; undefined where they contradict each other and it has stopped. */
+/** A core that has taken these inputs; undefined if they contradict each other and it has stopped. */
 function after(inputs: readonly Input[]): ConsensusState | undefined {
   try {
     return inputs.reduce((at, input) => step(at, { nowMs: 1_000, input }).state, begun());

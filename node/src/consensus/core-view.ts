@@ -1,12 +1,9 @@
-// A read-only view of the height in progress. It is the only way to read the core's state from outside. Effects tell
-// the driver what to do; this view tells it what the core holds. Without the view, each caller would need its own
-// correct copy of the core's rules.
+// A read-only view of the current height, and the only way to read the core's state from outside. Without it, each
+// caller would need its own correct copy of the core's rules. Between a decision and the next height it describes the
+// decided height.
 //
-// Callers must not change an answer, or keep it beyond the next input. Blocks, votes and certificates may be kept,
-// because they never change.
-//
-// Made by the core loop of the driver. Asked by whatever judges, answers or passes on messages, and by the
-// status. From a decision until the next height is entered it speaks of the height that was decided.
+// Callers must not modify a result, or keep it beyond the next input. Blocks, votes and certificates never change, so
+// they may be kept.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { faultyPower } from "../crypto/certificate.ts";
@@ -95,7 +92,7 @@ export class CoreView {
     return isQuorum(this.#state(), group);
   }
 
-  /** The block of this hash, valid or not, where it is held. */
+  /** The block of this hash, valid or not, if it is held. */
   blockOf(blockHash: Uint8Array): Block | undefined {
     return candidateOf(this.#state(), blockHash)?.block;
   }
@@ -145,12 +142,12 @@ export class CoreView {
     );
   }
 
-  /** The quorum of prevotes for a block in this round, where there is one. */
+  /** The quorum of prevotes for a block in this round, if there is one. */
   polkaOf(round: Round): Certificate | undefined {
     const prevotes = this.#state().rounds.get(round)?.prevotes;
     const polka = prevotes?.quorum;
     if (prevotes === undefined || polka === undefined || polka.nil) return undefined;
-    // Built anew: the core's own copy is made when the core first asks for it, in a replay as well.
+    // Built without caching: the core makes its own copy when it first needs one, in a replay as well.
     return polka.certificate ?? certificateOf(prevotes.votes, polka.hash);
   }
 

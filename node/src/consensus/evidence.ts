@@ -1,6 +1,6 @@
-// Two different messages signed by one validator for one place are evidence against it: self-contained
-// and without local times (docs/reference/protocol.md#evidence). One report for each place: validator, round and vote type,
-// or the round's leader. What to do with a report is the driver's business.
+// Two different messages that one validator signed for the same round and step are evidence against it. Evidence is
+// self-contained and has no local times (docs/reference/protocol.md#evidence). Each offence is reported to the driver
+// once.
 
 import { PREVOTE } from "../types/chain.ts";
 import type { ProposalMessage, Vote } from "../types/consensus.ts";

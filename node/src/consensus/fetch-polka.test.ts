@@ -65,7 +65,7 @@ describe("a polka whose block is not held", () => {
     expect(asked(state)).toEqual([]);
   });
 
-  it.each([true, false])("is not asked for where it is held, valid (%s) or not", (valid) => {
+  it.each([true, false])("is not asked for if it is held, valid (%s) or not", (valid) => {
     const state = stateIn(2);
     hold(state, A, valid);
     expect(asked(state)).toEqual([]);
@@ -74,14 +74,14 @@ describe("a polka whose block is not held", () => {
 });
 
 describe("a block is awaited", () => {
-  it("where it is the polka's, and no other", () => {
+  it("if it is the polka's, and no other", () => {
     const state = stateIn(2, { polkaAskedRound: 2 });
     expect(isAwaited(state, A)).toBe(true);
     expect(isAwaited(state, B)).toBe(false);
     expect(isAwaited(stateIn(2, { polkaRound: -1 }), A)).toBe(false);
   });
 
-  it("where it is the committed one, until it is held", () => {
+  it("if it is the committed one, until it is held", () => {
     const state = stateIn(2, { commit: { round: 2, hash: B, certificate: undefined } });
     expect(isAwaited(state, B)).toBe(true);
     expect(isAwaited(state, A)).toBe(true);

@@ -1,13 +1,13 @@
-// Requests the block of a polka when this node lacks it (docs/reference/protocol.md#saying-again). The block can then become the
-// valid value, or be locked on while the round lasts. Only the block of the highest polka is requested. The request
-// waits until it is clear that the round's proposal will not arrive by itself. It is repeated with each rebroadcast.
-// The answer is an ordinary proposal. Called by settle, after all other rules.
+// Requests the block of a polka when this node lacks it (docs/reference/protocol.md#saying-again). The block can then
+// become the valid value, or be locked on while the round lasts. Only the block of the highest polka is requested.
+// The request waits until it is clear that the round's proposal will not arrive by itself. It is repeated with each
+// rebroadcast. The response is an ordinary proposal.
 
 import { equalBytes } from "../codec/bytes.ts";
 import type { Effect } from "./api.ts";
 import { type ConsensusState, candidateOf } from "./state.ts";
 
-/** The value of the highest polka, where its block is not held (that of the valid value always is). */
+/** The value of the highest polka, if its block is not held (that of the valid value always is). */
 function missingPolka(state: ConsensusState): Uint8Array | undefined {
   const hash = state.rounds.get(state.polkaRound)?.prevotes.quorum?.hash;
   return hash === undefined || candidateOf(state, hash) !== undefined ? undefined : hash;

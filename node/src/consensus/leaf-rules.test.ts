@@ -58,7 +58,7 @@ describe("timeouts", () => {
     expect(rebroadcastMs(BASE, 0)).toBe(500);
   });
 
-  it("start from those of the height where it brings its own", () => {
+  it("start from those of the height if it brings its own", () => {
     const base = { params: PARAMS, context: { timeouts: { proposeMs: 900, voteMs: 450 } } };
     expect(timeoutMs(base, "propose", 1)).toBe(1_080);
     expect(timeoutMs(base, "prevote", 0)).toBe(450);
@@ -66,7 +66,7 @@ describe("timeouts", () => {
     expect(rebroadcastMs(base, 0)).toBe(1_800);
   });
 
-  it("end at once in the last of all rounds where nothing can grow", () => {
+  it("end at once in the last of all rounds if nothing can grow", () => {
     expect(grownMs(300, 1, Number.MAX_SAFE_INTEGER, 20_000)).toBe(300);
     expect(grownMs(0, 1.2, Number.MAX_SAFE_INTEGER, 20_000)).toBe(0);
   });

@@ -1,6 +1,6 @@
-// Locks and the valid value. The lock is what this node last precommitted: it prevotes nothing else
-// unless shown a PoLC at least as late (lockPermits). The valid value is the block with the
-// highest known PoLC: what this node proposes when it leads. Both need the block held and valid.
+// The lock and the valid value. The lock is the block that this node last precommitted: it prevotes no other unless
+// it gets a PoLC at least as recent (lockPermits). The valid value is the block with the highest known PoLC, which
+// this node proposes when it leads. Both require that the block is held and valid.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
@@ -32,9 +32,8 @@ function polkaBlock(state: ConsensusState, round: RoundState): Candidate | undef
 }
 
 /**
- * Paper lines 36 and 42-43. Takes a polka of the current or an older round as the valid value where it is the latest known. One
- * above the current round is no concern: f + 1 of its votes, fewer than a quorum, pull this node into
- * its round before it is complete.
+ * Paper lines 36 and 42-43. Adopts a polka of the current or an older round as the valid value if it is the latest
+ * known. A later round needs no handling: f + 1 of its votes move this node there before the polka is complete.
  */
 export function adoptPolka(state: ConsensusState, round: RoundState): void {
   if (round.round <= state.validRound || round.round > state.round) return;
@@ -47,14 +46,14 @@ export function adoptPolka(state: ConsensusState, round: RoundState): void {
 /** A block has arrived: a polka for it may have been waiting. */
 export function adoptWaitingPolka(state: ConsensusState): void {
   for (const round of state.rounds.values()) {
-    // The highest polka wins, in whatever order the rounds stand.
+    // The highest polka wins, whatever the order of the rounds.
     if (round.prevotes.quorum !== undefined) adoptPolka(state, round);
   }
 }
 
 /**
  * Paper lines 37-41. A polka of the current round, first seen in step prevote: lock on it. Returns the block to
- * precommit, or undefined where there is none.
+ * precommit, or undefined if there is none.
  */
 export function lockOnPolka(
   state: ConsensusState,
@@ -70,7 +69,7 @@ export function lockOnPolka(
   return block;
 }
 
-/** The proof of the valid value: q prevotes of its round; undefined where there is none. */
+/** The proof of the valid value: q prevotes of its round; undefined if there is none. */
 export function polcOf(state: ConsensusState): Certificate | undefined {
   if (state.validRound === -1) return undefined;
   const tally = state.rounds.get(state.validRound)?.prevotes;
@@ -79,9 +78,9 @@ export function polcOf(state: ConsensusState): Certificate | undefined {
 }
 
 /**
- * Does the round of a lock show that not all vote for it? A vote for anything else, counted or not, or two
- * proposals: then others may lack the polka. The prevotes hold the polka's value, so another value is a
- * second one; the first of the precommits may be the only one, as this node's own is on its way.
+ * Whether the round of a lock shows dissent: a vote for anything else, counted or not, or two proposals. Others may
+ * then lack the polka. The prevotes include the polka's value, so dissent there is a second value. Among the
+ * precommits it may be the only value, because this node's own is still on its way.
  */
 export function showsDissent({ equivocated, prevotes, precommits }: RoundState): boolean {
   const isSplit = prevotes.values.length > 1 || precommits.values.length > 1;

@@ -1,5 +1,5 @@
-// The leader's side of a round: propose the valid value with its PoLC where there is one, else a new
-// block from the driver. A proposal is asked for at most once per round.
+// The leader's side of a round: propose the valid value with its PoLC if there is one, else a new block from the
+// driver. A proposal is asked for at most once per round.
 
 import { invariant } from "../types/errors.ts";
 import type { Effect, Input } from "./api.ts";
@@ -14,7 +14,7 @@ export function propose(state: ConsensusState, out: Effect[]): void {
   out.push({ type: "buildBlock", height: state.context.height, round: state.round });
 }
 
-/** The driver's block; late ones are dropped, and a valid value found meanwhile goes first. */
+/** Proposes the block that the driver built, unless it is late or a valid value has been found meanwhile. */
 export function receiveBuiltBlock(
   state: ConsensusState,
   { round, block, blockHash }: Extract<Input, { type: "blockBuilt" }>,
@@ -34,7 +34,7 @@ export function receiveBuiltBlock(
   out.push({ type: "signProposal", height, round, validRound: -1, block, blockHash, polc });
 }
 
-/** The round is this node's, and no proposal of its key for it is known: one from before a restart stands. */
+/** This node leads the round, and knows no proposal of its key for it. One from before a restart remains in force. */
 function leads({ context, round, rounds }: ConsensusState): boolean {
   const isLeader = context.self !== undefined && leaderOf(context, round) === context.self;
   return isLeader && rounds.get(round)?.proposal === undefined;

@@ -57,7 +57,7 @@ export function receiveProposal(
   }
 }
 
-/** A copy of the first is nothing. Another one is evidence, and neither is prevoted from now on (settle.ts). */
+/** A duplicate is ignored. A different proposal is evidence, and neither is prevoted from now on (settle.ts). */
 function receiveSecond(
   state: ConsensusState,
   round: RoundState,
@@ -93,7 +93,7 @@ function isJustified(state: ConsensusState, { proposal, polc }: ProposalMessage)
   return seen !== undefined && equalBytes(seen.hash, proposal.blockHash);
 }
 
-/** Why the leader's proposal must not be prevoted; undefined where it may be. */
+/** Why the leader's proposal must not be prevoted; undefined if it may be. */
 function refusalOf(
   state: ConsensusState,
   { message: { proposal, block }, valid }: ProposalInput,
@@ -105,7 +105,8 @@ function refusalOf(
   if (!isOriginal(state, proposal, header)) return "header names another round or proposer";
   if (header.timestampMs <= context.parentTimestampMs) return "not later than its parent";
   if (proposal.validRound !== -1) return undefined;
-  // Where all clocks were set back, no leader can stamp less, and the chain does not wait until they are there again.
+  // If all clocks were set back, no leader can use an earlier time, and the chain must not wait for the clocks to
+  // catch up.
   const isLeast = header.timestampMs === context.parentTimestampMs + 1;
   if (isLeast && nowMs < header.timestampMs) return undefined;
   if (isTimely(params, header.timestampMs, nowMs, proposal.round)) return undefined;

@@ -1,5 +1,5 @@
-// Builds the round certificates that this node shows when it enters a round for a reason that is not a
-// quorum for one value. Bound: one vote per validator. What they prove: crypto/round-certificate.ts.
+// Builds the round certificate that this node broadcasts when it enters a round without a quorum for one value.
+// Bound: one vote per validator.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { compareGroups } from "../codec/round-certificate.ts";
@@ -9,8 +9,8 @@ import type { ConsensusState, RoundEntry } from "./state.ts";
 import { signersPower } from "./tally.ts";
 
 /**
- * The reason to enter `round`, from this node's own sight.
- * @param votes one per validator at most, undefined where it has none.
+ * The justification for entering `round`, from the votes seen here.
+ * @param votes at most one per validator; undefined for a validator without one.
  */
 export function entryByVotes(
   state: ConsensusState,

@@ -1,6 +1,6 @@
-// Rounds: entering one, being pulled ahead by others, and saying again what peers may have missed.
-// A round is left only for a reason that others can be shown as one unit (state.entry): a certificate
-// of a quorum for one value, or a round certificate. So whoever lags can always follow.
+// Entering a round, jumping ahead to the round of others, and rebroadcasting what peers may have missed. A round is
+// left only with a justification that can be sent as one unit (state.entry): a certificate or a round certificate. So
+// a lagging node can always follow.
 
 import { faultyPower } from "../crypto/certificate.ts";
 import type { Round } from "../types/chain.ts";
@@ -22,8 +22,8 @@ import { rebroadcastMs, timeoutMs } from "./timeouts.ts";
 import { countVote } from "./vote.ts";
 
 /**
- * So many failed rounds are more than a silent leader's. A round may fail each time before T_rebroadcast: in a
- * ring of four each sees votes of a quorum, and still no two see the same.
+ * More failed rounds than one silent leader explains. Rounds can keep failing before T_rebroadcast: in a ring of
+ * four, each node sees a quorum of votes, but no two see the same.
  */
 export const STILL_ROUNDS = 2;
 
@@ -62,11 +62,11 @@ function countHeldVotes(state: ConsensusState, out: Effect[]): void {
 }
 
 /**
- * Shows why the round was entered. A round certificate that came from a peer is not passed on at once: whoever made
- * it has sent it to all, and a rebroadcast follows.
+ * Broadcasts the justification of the round. A round certificate from a peer is not forwarded at once: its author has
+ * broadcast it, and a rebroadcast follows.
  *
- * Shows the highest PoLC where it is news, and in each round of a height that stands still. A leader may have been
- * down when it was news. Rounds can fail before any rebroadcast, and those who have the PoLC may never lead.
+ * Also broadcasts the highest PoLC if it is new, and in each round of a stalled height. A leader may have been down
+ * when it was new, rounds can fail before any rebroadcast, and its holders may never lead.
  */
 function announce(state: ConsensusState, out: Effect[]): void {
   const { entry } = state;
@@ -113,7 +113,7 @@ function voteAt(state: ConsensusState, index: number, round: Round): Vote | unde
   return known?.prevotes.votes[index] ?? known?.precommits.votes[index];
 }
 
-/** The round has had its time: say this node's last messages again, and why this round was entered. */
+/** The round has timed out: sends this node's last messages and the round's justification again. */
 export function rebroadcast(state: ConsensusState, out: Effect[]): void {
   const { context, round, entry } = state;
   askForBlock(state, out);
@@ -137,7 +137,7 @@ export function rebroadcast(state: ConsensusState, out: Effect[]): void {
   }
 }
 
-/** What the others have said in this round, for those who cannot hear them (docs/adr/0017). */
+/** Other validators' messages of this round, for peers that cannot hear them (docs/adr/0017). */
 function heldOfOthers(state: ConsensusState, self: number): HeldMessages {
   const { proposal, prevotes, precommits } = roundOf(state, state.round);
   const votes = [...prevotes.votes, ...precommits.votes].filter((vote) => vote !== undefined);

@@ -1,5 +1,5 @@
-// Edges of the rules that mutants showed to be untested (node/mutation): what holds only where one vote
-// is a quorum of its own, or where more than f validators contradict themselves.
+// Edges of the rules that mutants showed to be untested (node/mutation): what holds only if one vote is a quorum of
+// its own, or if more than f validators contradict themselves.
 
 import { describe, expect, it } from "vitest";
 import { checkInvariants } from "../../test/consensus-invariants.ts";
@@ -27,7 +27,7 @@ const voteOf = (validatorIndex: number, round: number, value: number): Vote => (
 });
 
 describe("a tally", () => {
-  it("keeps the first value that reached its quorum, even where a second one does", () => {
+  it("keeps the first value that reached its quorum, even if a second one does", () => {
     const tally = newTally(PREVOTE, 4);
     for (const by of [0, 1]) addVote(tally, voteOf(by, 0, 1), 1, 2);
     for (const by of [2, 3]) addVote(tally, voteOf(by, 0, 2), 1, 2);
@@ -105,7 +105,7 @@ describe("a block stamped ahead of a clock that was set back by an hour", () => 
     return effects.flatMap((effect) => (effect.type === "signVote" ? [effect.blockHash] : []));
   };
 
-  it("is prevoted where no leader could have stamped less", () => {
+  it("is prevoted if no leader could have stamped less", () => {
     expect(voted(NOW - 1)).toEqual([bytes(9)]);
     expect(voted(NOW - 2)).toEqual([undefined]);
   });
@@ -179,7 +179,7 @@ describe("a vote held for a far round", () => {
     expect(state.beyond).toEqual([undefined, undefined, undefined, undefined]);
   });
 
-  it("is dropped where its round has been left far behind", () => {
+  it("is dropped if its round has been left far behind", () => {
     const state = stateAfter(99);
     expect(state.rounds.has(9)).toBe(false);
     expect(state.beyond).toEqual([undefined, undefined, undefined, undefined]);
@@ -202,7 +202,7 @@ describe("a lock", () => {
 describe("a second proposal", () => {
   const context = contextOf(1, 1, 1, 1);
 
-  it("is not prevoted where the first one was", () => {
+  it("is not prevoted if the first one was", () => {
     const { effects } = play(context, [proposalOf(context, 0, 9), proposalOf(context, 0, 8)]);
     expect(effects.filter(({ type }) => type === "signVote")).toHaveLength(1);
   });

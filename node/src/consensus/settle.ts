@@ -39,8 +39,8 @@ function fire(state: ConsensusState, round: RoundState, out: Effect[]): boolean 
 }
 
 /**
- * Paper lines 22-33. The leader's proposal is here: prevote it, or nil at once where it or the lock forbids.
- * A re-proposal has been taken in only with its PoLC (line 28).
+ * Paper lines 22-33. The leader's proposal is here: prevote it, or nil at once if it or the lock forbids. A
+ * re-proposal has been taken in only with its PoLC (line 28).
  */
 function prevoteProposal(state: ConsensusState, round: RoundState, out: Effect[]): boolean {
   if (state.step !== "propose" || round.proposal === undefined) return false;
@@ -61,9 +61,9 @@ export function precommitPolka(state: ConsensusState, round: RoundState, out: Ef
 }
 
 /**
- * docs/reference/protocol.md#saying-again. This node has locked in a round that not all vote alike in: it shows its PoLC
- * to all, once. Those who lack it may be the next to lead, or need it to leave an older lock. In a round
- * without dissent nothing is sent.
+ * This node has locked in a round with dissent, so it broadcasts its PoLC once
+ * (docs/reference/protocol.md#saying-again). A validator that lacks it may lead next, or need it to leave an older
+ * lock.
  */
 function showPolc(state: ConsensusState, round: RoundState, out: Effect[]): boolean {
   const { lock, context } = state;
@@ -77,8 +77,8 @@ function showPolc(state: ConsensusState, round: RoundState, out: Effect[]): bool
 }
 
 /**
- * Paper lines 44-46, and docs/reference/protocol.md#leaving-a-round: at a nil polka precommit nil, and enter the next round at once:
- * its certificate takes all others along.
+ * Paper lines 44-46, and docs/reference/protocol.md#leaving-a-round. On a nil polka: precommit nil and enter the next
+ * round at once. Its certificate moves all other nodes there too.
  */
 function leaveOnNilPolka(state: ConsensusState, round: RoundState, out: Effect[]): boolean {
   const { quorum } = round.prevotes;
@@ -132,7 +132,7 @@ function awaitPrecommits(state: ConsensusState, round: RoundState, out: Effect[]
   return true;
 }
 
-/** Paper lines 65-67. T_precommit has passed: the next round, where the quorum that started the timer is still there. */
+/** Paper lines 65-67. T_precommit has passed: the next round, if the quorum that started the timer is still there. */
 export function expirePrecommits(state: ConsensusState, round: RoundState, out: Effect[]): void {
   if (round.precommitTimer) leaveByVotes(state, "precommits", round.precommits, out);
 }

@@ -51,11 +51,11 @@ export interface Commit {
   readonly round: Round;
   /** 32 bytes. */
   readonly hash: Uint8Array;
-  /** As received; undefined where the votes themselves made the quorum. */
+  /** As received; undefined if the votes themselves made the quorum. */
   readonly certificate: Certificate | undefined;
 }
 
-/** Why the current round was entered: something that others can be shown. */
+/** The justification of the current round, which can be sent to others. */
 export type RoundEntry =
   | { readonly type: "start" }
   | { readonly type: "certificate"; readonly certificate: Certificate }
@@ -76,7 +76,7 @@ export interface ConsensusState {
   step: Exclude<Step, "rebroadcast">;
   /** Nothing happens any more until the next enterHeight. */
   decided: boolean;
-  /** The input being worked on has changed what a replay must restore: step() says so to its caller. */
+  /** The current input has changed something that a replay must restore. */
   changed: boolean;
   lock: Lock | undefined;
   /** The value with the highest known PoLC, and that PoLC's round (-1: none). */
@@ -89,7 +89,7 @@ export interface ConsensusState {
   /** Round of the last PoLC this node broadcast, on dissent or on entering a round. */
   polcSentRound: Round;
   rounds: Map<Round, RoundState>;
-  /** The one of them that was last asked for: nearly always the next one asked for. */
+  /** Caches the round that was looked up last, which is nearly always the next one looked up. */
   latest: RoundState | undefined;
   candidates: Candidate[];
   /** By validator: the highest round it was seen voting in; -1 before. */

@@ -1,9 +1,7 @@
-// The consensus core: step(state, input) -> { state, effects }. Synchronous and deterministic: no
-// clock, no randomness, no I/O, and nothing depends on any order but that of the inputs, so the same
-// inputs in the same order give the same state and effects: that is what the WAL replays.
-// The state is used linearly: step may reuse and change it, so the caller keeps only what it returns.
-// Persist before send: the driver makes the input durable before it has anything
-// signed. README.md maps each rule to its function and test.
+// The consensus core: step(state, input) -> { state, effects }. It is synchronous and deterministic, with no clock,
+// randomness or I/O. The same inputs in the same order give the same state and effects, which the write-ahead log
+// relies on. step may modify the state that it is given, so the caller keeps only what it returns. README.md maps
+// each rule to its function and test.
 
 import { InvariantError, invariant } from "../types/errors.ts";
 import type { Effect, HeightContext, Input, TimedInput } from "./api.ts";
@@ -22,17 +20,15 @@ export interface StepResult {
   /** In the order in which they are to be performed. */
   readonly effects: readonly Effect[];
   /**
-   * Whether the input changed the state. A replay that leaves out the inputs that did not comes to the same
-   * state, but for what only keeps the same from being said twice: reports of double votes, the PoLC shown
-   * on dissent, and questions for a missing block, which a rebroadcast asks anew.
+   * Whether the input changed the state. A replay without the inputs that did not reaches the same state, except for
+   * the flags that only prevent repeats: of evidence reports, of the PoLC sent on dissent, and of block requests.
    */
   readonly changed: boolean;
 }
 
 /**
- * One input. Inputs of another height, and all inputs between a decision and the next enterHeight,
- * have no effect.
- * @throws InvariantError where the driver fed something unverified or a quorum broke the protocol.
+ * One input. Inputs of another height, and all inputs between a decision and the next enterHeight, have no effect.
+ * @throws InvariantError if the driver fed something unverified or a quorum broke the protocol.
  */
 export function step(state: ConsensusState, { nowMs, input }: TimedInput): StepResult {
   const out: Effect[] = [];
@@ -87,7 +83,7 @@ function enterHeight(
   out.push({ type: "startTimeout", height, round: 0, step: "newHeight", delayMs: startInMs });
 }
 
-/** Paper lines 57-67. A timeout counts only where the state is still where it was when the timer started. */
+/** Paper lines 57-67. A timeout counts only if the round and step are still those for which it was started. */
 function receiveTimeout(
   state: ConsensusState,
   { height, round, step }: Extract<Input, { type: "timeout" }>,

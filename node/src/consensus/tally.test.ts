@@ -74,7 +74,7 @@ describe("addVote", () => {
     );
   });
 
-  it("knows a quorum exactly where one value has its power", () => {
+  it("knows a quorum exactly if one value has its power", () => {
     fc.assert(
       fc.property(cases, (votes) => {
         const { tally, total, powerOf } = count(votes);
@@ -108,7 +108,7 @@ describe("addVote", () => {
 });
 
 describe("quorumImpossible", () => {
-  it("says so exactly where no completion of the votes makes a quorum", () => {
+  it("reports it exactly if no completion of the votes makes a quorum", () => {
     fc.assert(
       fc.property(cases, (votes) => {
         const { tally, total, powerOf } = count(votes);

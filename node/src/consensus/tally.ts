@@ -1,7 +1,7 @@
-// Counting votes of one round and one type, by power and never by heads. A validator's first vote
-// counts; a second, different one is reported to the caller and not counted. A certificate is counted
-// as one unit: it makes its value a quorum even where one of its signers voted otherwise to us (the
-// hidden lock: docs/reference/protocol.md#certificates). Bound: one vote and at most one value per validator.
+// Counts the votes of one round and type, by voting power. A validator's first vote counts. A second, different one
+// is returned to the caller and not counted. A certificate counts as one unit: it gives its value a quorum even if
+// one of its signers sent us a different vote (the hidden lock: docs/reference/protocol.md#certificates). Bound: one
+// vote and at most one value per validator.
 
 import { equalBytes } from "../codec/bytes.ts";
 import type { Certificate, ValidatorSet, VoteType } from "../types/chain.ts";
@@ -55,7 +55,7 @@ export function isNil(hash: Uint8Array): boolean {
   return true;
 }
 
-/** The tally of `hash`, made where it has no vote yet. */
+/** The tally of `hash`, made if it has no vote yet. */
 export function valueOf(tally: Tally, hash: Uint8Array): ValueTally {
   for (const value of tally.values) if (equalBytes(value.hash, hash)) return value;
   const value: ValueTally = { hash, nil: isNil(hash), power: 0, certificate: undefined };
@@ -64,8 +64,8 @@ export function valueOf(tally: Tally, hash: Uint8Array): ValueTally {
 }
 
 /**
- * Counts a vote of a validator with `power`. Returns undefined where it counted or was known, else
- * the validator's first and different vote, which stays the one that counts.
+ * Counts a vote of a validator with `power`. Returns undefined if it counted or was known, else the validator's first
+ * and different vote, which stays the one that counts.
  */
 export function addVote(
   tally: Tally,
@@ -86,12 +86,12 @@ export function addVote(
   return undefined;
 }
 
-/** True where no value, whoever is still to vote, can reach `neededPower`. */
+/** True if no value, whoever is still to vote, can reach `neededPower`. */
 export function quorumImpossible(tally: Tally, totalPower: number, neededPower: number): boolean {
   return tally.quorum === undefined && tally.best + totalPower - tally.power < neededPower;
 }
 
-/** The vote of signer `index` as it stands in a certificate, or undefined where it did not sign. */
+/** The vote of signer `index` as it is in a certificate, or undefined if it did not sign. */
 export function voteIn(certificate: Certificate, index: number): Vote | undefined {
   if (certificate.signers[index] !== true) return undefined;
   let place = 0;

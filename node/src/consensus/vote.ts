@@ -1,6 +1,6 @@
-// Votes in and out. A vote is asked for at most once per round and type, as each asking moves the step
-// forward and rounds only grow. Votes that come in are counted where their round is kept; beyond it
-// the highest of each validator is held for the jump rule.
+// Casting and receiving votes. A vote is requested at most once per round and type, because each request advances the
+// step and rounds only grow. A received vote is counted if its round is kept. Beyond those rounds, each validator's
+// highest vote is held for the jump rule.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { PRECOMMIT, PREVOTE, type VoteType } from "../types/chain.ts";
@@ -46,8 +46,8 @@ function cast(
 }
 
 /**
- * A vote of this node's key for the place at hand: signed before a restart that lost the sign state, or by a
- * second process. Whatever it says, no other one is asked for.
+ * An existing vote of this node's key for this round and type, signed before a restart that lost the sign state or by
+ * a second process. If there is one, no other is requested.
  */
 function ownVote(state: ConsensusState, voteType: VoteType, self: number): Vote | undefined {
   const { prevotes, precommits } = roundOf(state, state.round);
@@ -64,7 +64,7 @@ export function receiveVote(state: ConsensusState, vote: Vote, out: Effect[]): v
   else if (vote.round > state.round) holdBeyond(state, vote);
 }
 
-/** Own last votes are said again on a rebroadcast timeout. */
+/** Own last votes are sent again on a rebroadcast timeout. */
 function rememberOwn(state: ConsensusState, vote: Vote): void {
   const isPrevote = vote.type === PREVOTE;
   const last = isPrevote ? state.ownPrevote : state.ownPrecommit;

@@ -1,6 +1,6 @@
-// The waiting transactions that one stands on, and what they are worth together. The way goes from entry to entry
-// and never over inputs: 24 ancestors can have hundreds of those, and a selection asks for the ancestors of thousands
-// of transactions. A leader took 3.6 s for 400 of them. Called by the mempool.
+// A pending transaction's unconfirmed ancestors, and their combined fee rate. The walk follows links between entries,
+// not inputs: 24 ancestors can have hundreds of inputs, and one selection looks up the ancestors of thousands of
+// transactions. Walking the inputs takes 3.6 s for 400 of them.
 
 import { toHex } from "../codec/hex.ts";
 import { BLOCK_BYTES_FLOOR } from "../ledger/params.ts";
@@ -37,8 +37,8 @@ export function mostDescendants(entries: Iterable<MempoolEntry>): number {
 }
 
 /**
- * A transaction with all that must be in a block before it: the bytes, and the rate in satoshi a byte. A child that
- * pays well does not lift a large parent that pays nothing: the rate is that of all together where it is the lower one.
+ * The size and fee rate (satoshi per byte) of a transaction together with its ancestors. The rate is the lower of its
+ * own and the combined one, so a child that pays well does not lift a large parent that pays nothing.
  */
 export function packageOf(
   tx: Weighed,
@@ -53,7 +53,7 @@ export function packageOf(
   return { bytes, rate: Math.min(Number(tx.fee) / tx.sizeBytes, Number(fee) / bytes) };
 }
 
-/** @throws InvariantError where an entry knows others than those whose outputs it spends, or has an old rate. */
+/** @throws InvariantError if an entry knows others than those whose outputs it spends, or has an old rate. */
 export function checkFamily(
   entry: MempoolEntry,
   parents: ReadonlySet<MempoolEntry>,

@@ -1,8 +1,7 @@
-// Transactions that came before the ones whose outputs they spend. They wait here, unchecked, until a parent
-// comes. Pure; the relay puts them in and takes them out.
+// Orphans: transactions that arrived before their parents. They wait here, unchecked, until a parent arrives.
 //
-// Bounds: MAX_EARLY transactions and MAX_EARLY_BYTES in all, MAX_OF_PEER of them from one peer, each for
-// WAIT_MS. Where one is too many, the peer that brought most loses its oldest.
+// Bounds: MAX_EARLY transactions and MAX_EARLY_BYTES in total, MAX_OF_PEER from one peer, each for WAIT_MS. When the
+// pool is full, the peer with the most entries loses its oldest.
 
 import { toHex } from "../codec/hex.ts";
 import type { HashHex, Transaction } from "../types/chain.ts";

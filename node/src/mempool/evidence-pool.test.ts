@@ -37,7 +37,7 @@ describe("EvidencePool", () => {
     expect(pool.all().map(({ height }) => height)).toEqual([77]);
   });
 
-  it("takes what was signed in the height in progress, and nothing further ahead", () => {
+  it("takes what was signed in the current height, and nothing further ahead", () => {
     const pool = new EvidencePool(world.rules);
     expect(pool.admit(evidenceOf(key(0), 102), headAt(100))).toMatchObject({
       code: "EVIDENCE_UNFIT",

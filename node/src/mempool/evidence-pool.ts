@@ -1,11 +1,12 @@
-// Evidence that waits for a block: what this node saw itself and what peers have shown. It is verified
-// before it enters. It is lost with the process; peers show theirs again on every new link.
+// Verified evidence that waits for a block, found here or sent by peers. It is not persisted: peers send theirs again
+// on every new link.
 //
-// A piece in the older half of its life gives way to one in the younger half. Otherwise a validator could hide a double
-// vote behind evidence against itself that is about to expire. Not every newer piece replaces an older one: evidence of
-// the height in progress fits no block yet, so a new piece at each height would keep all of them out of the chain.
+// A piece in the older half of its lifetime is replaced by one in the younger half. Otherwise a validator could hide
+// a double vote behind evidence against itself that is about to expire. Not every newer piece replaces an older one:
+// evidence of the current height fits no block yet, so a new piece at each height would keep all of them out of the
+// chain.
 //
-// Bound: one piece for each member that is not convicted, so at most MAX_MEMBERS.
+// Bound: one piece per member that is not convicted, so at most MAX_MEMBERS.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
@@ -26,14 +27,14 @@ export class EvidencePool {
     this.#rules = rules;
   }
 
-  /** What a block may carry, as far as the head that it was last told of says. */
+  /** The evidence that a block on the last known head may carry. */
   all(): readonly Evidence[] {
     return [...this.#pieces.values()];
   }
 
   /**
-   * Takes a piece; true if it is kept. Evidence of the height in progress
-   * waits until that height is committed; what lies further ahead cannot be judged yet.
+   * Takes a piece; true if it is kept. Evidence of the current height waits until that height is committed; what lies
+   * further ahead cannot be judged yet.
    */
   admit(evidence: Evidence, head: ChainHead): Result<boolean, EvidenceFault> {
     const key = toHex(evidence.publicKey);
@@ -45,7 +46,7 @@ export class EvidencePool {
     if (evidence.height > current) {
       return fail("EVIDENCE_UNFIT", `height ${evidence.height} is above ${current}`);
     }
-    // The first block that could carry it: the next, or the one after the height in progress.
+    // The first block that could carry it: the next, or the one after the current height.
     const height = Math.max(current, evidence.height + 1);
     const verdict = verifyEvidence(evidence, {
       height,

@@ -174,7 +174,7 @@ describe("any sequence of moves", () => {
       }),
       { numRuns: 100 },
     );
-    // The moves are worth something only while they reach every kind of answer.
+    // The moves are worth something only while they reach every kind of response.
     const kinds = ["0 evicted", "1 evicted", "TX_CONFLICT", "TX_CHAIN_TOO_LONG", "MEMPOOL_FULL"];
     expect([...outcomes]).toEqual(expect.arrayContaining(kinds));
   });

@@ -77,7 +77,7 @@ describe("admission", () => {
     expect(pool.size).toBe(0);
   });
 
-  it("lets transactions stand on waiting ones, up to the bound", () => {
+  it("lets transactions are on waiting ones, up to the bound", () => {
     const pool = poolOf({ maxAncestors: 3 });
     const verdicts = chainFrom(0, 5).map((tx) => admit(pool, tx));
     expect(verdicts).toEqual(["admitted", "admitted", "admitted", "admitted", "TX_CHAIN_TOO_LONG"]);
@@ -275,7 +275,7 @@ describe("after a commit", () => {
     expect(pool.size).toBe(0);
   });
 
-  it("drops what the block made impossible, with all that stands on it", () => {
+  it("drops what the block made impossible, with all that is on it", () => {
     const pool = poolOf();
     for (const tx of chainFrom(0, 4)) admit(pool, tx);
     const stays = payAll([coin(1)], 1);

@@ -1,16 +1,14 @@
-// Transactions that wait for a block.
-// - Where two spend the same output, the first one seen is kept.
-// - A waiting transaction may spend outputs of others, up to maxAncestors of them. Together they fit into the
-//   smallest block: else hundreds that never fit would keep a leader from those that do.
-// - At most maxDescendants build on one transaction. A block with a rival spend drops them all for one fee, so they must
-//   not be able to push everybody else out first.
-// - When the pool is full, a newcomer enters only by pushing out others that pay less for each byte.
-// One map says what is in the pool. The indices beside it are changed by the same two functions that change
-// the map (checkInvariants holds them to it). Pure: no clock, no network. The driver admits, removes on
-// commit, and selects for a proposal.
+// Transactions that wait for a block. Pure: no clock, no network.
+// - If two spend the same output, the first one seen is kept.
+// - A transaction may have up to maxAncestors unconfirmed ancestors. Together they must fit into the smallest block,
+//   or hundreds that never fit would keep a leader from those that do.
+// - A transaction may have up to maxDescendants descendants. A block with a conflicting spend drops them all for one
+//   fee, so they must not be able to evict everything else first.
+// - When the pool is full, a new transaction enters only by evicting others with a lower fee rate.
 //
-// After a commit nothing is checked again. No rule of this version depends on the height, and every
-// transaction that conflicts with the block is taken out.
+// One map defines what is in the pool. Only the two functions that change it also change the indices (see
+// checkInvariants). Nothing is validated again after a commit: no rule of this version depends on the height, and
+// every transaction that conflicts with the block is removed.
 
 import { toHex } from "../codec/hex.ts";
 import { BLOCK_BYTES_FLOOR } from "../ledger/params.ts";
@@ -42,15 +40,15 @@ export const DEFAULT_MEMPOOL_LIMITS = {
   maxBytes: 64 * 1024 * 1024,
   /** Blocks after which a transaction that nobody included is dropped. */
   ttlBlocks: 600,
-  /** Waiting transactions that one may stand on, directly or not. */
+  /** Unconfirmed ancestors of one transaction. */
   maxAncestors: 24,
-  /** Waiting transactions that may build on one, directly or not. */
+  /** Descendants of one transaction. */
   maxDescendants: 64,
 };
 
 export type MempoolLimits = Readonly<typeof DEFAULT_MEMPOOL_LIMITS>;
 
-/** How many transactions select() passes over in a nearly full block before it is content. */
+/** How many transactions select() skips in a nearly full block before it stops. */
 const MAX_MISSES = 200;
 
 export type AdmitErrorCode =
@@ -72,9 +70,9 @@ export interface CommittedTx {
 }
 
 export interface Removal {
-  /** They stand in the block. */
+  /** Included in the block. */
   readonly committed: readonly MempoolEntry[];
-  /** The block spent an input of theirs, or of one they stand on. */
+  /** The block spent one of their inputs, or an input of an ancestor. */
   readonly conflicting: readonly MempoolEntry[];
   /** Waited for more than ttlBlocks. */
   readonly expired: readonly MempoolEntry[];
@@ -83,7 +81,7 @@ export interface Removal {
 export class Mempool {
   readonly limits: MempoolLimits;
   readonly #rules: TxRules;
-  /** By witness id: the one owner of membership. */
+  /** By witness id. This map defines what is in the pool. */
   readonly #entries = new Map<HashHex, MempoolEntry>();
   readonly #byTxid = new Map<HashHex, MempoolEntry>();
   readonly #byObject = new Map<Transaction, MempoolEntry>();
@@ -95,7 +93,7 @@ export class Mempool {
 
   constructor(rules: TxRules, limits: MempoolLimits = DEFAULT_MEMPOOL_LIMITS) {
     this.#rules = rules;
-    // A chain longer than a block would never be selected, and would stand in the way of others.
+    // A chain longer than a block would never be selected, and would block others.
     const maxAncestors = Math.min(limits.maxAncestors, rules.params.maxBlockTxs - 1);
     this.limits = { ...limits, maxAncestors };
   }
@@ -120,7 +118,7 @@ export class Mempool {
     return this.#byTxid.get(txid);
   }
 
-  /** For blocks: one made of the pool's own objects, as a compact proposal is, is not even hashed again. */
+  /** Lets block validation skip what the pool has checked. The pool's own objects are not even hashed again. */
   checked(tx: Transaction, witnessId?: Uint8Array): CheckedTransaction | undefined {
     return witnessId === undefined ? this.#byObject.get(tx) : this.#entries.get(toHex(witnessId));
   }
@@ -136,8 +134,8 @@ export class Mempool {
   }
 
   /**
-   * Takes a transaction in, or says why not. `view` holds the outputs as of the block at `height`.
-   * Signatures are verified last, when it is certain that there is room.
+   * Admits a transaction, or returns why not. `view` holds the outputs as of the block at `height`. Signatures are
+   * verified last, once it is certain that the transaction fits.
    */
   admit(named: IdentifiedTx, view: UtxoView, height: Height): Result<Admission, AdmitErrorCode> {
     const { tx, sizeBytes } = named;
@@ -164,7 +162,7 @@ export class Mempool {
       const reason = `${maxDescendants} waiting transactions build on one of its ancestors already`;
       return fail("TX_CHAIN_TOO_LONG", reason);
     }
-    const evicted = this.#roomFor({ rate, sizeBytes }, ancestors);
+    const evicted = this.#evictionsFor({ rate, sizeBytes }, ancestors);
     if (evicted === undefined)
       return fail("MEMPOOL_FULL", `pays ${rate} satoshi a byte, too little`);
     const checked = checkWitnesses(priced.value, this.#rules);
@@ -186,8 +184,8 @@ export class Mempool {
   }
 
   /**
-   * The transactions for a block: by fee a byte, each after those it stands on, as long as they fit.
-   * A transaction whose ancestors do not fit with it is passed over.
+   * The transactions for a block: by fee rate, each after its ancestors, as long as they fit. A transaction is
+   * skipped if it does not fit together with its ancestors.
    */
   select(maxBytes: number, maxTxs: number): CheckedTransaction[] {
     const chosen = new Set<MempoolEntry>();
@@ -213,7 +211,7 @@ export class Mempool {
     return [...chosen];
   }
 
-  /** After the commit of block `height`: drops what it holds, what it made impossible, what is old. */
+  /** After block `height` is committed: removes its transactions, those that conflict with them, and expired ones. */
   removeCommitted(transactions: readonly CommittedTx[], height: Height): Removal {
     const committed: MempoolEntry[] = [];
     const conflicting: MempoolEntry[] = [];
@@ -242,13 +240,13 @@ export class Mempool {
     return { committed, conflicting, expired };
   }
 
-  /** Drops one transaction and all that stand on it, e.g. one that a block builder refused. */
+  /** Removes a transaction and its descendants. */
   remove(witnessId: HashHex): readonly MempoolEntry[] {
     const entry = this.#entries.get(witnessId);
     return entry === undefined ? [] : this.#deleteWithDescendants(entry);
   }
 
-  /** @throws InvariantError where an index and the map disagree, or a bound is broken. For tests. */
+  /** @throws InvariantError if an index and the map disagree, or a bound is broken. For tests. */
   checkInvariants(): void {
     let bytes = 0;
     let spends = 0;
@@ -286,11 +284,11 @@ export class Mempool {
   }
 
   /**
-   * Which entries must go so that a newcomer fits; undefined where those that pay less a byte do not
-   * make enough room. Only entries on which nothing waits may go (one pass from the lowest rate up),
-   * and never an ancestor of the newcomer. Each eviction raises the floor, so it cannot be cycled.
+   * The entries to evict so that a new transaction fits; undefined if those with a lower fee rate do not free enough.
+   * Only entries without children are evicted, in one pass from the lowest rate up, and never an ancestor of the new
+   * one. Each eviction raises the minimum rate, so evictions cannot cycle.
    */
-  #roomFor(
+  #evictionsFor(
     newcomer: Pick<MempoolEntry, "rate" | "sizeBytes">,
     ancestors: ReadonlySet<MempoolEntry>,
   ): MempoolEntry[] | undefined {
@@ -309,7 +307,7 @@ export class Mempool {
     return undefined;
   }
 
-  /** Ancestors of these are in a block: what they and their descendants count for has changed. */
+  /** Recomputes the rates of these entries and their descendants, because ancestors of theirs were committed. */
   #rateAgain(relieved: Set<MempoolEntry>): void {
     const rates = new Map<MempoolEntry, number>();
     for (const entry of relieved) {
@@ -340,7 +338,7 @@ export class Mempool {
     this.#byRate.remove(entry);
   }
 
-  /** Takes it out of everything but the order. */
+  /** Removes the entry from everything but the rate order. */
   #forget(entry: MempoolEntry): void {
     invariant(this.#entries.delete(entry.id), "what is removed was there");
     for (const child of entry.children) child.parents.delete(entry);

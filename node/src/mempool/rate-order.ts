@@ -10,19 +10,19 @@ export interface MempoolEntry extends CheckedTransaction {
   /** The witness id in hex. */
   readonly id: HashHex;
   readonly txidHex: HashHex;
-  /** Satoshi a byte, or what it and its ancestors pay together where that is less. RateOrder alone changes it. */
+  /** Satoshi per byte, or the combined rate with its ancestors if that is lower. Only RateOrder changes it. */
   rate: number;
   /** Grows with every admission. */
   readonly arrival: number;
   /** The height of the tip at admission. */
   readonly admittedHeight: Height;
-  /** Those waiting whose outputs it spends. The mempool takes out who leaves. */
+  /** The pending transactions whose outputs it spends. */
   readonly parents: Set<MempoolEntry>;
-  /** Those waiting that spend its outputs. */
+  /** The pending transactions that spend its outputs. */
   readonly children: Set<MempoolEntry>;
 }
 
-/** Negative where `a` goes first. No two entries compare equal. */
+/** Negative if `a` goes first. No two entries compare equal. */
 const compareEntries = (a: MempoolEntry, b: MempoolEntry): number =>
   b.rate - a.rate || a.arrival - b.arrival;
 
@@ -34,11 +34,11 @@ export class RateOrder {
   }
 
   insert(entry: MempoolEntry): void {
-    this.#sorted.splice(this.#placeOf(entry), 0, entry);
+    this.#sorted.splice(this.#positionOf(entry), 0, entry);
   }
 
   remove(entry: MempoolEntry): void {
-    const place = this.#placeOf(entry);
+    const place = this.#positionOf(entry);
     invariant(this.#sorted[place] === entry, "what leaves the order was in it");
     this.#sorted.splice(place, 1);
   }
@@ -77,8 +77,8 @@ export class RateOrder {
     }
   }
 
-  /** The first place whose entry does not go before this one. */
-  #placeOf(entry: MempoolEntry): number {
+  /** The first position whose entry does not sort before this one. */
+  #positionOf(entry: MempoolEntry): number {
     let low = 0;
     let high = this.#sorted.length;
     while (low < high) {

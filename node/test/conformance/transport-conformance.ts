@@ -44,7 +44,7 @@ export interface TestNode {
 export interface TransportWorld {
   /** A node of its own key; the same `seed` again is the same node restarted, at the same address. */
   node(seed: number, peers?: readonly TestNode[]): Promise<TestNode>;
-  /** Waits until the condition holds; fails with `what` where it never does. */
+  /** Waits until the condition holds; fails with `what` if it never does. */
   until(condition: () => boolean, what: string): Promise<void>;
   /** Lets everything that is under way arrive. */
   settle(): Promise<void>;

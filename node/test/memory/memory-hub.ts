@@ -27,13 +27,13 @@ export interface MemoryHubOptions {
   readonly reorder?: boolean;
 }
 
-/** One way between two nodes, whichever link stands there. */
+/** One way between two nodes, whichever link is there. */
 export interface Route {
   readonly from: string;
   readonly to: string;
   /** When the last frame arrives, to keep the order. */
   lastArrivalMs: number;
-  /** When the last frame has left, where the link carries only so much. */
+  /** When the last frame has left, if the link carries only so much. */
   freeAtMs: number;
 }
 
@@ -79,7 +79,7 @@ export class MemoryHub {
     return route;
   }
 
-  /** Calls `arrive` once the frame has left and the link's delay is over; not at all where the hook loses it. */
+  /** Calls `arrive` once the frame has left and the link's delay is over; not at all if the hook loses it. */
   carry(route: Route, frame: Uint8Array | undefined, arrive: () => void): void {
     const delayMs = this.#delayMs(route.from, route.to, frame);
     if (delayMs === undefined) return;

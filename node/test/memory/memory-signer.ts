@@ -59,7 +59,7 @@ export class MemorySigner implements LastingSigner {
     this.#nextCrash = moment;
   }
 
-  /** @throws CodedError SIGN_DISK where crashNext() was called: nothing was released. */
+  /** @throws CodedError SIGN_DISK if crashNext() was called: nothing was released. */
   sign(request: SignRequest): SignResult {
     const verdict = guardSigning(this.#last, this.#minHeight, request);
     if (!verdict.sign) return verdict.result;

@@ -1,7 +1,6 @@
-// The store's twin in memory, for tests and the simulator. Naive on purpose: lists and balances are
-// computed from the outputs at each question, so the conformance suite holds the database's indices
-// to them. A write becomes visible only when `defer` runs it, as on a disk; crash() loses those that
-// have not run.
+// The store's twin in memory, for tests and the simulator. Naive on purpose: lists and balances are computed from the
+// outputs at each request, so the conformance suite holds the database's indices to them. A write becomes visible
+// only when `defer` runs it, as on a disk; crash() loses those that have not run.
 
 import { checkSuccession } from "../../src/adapters/level-store/succession.ts";
 import { compareBytes, equalBytes, uint64BigEndian } from "../../src/codec/bytes.ts";

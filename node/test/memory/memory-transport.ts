@@ -47,7 +47,7 @@ export class MemoryTransport implements Transport {
   readonly #entries = new Map<string, Entry>();
   readonly #points = new Map<string, number>();
   readonly #work: StrangerWork;
-  /** What each linked peer may use of the strangers' time. */
+  /** What each linked peer may use of the untrusted peers' time. */
   readonly #shares = new Map<string, WorkShare>();
   readonly #bannedUntilMs = new Map<string, number>();
   /** Addresses to stay connected to: configured and learned, in the order they came. */

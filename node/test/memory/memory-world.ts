@@ -44,7 +44,7 @@ export function memoryWorld(options: Omit<MemoryHubOptions, "scheduler"> = {}) {
 
 /**
  * The same for the conformance suite.
- * @param around what stands between each node and its transport.
+ * @param around what is between each node and its transport.
  */
 export function conformanceWorld(
   around: (transport: Transport, clock: VirtualClock) => Transport = (transport) => transport,

@@ -1,5 +1,5 @@
-// The Random's twin: the same bytes for the same seed, for ever. xoshiro128** (Blackman and Vigna) on a
-// state drawn from the seed by splitmix32. Not for secrets.
+// The Random's twin: the same bytes for the same seed, forever. xoshiro128** (Blackman and Vigna) on a state drawn
+// from the seed by splitmix32. Not for secrets.
 
 import type { Random } from "../../src/ports.ts";
 

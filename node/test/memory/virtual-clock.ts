@@ -53,7 +53,7 @@ export class VirtualClock implements Clock {
     return entry;
   }
 
-  /** Fires the earliest timer and moves the time to it; false where none is left. */
+  /** Fires the earliest timer and moves the time to it; false if none is left. */
   next(): boolean {
     for (let entry = this.#pop(); entry !== undefined; entry = this.#pop()) {
       const { fire } = entry;

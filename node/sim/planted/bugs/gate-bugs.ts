@@ -1,5 +1,4 @@
-// Planted bugs in the gate before the core: what is verified of what comes from peers, and what a peer is
-// answered.
+// Planted bugs in front of the core: in verifying peers' messages, and in responding to peers.
 
 import { beyondF, bug, edit, type PlantedBug } from "../planted-bug.ts";
 
