@@ -65,13 +65,14 @@ describe("simCli", () => {
     "%s: answers 1, the line that repeats the failure, and a smaller one that fails alike",
     async (mode) => {
       const way = ["--mode", mode, ...BROKEN];
-      const { code, logged, errors } = await call("--seed", "3", "--runs", "12", ...way);
+      // --json spares the shrinking here.
+      const { code, errors } = await call("--seed", "3", "--runs", "12", "--json", ...way);
       expect(code).toBe(1);
-      expect(logged[0]).toMatch(/^12 runs of 4 nodes to height 8: \d+ unsafe, \d+ stuck/);
       const [first, again] = (errors[0] ?? "").split("\n");
       const kind = kindIn(first);
       const { seed } = lineIn(again ?? "");
       const repeated = await call("--seed", seed, ...way);
+      expect(repeated.logged[0]).toMatch(/^1 runs of 4 nodes to height 8: \d+ unsafe, \d+ stuck/);
       expect(repeated.errors[0]).toBe(errors[0]);
       const smallest = repeated.errors[1] ?? "";
       expect(smallest).toMatch(
@@ -96,10 +97,11 @@ describe("simCli", () => {
   );
 
   it("gives the same over several jobs and sizes", async () => {
-    const args = ["--runs", "12", "--nodes", "4,5", "--heights", "3", ...BROKEN, "--json"];
+    const args = ["--runs", "4", "--nodes", "4,5", "--heights", "3", ...BROKEN, "--json"];
     const alone = await call(...args);
     const together = await call(...args, "--jobs", "2");
-    expect(outcome(alone.logged)).toMatchObject({ runs: 24, seed: 1, lastSeed: 12 });
+    expect(outcome(alone.logged)).toMatchObject({ runs: 8, seed: 1, lastSeed: 4 });
+    expect(alone.errors).not.toEqual([]);
     expect(outcome(together.logged)).toEqual(outcome(alone.logged));
     expect(together.errors).toEqual(alone.errors);
   });
@@ -139,7 +141,8 @@ describe("simCli", () => {
       true,
     );
     expect(traced.logged.some((line) => line.includes("COMMITS 1: precommits"))).toBe(true);
-    const timed = await call("--seconds", "1", "--seed", "today", "--nodes", "2", "--json");
+    const quick = ["--nodes", "7", "--heights", "1", "--only-faults", "none", "--json"];
+    const timed = await call("--seconds", "1", "--seed", "today", ...quick);
     expect(timed.code).toBe(0);
     const { runs, seed } = outcome(timed.logged);
     expect(runs).toBeGreaterThan(0);

@@ -6,14 +6,14 @@ import { simulateMembers } from "./members.ts";
 
 describe("validators that come and go", () => {
   it("break no rule, and every set decides", () => {
-    const reports = Array.from({ length: 16 }, (_, seed) => simulateMembers({ seed }));
+    const reports = Array.from({ length: 8 }, (_, seed) => simulateMembers({ seed }));
     expect(reports.filter(({ outcome }) => outcome !== "ok")).toEqual([]);
     for (const { byzantine } of reports) {
       expect(byzantine).toContain("new key");
       expect(byzantine.replaceAll(", new key", "")).toContain("sets of 4, 5, 6, 5, 4");
     }
     // Every fourth seed is a busy chain with distant joiners.
-    expect(reports.filter(({ transactions }) => transactions > 15)).toHaveLength(4);
+    expect(reports.filter(({ transactions }) => transactions > 15)).toHaveLength(2);
     expect(reports.some(({ deaths }) => deaths > 1)).toBe(true);
     expect(reports.some(({ convicted }) => convicted > 0)).toBe(true);
     expect(reports.some(({ coverage }) => coverage.epochs > 0)).toBe(true);

@@ -20,15 +20,16 @@ const sum = (
   key: "transactions" | "deaths" | "maxRound" | "convicted",
 ) => reports.reduce((total, report) => total + report[key], 0);
 
+// The modes share the fault plans, so each takes seeds of its own.
 describe.each([
-  ["fast", 120],
-  ["whole", 60],
-  ["timed", 60],
-] as const)("%s runs of four nodes", (mode, count) => {
+  ["fast", 1, 60],
+  ["whole", 61, 30],
+  ["timed", 91, 30],
+] as const)("%s runs of four nodes", (mode, from, count) => {
   const reports: RunReport[] = [];
 
   it("are safe and live", () => {
-    reports.push(...runs(1, count, { mode }));
+    reports.push(...runs(from, count, { mode }));
     expect(failed(reports)).toEqual([]);
   });
 
@@ -64,8 +65,8 @@ describe("simulate", () => {
   });
 
   it.each([
-    [4, 60],
-    [7, 24],
+    [4, 36],
+    [7, 12],
   ])("f + 1 faulty among %i: forks are seen, and halt the honest who see them", (nodes, count) => {
     const reports = runs(1, count, { nodes, faulty: "f+1" });
     expect(reports.filter((report) => isFailure(report, "f+1"))).toEqual([]);

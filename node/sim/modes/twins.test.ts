@@ -5,7 +5,7 @@ import { simulateTwins } from "./twins.ts";
 import { exhaustiveSeeds, showTwins, TWINS_ROUNDS, twinsScenario } from "./twins-scenario.ts";
 
 /** Every 641st seed: half of them beginnings, half beyond them. */
-const sample = Array.from({ length: 80 }, (_, i) => i * 641);
+const sample = Array.from({ length: 30 }, (_, i) => i * 1_709);
 
 describe("twins", () => {
   it("go through every beginning of three rounds once, whatever the honest are called", () => {

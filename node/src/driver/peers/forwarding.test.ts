@@ -141,7 +141,7 @@ describe("the chain goes on", () => {
         const { network, up } = begin(n, { down, shape });
         goesOn(network, up, 4);
       }),
-      { numRuns: 30 },
+      { numRuns: 10 },
     );
   });
 

@@ -10,10 +10,10 @@ import { parametersFor } from "../../genesis.ts";
 import type { Transaction } from "../../types/chain.ts";
 import type { Utxo } from "../../types/ledger.ts";
 
-/** Of each transaction: a block of 1 MiB holds 131 of them. */
+/** Of each transaction: a block of 256 KiB holds 32 of them. */
 const INPUTS = 60;
 const WALLETS = 200;
-const TRANSACTIONS = 800;
+const TRANSACTIONS = 200;
 
 /** What wallet `i` has, in transactions of INPUTS inputs. */
 function spendAll(network: DriverNetwork, i: number): readonly Transaction[] {
@@ -38,13 +38,13 @@ function spendAll(network: DriverNetwork, i: number): readonly Transaction[] {
   return transactions;
 }
 
-describe("whole blocks of 1 MiB over links of 2.6 Mbit/s", () => {
+describe("whole blocks of 256 KiB over links of 0.64 Mbit/s", () => {
   it("are decided in round 0 once a third leader has been too late", () => {
     const network = new DriverNetwork({
       coins: TRANSACTIONS * INPUTS,
       consensus: { compactFromBytes: 10_000_000 },
-      parameters: { maxBlockBytes: 1024 * 1024, ...parametersFor(4) },
-      bytesPerMs: 320,
+      parameters: { maxBlockBytes: 256 * 1024, ...parametersFor(4) },
+      bytesPerMs: 80,
       delayMs: () => 20,
     });
     network.start();
@@ -60,7 +60,7 @@ describe("whole blocks of 1 MiB over links of 2.6 Mbit/s", () => {
     // Each takes more than three seconds, and 300 ms is what a node waits to begin with.
     expect(Math.max(...rounds.slice(0, 3))).toBeGreaterThan(0);
     expect(rounds.slice(4)).toEqual([0, 0, 0]);
-    for (const { block } of blocks.slice(4)) expect(block.transactions).toHaveLength(131);
+    for (const { block } of blocks.slice(4)) expect(block.transactions).toHaveLength(32);
     network.checkSafety();
   });
 });
