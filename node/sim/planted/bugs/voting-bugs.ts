@@ -136,7 +136,7 @@ export const VOTING_BUGS: readonly PlantedBug[] = [
     ),
     edit(
       "adapters/signer/sign-guard.ts",
-      '    : refuse("SIGN_CONFLICT", `other bytes were signed at ${placeOf(last)}`);',
+      '    : refuse("SIGN_CONFLICT", `other bytes were signed at ${positionText(last)}`);',
       "    : { sign: true };",
     ),
   ),
