@@ -7,6 +7,7 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import { logFormat } from "@timecoin/node/log-format";
 import { pino } from "pino";
+import { verifyPossessionNative } from "../../node/src/crypto/keys.ts";
 import type { Condition } from "../src/api/condition.ts";
 import { rfc3339 } from "../src/api/rfc3339.ts";
 import { type Clock, systemClock } from "../src/kube/clock.ts";
@@ -95,6 +96,8 @@ export class OperatorBench {
   #stop = new AbortController();
   #reflectors: Reflectors;
   #options: ReconcileOptions;
+  /** By their builders. As in production, a controller lives as long as its operator. */
+  #controllers = new WeakMap<object, Reconcile>();
   readonly #namespace: string;
   readonly #probe: NodeProbe;
   readonly #epochMs: () => number;
@@ -122,6 +125,7 @@ export class OperatorBench {
     this.writesLeft = Number.POSITIVE_INFINITY;
     this.#stop.abort();
     this.#stop = new AbortController();
+    this.#controllers = new WeakMap();
     [this.#reflectors, this.#options] = this.#operator();
   }
 
@@ -248,7 +252,9 @@ export class OperatorBench {
   /** One pass of another controller of this operator. */
   async passOf(build: (options: ReconcileOptions) => Reconcile, name: string): Promise<void> {
     await this.#caughtUp();
-    await build(this.#options)(`${this.#namespace}/${name}`, {
+    const reconcile = this.#controllers.get(build) ?? build(this.#options);
+    this.#controllers.set(build, reconcile);
+    await reconcile(`${this.#namespace}/${name}`, {
       signal: this.#stop.signal,
       logger: silent,
     });
@@ -309,7 +315,9 @@ export class OperatorBench {
 
   #operator(): [Reflectors, ReconcileOptions] {
     const unlimited = { clock: hurried, ratePerSecond: 10_000, burst: 10_000 };
-    const http = this.#counted(clientOf(this.fake, unlimited));
+    const http = this.#counted(
+      clientOf(this.fake, { ...unlimited, transport: this.fake.transport }),
+    );
     const base = { clock: systemClock, random: Math.random, logger: silent };
     const reflectors = makeReflectors({ http, namespace: undefined, ...base });
     for (const reflector of Object.values(reflectors)) void reflector.run(this.#stop.signal);
@@ -334,6 +342,7 @@ export class OperatorBench {
         observer: { planned: () => undefined, forgotten: () => undefined },
         operator: { namespace: "timecoin-system", clusterDomain: "cluster.local" },
         operatorClass: "default",
+        isPossessed: verifyPossessionNative,
         randomBytes: (sizeBytes) => new Uint8Array(randomBytes(sizeBytes)),
       },
       { logger: this.logger, pauses: this.pauses, memory },

@@ -7,6 +7,7 @@ import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/node/genesi
 import { listDigest } from "@timecoin/node/members-digest";
 import { RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
 import { CodedError } from "@timecoin/node/types/errors";
+import { verifyPossessionNative } from "../../node/src/crypto/keys.ts";
 import { verifySignature } from "../../node/src/crypto/verify/verify.ts";
 import { WaitingRequests } from "../../node/src/driver/peers/transactions/waiting-requests.ts";
 import { genesisState, ledgerParamsOf } from "../../node/src/genesis/ledger-start.ts";
@@ -35,6 +36,7 @@ export class PretendedChain {
   readonly #mempool: Mempool;
   readonly #waiting: WaitingRequests;
   readonly #facts: NodeFacts;
+  #membersHash: { readonly state: string; readonly hash: Promise<string> } | undefined;
   /** Requests of validators that were taken in so far, by kind and key. */
   readonly requests: Transaction[] = [];
   /** Keys that the nodes show as ejected. The ledger knows nothing of it. */
@@ -42,7 +44,7 @@ export class PretendedChain {
 
   /** @param coins besides those of the genesis, as a long life would have left them. */
   constructor(genesisText: string, coins: readonly Utxo[] = []) {
-    const parsed = parseGenesis(genesisText);
+    const parsed = parseGenesis(genesisText, verifyPossessionNative);
     if (!parsed.ok) throw new Error(parsed.reason);
     const genesis: Genesis = parsed.value;
     const hash = genesisHashOf(genesis);
@@ -119,9 +121,15 @@ export class PretendedChain {
     return { url: "pretended", call: (method, params) => this.#call(method, params) };
   }
 
-  async membersHash(): Promise<string> {
-    const list = ListSchema.parse(await this.#call("getvalidators", {}));
-    return listDigest(list.members);
+  /** Every node reports it, so it is computed once for each height and set of ejected keys. */
+  membersHash(): Promise<string> {
+    const state = [this.head.height, ...this.ejected].join();
+    if (this.#membersHash?.state !== state) {
+      const list = this.#call("getvalidators", {});
+      const hash = list.then((result) => listDigest(ListSchema.parse(result).members));
+      this.#membersHash = { state, hash };
+    }
+    return this.#membersHash.hash;
   }
 
   #shownHead(): ChainHead {

@@ -71,8 +71,8 @@ export class PretendedCluster implements NodeProbe {
   turn(): void {
     for (const set of this.#fake.table.all(KINDS.StatefulSet)) {
       const observedGeneration = set.metadata.generation ?? 1;
-      const updateRevision = revisionOf(set);
       if (set.status?.["observedGeneration"] !== observedGeneration) {
+        const updateRevision = revisionOf(set);
         this.#put("StatefulSet", { ...set, status: { observedGeneration, updateRevision } });
       }
       const name = `${set.metadata.name ?? ""}-0`;

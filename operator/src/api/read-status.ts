@@ -19,9 +19,13 @@ export function readStatus<Status>(
     Object.hasOwn(ownConditions, type),
   );
   const fields = conditions === undefined ? all : { ...all, conditions };
-  const parsed = z.object({ status: schema }).safeParse({ status: fields });
-  if (parsed.success) return { status: parsed.data.status, faults: "" };
-  const bad = new Set(parsed.error.issues.map(({ path }) => path[1]));
+  const parsed = schema.safeParse(fields);
+  if (parsed.success) return { status: parsed.data, faults: "" };
+  const bad = new Set(parsed.error.issues.map(({ path }) => path[0]));
   const readable = Object.entries(fields).filter(([name]) => !bad.has(name));
-  return { status: schema.parse(Object.fromEntries(readable)), faults: faultsOf(parsed.error) };
+  const issues = parsed.error.issues.map((issue) => ({
+    ...issue,
+    path: ["status", ...issue.path],
+  }));
+  return { status: schema.parse(Object.fromEntries(readable)), faults: faultsOf({ issues }) };
 }

@@ -33,6 +33,8 @@ export interface GivenOptions
   readonly watchNamespace?: string | undefined;
   /** Bytes of a cryptographic source. */
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
+  /** Defaults to the pure JavaScript verifier. Tests pass the native one, which is 30 times faster. */
+  readonly isPossessed?: ConstructorParameters<typeof GenesisReader>[0];
 }
 
 export interface ReconcileOptions extends GivenOptions, GatherOptions {
@@ -67,7 +69,7 @@ export function reconcileOptionsOf(
     attempts,
     streaks: new Streaks(pauses),
     custody: new KeyCustody({ http, randomBytes, clock: memory }),
-    genesisReader: new GenesisReader(),
+    genesisReader: new GenesisReader(given.isPossessed),
     namespaces: new NamespaceReader({ http, reflectors: given.reflectors, clock: memory }),
     specTrial: new SpecTrial({ http, attempts }),
     patience: new Patience(),

@@ -64,7 +64,7 @@ export const taskSources = (reflectors: Reflectors): Source[] =>
 
 export function taskReconcile(given: ReconcileOptions): Reconcile {
   // As for the standby: what this reader remembers of a genesis is never restored.
-  const options = { ...given, genesisReader: new GenesisReader() };
+  const options = { ...given, genesisReader: new GenesisReader(given.isPossessed) };
   const { http, reflectors, clock } = options;
   return async (key) => {
     const found = reflectors.TimeCoinTask.store.get(key);

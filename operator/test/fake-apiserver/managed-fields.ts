@@ -15,9 +15,12 @@ export interface Applied {
   readonly ownership: Ownership;
 }
 
+/** A path is its field names joined by this, which no name contains. */
+const SEPARATOR = "\n";
+
 const SERVER_FIELDS = new Set([
-  '["apiVersion"]',
-  '["kind"]',
+  "apiVersion",
+  "kind",
   ...[
     "name",
     "namespace",
@@ -26,25 +29,31 @@ const SERVER_FIELDS = new Set([
     "generation",
     "creationTimestamp",
     "managedFields",
-  ].map((field) => JSON.stringify(["metadata", field])),
+  ].map((field) => `metadata${SEPARATOR}${field}`),
 ]);
 
-/** The leaves of `value` by path, without those that are the server's own. */
-function leavesOf(value: unknown, path: readonly string[] = []): Map<string, unknown> {
-  const key = JSON.stringify(path);
-  if (SERVER_FIELDS.has(key)) return new Map();
-  const isWhole = path.at(-1) === "selector";
-  if (!isJsonObject(value) || isWhole || (Object.keys(value).length === 0 && path.length > 0)) {
-    return new Map([[key, value]]);
-  }
-  const leaves = new Map<string, unknown>();
-  for (const [field, inner] of Object.entries(value)) {
-    for (const [leaf, content] of leavesOf(inner, [...path, field])) leaves.set(leaf, content);
+/** The leaves of `object` by path, without the fields that the server sets. */
+function leavesOf(object: JsonObject, prefix = "", leaves = new Map<string, unknown>()) {
+  for (const [field, value] of Object.entries(object)) {
+    const path = prefix + field;
+    if (SERVER_FIELDS.has(path)) continue;
+    if (isJsonObject(value) && field !== "selector" && Object.keys(value).length > 0)
+      leavesOf(value, path + SEPARATOR, leaves);
+    else leaves.set(path, value);
   }
   return leaves;
 }
 
-const same = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
+/** A copy of the objects in `object`. Lists are shared, because a write only ever replaces them whole. */
+const copyOf = (object: JsonObject): JsonObject =>
+  Object.fromEntries(
+    Object.entries(object).map(([field, value]) => [
+      field,
+      isJsonObject(value) ? copyOf(value) : value,
+    ]),
+  );
+
+const same = (a: unknown, b: unknown) => a === b || JSON.stringify(a) === JSON.stringify(b);
 
 /** `live` after an apply of `intent`. */
 export function applied(
@@ -64,7 +73,7 @@ export function applied(
   if (disputed.length > 0 && !force) throw ownershipConflict(disputed);
   const next = new Map(ownership);
   for (const { path, name } of disputed) next.set(name, without(next.get(name), path));
-  const object = structuredClone(live);
+  const object = copyOf(live);
   for (const path of ownership.get(owner) ?? []) {
     if (!wanted.has(path) && !others.some(([, paths]) => paths.has(path))) erase(object, path);
   }
@@ -99,10 +108,8 @@ export function managedFieldsOf(ownership: Ownership, apiVersion: string): unkno
     .map(([name, paths]) => {
       const [manager, operation, subresource] = name.split(" ");
       const fieldsV1 = {};
-      for (const path of paths) {
-        const fields = (JSON.parse(path) as string[]).map((field) => `f:${field}`);
-        write(fieldsV1, JSON.stringify(fields), {});
-      }
+      for (const path of paths)
+        write(fieldsV1, `f:${path.replaceAll(SEPARATOR, `${SEPARATOR}f:`)}`, {});
       const where = subresource === undefined ? {} : { subresource };
       return { manager, operation, apiVersion, fieldsType: "FieldsV1", fieldsV1, ...where };
     });
@@ -119,7 +126,7 @@ export function ownershipIn(managedFields: readonly unknown[] = []): Ownership |
 
 function pathsIn(fields: unknown, path: readonly string[]): string[] {
   const inner = isJsonObject(fields) ? Object.entries(fields) : [];
-  if (inner.length === 0) return path.length === 0 ? [] : [JSON.stringify(path)];
+  if (inner.length === 0) return path.length === 0 ? [] : [path.join(SEPARATOR)];
   return inner.flatMap(([key, value]) => pathsIn(value, [...path, key.slice(2)]));
 }
 
@@ -127,7 +134,7 @@ function ownershipConflict(disputed: readonly { readonly path: string; readonly 
   const causes = disputed.map(({ path, name }) => ({
     reason: "FieldManagerConflict",
     message: `conflict with "${name.split(" ", 1)[0]}"`,
-    field: `.${(JSON.parse(path) as string[]).join(".")}`,
+    field: `.${path.replaceAll(SEPARATOR, ".")}`,
   }));
   return conflict(`Apply failed with ${causes.length} conflicts`, causes);
 }
@@ -136,18 +143,18 @@ const without = (paths: ReadonlySet<string> | undefined, path: string) =>
   new Set([...(paths ?? [])].filter((other) => other !== path));
 
 function write(object: JsonObject, path: string, value: unknown): void {
-  const segments = JSON.parse(path) as string[];
+  const segments = path.split(SEPARATOR);
   const last = segments.pop() ?? "";
   let at: object = object;
   for (const segment of segments) {
     if (!isJsonObject(Reflect.get(at, segment))) Reflect.set(at, segment, {});
     at = Reflect.get(at, segment) as object;
   }
-  Reflect.set(at, last, structuredClone(value));
+  Reflect.set(at, last, isJsonObject(value) ? copyOf(value) : value);
 }
 
 function erase(object: JsonObject, path: string): void {
-  const segments = JSON.parse(path) as string[];
+  const segments = path.split(SEPARATOR);
   const last = segments.pop() ?? "";
   const parent = segments.reduce<unknown>(
     (at, part) => (isJsonObject(at) ? at[part] : undefined),
@@ -157,5 +164,5 @@ function erase(object: JsonObject, path: string): void {
   Reflect.deleteProperty(parent, last);
   // An object goes with its last field.
   if (segments.length > 1 && Object.keys(parent).length === 0)
-    erase(object, JSON.stringify(segments));
+    erase(object, segments.join(SEPARATOR));
 }

@@ -22,10 +22,16 @@ export interface Mutation {
   readonly deleted: boolean;
 }
 
+interface Collection {
+  readonly rows: Map<string, Row>;
+  sorted?: readonly KubeObject[] | undefined;
+}
+
 const MAX_HISTORY = 10_000;
 
 export class ObjectTable {
-  readonly #rows = new Map<string, Row>();
+  /** By plural, which is unique among the kinds served. */
+  readonly #collections = new Map<string, Collection>();
   readonly #listeners = new Set<(mutation: Mutation) => void>();
   #history: Mutation[] = [];
   #revision = 100;
@@ -41,39 +47,33 @@ export class ObjectTable {
   }
 
   row(kind: ResourceKind, namespace: string | undefined, name: string): Row | undefined {
-    return this.#rows.get(rowKey(kind, namespace, name));
+    return this.#collection(kind).rows.get(rowKey(namespace, name));
   }
 
-  /** The objects of a kind by namespace and name. */
-  all(kind: ResourceKind): KubeObject[] {
-    return [...this.#rows]
-      .filter(([, row]) => row.kind.plural === kind.plural && row.kind.group === kind.group)
+  /** The objects of a kind, sorted by namespace and name. The same array until one of them changes. */
+  all(kind: ResourceKind): readonly KubeObject[] {
+    const collection = this.#collection(kind);
+    collection.sorted ??= [...collection.rows]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([, row]) => row.object);
+    return collection.sorted;
   }
 
-  /** Stores the row under the next revision and tells the watches. */
+  /** Stores the row under the next revision and notifies the watches. */
   put(row: Row): KubeObject {
+    const { kind } = row;
     const { name = "", namespace } = row.object.metadata;
-    const key = rowKey(row.kind, namespace, name);
-    const before = this.#rows.get(key)?.object;
-    const object = this.#stamped(row.object);
-    this.#rows.set(key, { ...row, object });
-    this.#publish({
-      revision: this.#revision,
-      kind: row.kind,
-      before,
-      after: object,
-      deleted: false,
-    });
-    return object;
+    const before = this.row(kind, namespace, name)?.object;
+    const after = this.#stamped(row.object);
+    this.#collection(kind).rows.set(rowKey(namespace, name), { ...row, object: after });
+    this.#publish({ revision: this.#revision, kind, before, after, deleted: false });
+    return after;
   }
 
-  remove(row: Row): void {
-    const { name = "", namespace } = row.object.metadata;
-    this.#rows.delete(rowKey(row.kind, namespace, name));
-    const after = this.#stamped(row.object);
-    const { kind, object: before } = row;
+  remove({ kind, object: before }: Row): void {
+    const { name = "", namespace } = before.metadata;
+    this.#collection(kind).rows.delete(rowKey(namespace, name));
+    const after = this.#stamped(before);
     this.#publish({ revision: this.#revision, kind, before, after, deleted: true });
   }
 
@@ -94,12 +94,19 @@ export class ObjectTable {
     this.#floor = ++this.#revision;
   }
 
+  #collection({ plural }: ResourceKind): Collection {
+    let collection = this.#collections.get(plural);
+    if (collection === undefined) this.#collections.set(plural, (collection = { rows: new Map() }));
+    return collection;
+  }
+
   #stamped(object: KubeObject): KubeObject {
     const resourceVersion = String(++this.#revision);
     return { ...object, metadata: { ...object.metadata, resourceVersion } };
   }
 
   #publish(mutation: Mutation): void {
+    this.#collection(mutation.kind).sorted = undefined;
     this.#history.push(mutation);
     if (this.#history.length > MAX_HISTORY) {
       this.#floor = this.#history.shift()?.revision ?? this.#floor;
@@ -108,5 +115,4 @@ export class ObjectTable {
   }
 }
 
-const rowKey = (kind: ResourceKind, namespace: string | undefined, name: string) =>
-  [kind.group, kind.plural, namespace ?? "", name].join("/");
+const rowKey = (namespace: string | undefined, name: string) => `${namespace ?? ""}/${name}`;

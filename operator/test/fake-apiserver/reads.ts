@@ -3,7 +3,7 @@
  * history after its resourceVersion, then follows, and turns changes into ADDED or DELETED where an
  * object enters or leaves its selection.
  */
-import type { ServerResponse } from "node:http";
+import type { Writable } from "node:stream";
 import { apiVersionOf, type KubeObject } from "../../src/kube/types.ts";
 import { ApiFailure, expired } from "./failure.ts";
 import type { Fault } from "./faults.ts";
@@ -72,19 +72,28 @@ function listed(route: Route, object: KubeObject): unknown {
   return rest;
 }
 
+/** Where a watch writes its events: an HTTP response or an in-process stream. */
+export interface WatchSink {
+  readonly stream: Writable;
+  /** Sends the response headers. */
+  begin(): void;
+  /** Breaks the connection. */
+  reset(): void;
+}
+
 /** One open watch. */
 export class WatchConnection {
   readonly #route: Route;
-  readonly #response: ServerResponse;
+  readonly #sink: WatchSink;
   readonly #fault: Fault | undefined;
   readonly #selected: Predicate;
   readonly #cancel: (() => void)[] = [];
   #events = 0;
   #stalled = false;
 
-  constructor(route: Route, response: ServerResponse, fault: Fault | undefined) {
+  constructor(route: Route, sink: WatchSink, fault: Fault | undefined) {
     this.#route = route;
-    this.#response = response;
+    this.#sink = sink;
     this.#fault = fault;
     this.#selected = selectorOf(route.query, route.namespace);
     this.#stalled = fault?.type === "stall";
@@ -94,13 +103,12 @@ export class WatchConnection {
   open(table: ObjectTable): void {
     const asked = Number(this.#route.query.get("resourceVersion") ?? 0);
     if (asked > table.revision) throw tooLarge(asked, table.revision);
-    this.#response.writeHead(200, { "Content-Type": "application/json" });
-    this.#response.flushHeaders();
-    this.#response.on("close", () => this.#end());
+    this.#sink.begin();
+    this.#sink.stream.on("close", () => this.#end());
     if (this.#fault?.type === "gone" || (asked !== 0 && asked < table.floor)) return this.#gone();
     if (asked === 0) for (const object of table.all(this.#route.kind)) this.#added(object);
     else for (const mutation of table.since(asked)) this.#tell(mutation);
-    if (this.#response.destroyed || this.#response.writableEnded) return;
+    if (this.#sink.stream.destroyed || this.#sink.stream.writableEnded) return;
     this.#cancel.push(table.subscribe((mutation) => this.#tell(mutation)));
     const seconds = Number(this.#route.query.get("timeoutSeconds") ?? 0);
     if (seconds > 0) {
@@ -120,12 +128,12 @@ export class WatchConnection {
   /** The server's own clean end. */
   close(): void {
     this.#end();
-    this.#response.end();
+    this.#sink.stream.end();
   }
 
   reset(): void {
     this.#end();
-    this.#response.socket?.resetAndDestroy();
+    this.#sink.reset();
   }
 
   /** From now on no byte, the connection stays. */
@@ -174,8 +182,8 @@ export class WatchConnection {
   }
 
   #write(event: unknown): void {
-    if (this.#stalled || this.#response.writableEnded) return;
-    this.#response.write(`${JSON.stringify(event)}\n`);
+    if (this.#stalled || this.#sink.stream.writableEnded) return;
+    this.#sink.stream.write(`${JSON.stringify(event)}\n`);
   }
 }
 

@@ -2,10 +2,18 @@
  * From method and URL to what is asked: kind, namespace, name, subresource and verb. Unknown paths and
  * methods are refused as the real server refuses them.
  */
-import type { IncomingMessage } from "node:http";
+import type { IncomingHttpHeaders } from "node:http";
 import type { ResourceKind } from "../../src/kube/types.ts";
 import { ApiFailure, notFound } from "./failure.ts";
 import type { Verb } from "./faults.ts";
+
+export interface ApiRequest {
+  readonly method: string;
+  /** Path and query. */
+  readonly url: string;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: string;
+}
 
 export interface Route {
   readonly verb: Verb;
@@ -21,8 +29,8 @@ const PATH =
   /^\/(?:api\/(?<core>v1)|apis\/(?<group>[^/]+)\/(?<version>[^/]+))(?:\/namespaces\/(?<namespace>[^/]+))?\/(?<plural>[a-z]+)(?:\/(?<name>[^/]+))?(?:\/(?<subresource>[a-z]+))?$/;
 
 /** What `request` asks for, among `kinds`. */
-export function routeOf(request: IncomingMessage, kinds: readonly ResourceKind[]): Route {
-  const url = new URL(request.url ?? "/", "http://fake");
+export function routeOf(request: ApiRequest, kinds: readonly ResourceKind[]): Route {
+  const url = new URL(request.url, "http://fake");
   const parts = PATH.exec(url.pathname)?.groups;
   const kind = kinds.find(
     (kind) =>
@@ -46,7 +54,7 @@ export function routeOf(request: IncomingMessage, kinds: readonly ResourceKind[]
 }
 
 function verbOf(
-  request: IncomingMessage,
+  request: ApiRequest,
   asked: {
     readonly name: string | undefined;
     readonly subresource: string | undefined;

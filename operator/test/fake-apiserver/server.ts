@@ -4,7 +4,15 @@
  * operator/test/kube-conformance.ts holds it to. Real behaviour is tested on kind; this one is for faults.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { PassThrough } from "node:stream";
+import { setImmediate } from "node:timers/promises";
 import type { Endpoint } from "../../src/kube/connection/endpoint.ts";
+import type { CallerOptions } from "../../src/kube/connection/http-caller.ts";
+import {
+  abortedError,
+  type TransportRequest,
+  type TransportResponse,
+} from "../../src/kube/connection/transport.ts";
 import { isKubeObject } from "../../src/kube/connection/watch-stream.ts";
 import { isJsonObject } from "../../src/kube/errors.ts";
 import { ACCESS_REVIEW, KINDS, NETWORK_CHAOS } from "../../src/kube/kinds.ts";
@@ -12,17 +20,12 @@ import type { KubeObject, ResourceKind } from "../../src/kube/types.ts";
 import { ApiFailure, badRequest, invalid, notFound } from "./failure.ts";
 import { type Fault, FaultPlan } from "./faults.ts";
 import { ObjectTable } from "./object-table.ts";
-import { Lists, WatchConnection } from "./reads.ts";
-import { type Route, routeOf } from "./route.ts";
+import { Lists, WatchConnection, type WatchSink } from "./reads.ts";
+import { type ApiRequest, type Route, routeOf } from "./route.ts";
 import { dryTable, Writes } from "./writes.ts";
 
-export interface SeenRequest {
+export interface SeenRequest extends ApiRequest {
   readonly verb: string;
-  readonly method: string;
-  /** Path and query as they came. */
-  readonly url: string;
-  readonly headers: IncomingMessage["headers"];
-  readonly body: string;
 }
 
 const MAX_SEEN = 20_000;
@@ -92,27 +95,74 @@ export class FakeApiServer {
     this.#lists.expire();
   }
 
+  /**
+   * The same server without sockets. Requests and responses are still JSON text, and each call takes one turn of the
+   * event loop. Of the injected faults, only `status` and those of an open watch apply.
+   */
+  readonly transport: NonNullable<CallerOptions["transport"]> = {
+    exchange: (request) =>
+      this.#serveInProcess(request, (route) => {
+        const { status, value } = this.#answer(route, request.body ?? "");
+        return { status, retryAfter: undefined, body: JSON.stringify(value) };
+      }),
+    open: (request) =>
+      this.#serveInProcess(request, (route, fault) => {
+        const stream = new PassThrough(request.signal ? { signal: request.signal } : {});
+        const reset = () => stream.destroy(Object.assign(new Error(), { code: "ECONNRESET" }));
+        // The client may not be reading yet, or any more.
+        stream.on("error", () => undefined);
+        this.#watch(route, { stream, begin: () => undefined, reset }, fault);
+        return stream;
+      }),
+  };
+
+  async #serveInProcess<T>(
+    { method, path: url, body = "", contentType, signal }: TransportRequest,
+    respond: (route: Route, fault: Fault | undefined) => T,
+  ): Promise<T | TransportResponse> {
+    await setImmediate();
+    if (signal?.aborted === true) throw abortedError();
+    try {
+      const headers = { "content-type": contentType };
+      const { route, fault } = this.#receive({ method, url, headers, body });
+      if (fault?.type === "status") throw new ApiFailure({ message: "injected", ...fault });
+      if (route.verb === "watch" ? isRefusal(fault) : fault !== undefined)
+        throw badRequest(`the fault ${fault?.type} needs a socket`);
+      return respond(route, fault);
+    } catch (error) {
+      const failure = failureOf(error);
+      const { status, retryAfterSeconds } = failure.fields;
+      const retryAfter = retryAfterSeconds?.toString();
+      return { status, retryAfter, body: JSON.stringify(failure.toStatus()) };
+    }
+  }
+
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { headers, method = "", url = "" } = request;
     const body = await bodyOf(request);
-    const route = routeOf(request, this.#kinds);
-    this.#note(request, route, body);
-    const fault = this.faults.take(route.verb, route.path);
-    if (route.verb === "watch" && !isRefusal(fault)) return this.#watch(route, response, fault);
+    const { route, fault } = this.#receive({ method, url, headers, body });
+    if (route.verb === "watch" && !isRefusal(fault)) {
+      const begin = () =>
+        response.writeHead(200, { "Content-Type": "application/json" }).flushHeaders();
+      const reset = () => response.socket?.resetAndDestroy();
+      return this.#watch(route, { stream: response, begin, reset }, fault);
+    }
     if (before(fault, response)) return;
     const { status, value } = this.#answer(route, body);
     await send(response, { status, text: JSON.stringify(value), fault });
   }
 
-  #note(request: IncomingMessage, route: Route, body: string): void {
-    const { headers, method = "", url = "" } = request;
-    this.seen.push({ verb: route.verb, method, url, headers, body });
+  #receive(request: ApiRequest): { route: Route; fault: Fault | undefined } {
+    const route = routeOf(request, this.#kinds);
+    this.seen.push({ verb: route.verb, ...request });
     if (this.seen.length > MAX_SEEN) this.seen.shift();
+    return { route, fault: this.faults.take(route.verb, route.path) };
   }
 
-  #watch(route: Route, response: ServerResponse, fault: Fault | undefined): void {
-    const watch = new WatchConnection(route, response, fault);
+  #watch(route: Route, sink: WatchSink, fault: Fault | undefined): void {
+    const watch = new WatchConnection(route, sink, fault);
+    sink.stream.once("close", () => this.watches.delete(watch));
     this.watches.add(watch);
-    response.once("close", () => this.watches.delete(watch));
     watch.open(this.table);
   }
 
@@ -216,11 +266,13 @@ async function send(
   response.end();
 }
 
+const failureOf = (error: unknown): ApiFailure =>
+  error instanceof ApiFailure
+    ? error
+    : new ApiFailure({ status: 500, reason: "InternalError", message: String(error) });
+
 function answerFailure(response: ServerResponse, error: unknown): void {
-  const failure =
-    error instanceof ApiFailure
-      ? error
-      : new ApiFailure({ status: 500, reason: "InternalError", message: String(error) });
+  const failure = failureOf(error);
   if (response.headersSent) {
     response.destroy();
     return;

@@ -4,6 +4,7 @@
  * no-op writes that change nothing, and field ownership.
  */
 import { randomUUID } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import { isKubeObject } from "../../src/kube/connection/watch-stream.ts";
 import { isJsonObject } from "../../src/kube/errors.ts";
 import { apiVersionOf, type JsonObject, type KubeObject } from "../../src/kube/types.ts";
@@ -135,7 +136,7 @@ export class Writes {
     }
     const isRewritten =
       route.subresource === undefined &&
-      canonical(sent.metadata.managedFields) !== canonical(row.object.metadata.managedFields);
+      !isDeepStrictEqual(sent.metadata.managedFields, row.object.metadata.managedFields);
     const before = isRewritten ? ownershipIn(sent.metadata.managedFields) : undefined;
     const ownership = updated(before ?? row.ownership, owner(route, "Update"), row.object, next);
     return this.#settle(route, row, next, ownership);
@@ -157,7 +158,7 @@ export class Writes {
       managedFields: managedFieldsOf(ownership, next.apiVersion),
     };
     const object: KubeObject = { ...next, metadata };
-    if (canonical(object) === canonical(row.object)) return row.object;
+    if (isDeepStrictEqual(object, row.object)) return row.object;
     const stored = this.#table.put({ kind: route.kind, object, ownership });
     const released =
       deletionTimestamp !== undefined && (stored.metadata.finalizers ?? []).length === 0;
@@ -231,14 +232,6 @@ function checkImmutable(live: KubeObject, next: KubeObject): void {
     JSON.stringify(live.data) === JSON.stringify(next.data) && next["immutable"] === true;
   if (!same) throw invalid("data: Forbidden: field is immutable when `immutable` is set");
 }
-
-/** For the comparison only: order of fields does not matter, ownership does. */
-const canonical = (value: unknown): string =>
-  JSON.stringify(value, (_, inner: unknown) =>
-    isJsonObject(inner)
-      ? Object.fromEntries(Object.entries(inner).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : inner,
-  );
 
 function asObject(value: JsonObject): KubeObject {
   if (!isKubeObject(value)) throw badRequest("the result is not an object");

@@ -3,7 +3,7 @@
  * only. A retry waits with jitter, or as long as Retry-After says; a longer wait than a worker may be
  * held for goes back to the caller as the error it is, with retryAfterMs. Used by KubeHttp.
  */
-import type { IncomingMessage } from "node:http";
+import type { Readable } from "node:stream";
 import { backoffMs } from "../backoff.ts";
 import type { CallOptions } from "../call-options.ts";
 import { type Clock, type Random, sleep } from "../clock.ts";
@@ -29,6 +29,8 @@ export interface RequestSample {
 
 export interface CallerOptions {
   readonly endpoint: Endpoint;
+  /** Replaces HTTP to `endpoint`; the tests use it to call an in-process API server. */
+  readonly transport?: Pick<Transport, "exchange" | "open">;
   readonly clock: Clock;
   readonly random: Random;
   readonly ratePerSecond?: number;
@@ -62,13 +64,13 @@ const MAX_LIMITER_WAIT_MS = 10_000;
 
 export class HttpCaller {
   readonly #options: CallerOptions;
-  readonly #transport: Transport;
+  readonly #transport: NonNullable<CallerOptions["transport"]>;
   readonly #limiter: TokenBucket;
 
   constructor(options: CallerOptions) {
     const { clock, ratePerSecond = RATE.ratePerSecond, burst = RATE.burst } = options;
     this.#options = options;
-    this.#transport = new Transport(options.endpoint, clock);
+    this.#transport = options.transport ?? new Transport(options.endpoint, clock);
     this.#limiter = new TokenBucket({ ratePerSecond, burst, clock });
   }
 
@@ -81,7 +83,7 @@ export class HttpCaller {
   }
 
   /** The open body of a watch. One attempt: its caller reconnects by its own backoff. */
-  async open(call: Call, options: CallOptions = {}): Promise<IncomingMessage> {
+  async open(call: Call, options: CallOptions = {}): Promise<Readable> {
     const response = await this.#attempt(call, options, (request) => this.#transport.open(request));
     if ("body" in response) throw failure(response, call);
     return response;
@@ -114,7 +116,7 @@ export class HttpCaller {
     return backoffMs(attempt, RETRY_BACKOFF) * (0.5 + this.#options.random() / 2);
   }
 
-  async #attempt<T extends IncomingMessage | TransportResponse>(
+  async #attempt<T extends Readable | TransportResponse>(
     call: Call,
     options: CallOptions,
     send: (request: TransportRequest) => Promise<T>,
@@ -124,7 +126,7 @@ export class HttpCaller {
     let code = "unknown";
     try {
       const response = await send(this.#requestOf(call, options));
-      code = String("status" in response ? response.status : response.statusCode);
+      code = String("status" in response ? response.status : 200);
       if ("status" in response && (response.status < 200 || response.status > 299)) {
         throw failure(response, call);
       }

@@ -5,6 +5,7 @@
  */
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
+import type { Readable } from "node:stream";
 import type { Clock } from "../clock.ts";
 import { KubeError } from "../errors.ts";
 import type { Endpoint, EndpointOptions } from "./endpoint.ts";
@@ -54,7 +55,7 @@ export class Transport {
    * Sends the request and hands over the answer's stream once its headers are there within `timeoutMs`;
    * from then on only `signal` or the reader ends it. An answer outside 2xx is read and returned whole.
    */
-  async open(request: TransportRequest): Promise<IncomingMessage | TransportResponse> {
+  async open(request: TransportRequest): Promise<Readable | TransportResponse> {
     const flight = new Flight(request, this.#clock);
     try {
       const response = await flight.send(this.#endpoint);

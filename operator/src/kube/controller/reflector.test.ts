@@ -47,8 +47,9 @@ function start(options: Partial<ReflectorOptions> = {}): Running {
 /** The store holds what the server holds, and a watch is open to keep it so. */
 async function level({ reflector }: Running): Promise<void> {
   await vi.waitFor(() => {
-    const versions = (objects: { metadata: { name?: string; resourceVersion?: string } }[]) =>
-      objects.map(({ metadata }) => `${metadata.name} ${metadata.resourceVersion}`).sort();
+    const versions = (
+      objects: readonly { metadata: { name?: string; resourceVersion?: string } }[],
+    ) => objects.map(({ metadata }) => `${metadata.name} ${metadata.resourceVersion}`).sort();
     expect(versions(reflector.store.all())).toEqual(versions(fake.table.all(scope.kind)));
     expect(fake.watches.size).toBe(1);
   }, PATIENCE);

@@ -97,7 +97,7 @@ async function createGenesis(
     treasury,
     load: await loadAddress(options, gathered),
   });
-  const parsed = parseGenesis(file);
+  const parsed = parseGenesis(file, options.isPossessed);
   if (!parsed.ok) throw new TerminalError(`the genesis of this spec is invalid: ${parsed.reason}`);
   const hash = toHex(genesisHashOf(parsed.value));
   const text = `${JSON.stringify(file, null, 2)}\n`;

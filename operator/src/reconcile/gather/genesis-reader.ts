@@ -148,10 +148,18 @@ interface Found {
 const placeOf = ({ namespace, name }: Pick<Network, "namespace" | "name">) =>
   `${namespace}/${name}`;
 
+/** Verifies a validator's proof of possession. */
+type PossessionCheck = Parameters<typeof parseGenesis>[1];
+
 export class GenesisReader {
+  readonly #isPossessed: PossessionCheck;
   readonly #kept = new LRUCache<string, Parsed>({ max: MAX_KEPT });
 
   readonly #last = new LRUCache<string, SeenGenesis>({ max: MAX_KEPT });
+
+  constructor(isPossessed?: PossessionCheck) {
+    this.#isPossessed = isPossessed;
+  }
 
   /** The state of the network's genesis, given its ConfigMap or the lack of one. */
   read(network: Network, { configMap, claims, foundRoster }: Found): GenesisState {
@@ -167,7 +175,7 @@ export class GenesisReader {
     }
     const uid = configMap.metadata.uid ?? "";
     const kept = this.#kept.get(uid);
-    const state = kept ?? parsedState(uid, configMap.data ?? {});
+    const state = kept ?? parsedState(uid, configMap.data ?? {}, this.#isPossessed);
     if (kept === undefined && configMap["immutable"] === true) this.#kept.set(uid, state);
     if (state.state !== "Present") return state;
     if (state.genesis.chainId !== network.spec.chain.id) {
@@ -217,8 +225,12 @@ function firstClaimsOf(text: string | undefined): GenesisFacts["firstClaims"] {
   }
 }
 
-function parsedState(uid: string, data: NonNullable<KubeObject["data"]>): Parsed {
-  const parsed = parseGenesis(data[GENESIS_KEY] ?? "");
+function parsedState(
+  uid: string,
+  data: NonNullable<KubeObject["data"]>,
+  isPossessed: PossessionCheck,
+): Parsed {
+  const parsed = parseGenesis(data[GENESIS_KEY] ?? "", isPossessed);
   if (!parsed.ok) return { state: "Invalid", uid, reason: parsed.reason };
   const { chainId, profile, parameters } = parsed.value;
   const validators = validatorsIn(parsed.value);
