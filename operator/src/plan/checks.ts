@@ -1,6 +1,6 @@
 /**
  * The checks behind the condition Accepted. They run in a fixed order, and the first failure is reported. A check only
- * reads facts. What a failure forbids is decided member by member in keys/custody.ts, so that one broken member does
+ * reads facts. What a failure forbids is decided member by member in custody.ts, so that one broken member does
  * not block the others.
  */
 
@@ -158,7 +158,7 @@ function earlierNetworkGone({ leftovers, network }: Facts): Verdict | undefined 
   return { status: "Unknown", reason: "EarlierNetwork", message };
 }
 
-/** Applies only before a member's first start. Afterwards such an object is data at risk (keys/at-risk.ts). */
+/** Applies only before a member's first start. Afterwards such an object is data at risk (at-risk.ts). */
 function nothingLingers(facts: Facts): Verdict | undefined {
   const { name } = facts.network;
   const isNew = isUnbegun(facts);

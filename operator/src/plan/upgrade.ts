@@ -1,6 +1,6 @@
 /**
  * Decides which members should run a new image (docs/adr/0043), one step for each call. This only decides
- * `status.upgrade`. The next reconcile builds the workloads from it, and permits/rollout.ts replaces the pods.
+ * `status.upgrade`. The next reconcile builds the workloads from it, and rollout.ts replaces the pods.
  */
 
 import type { Verdict } from "../api/condition.ts";

@@ -1,6 +1,6 @@
 /**
  * Server-side apply of whole manifests under one field manager, and only if needed: the intent hash on the object
- * differs, or someone else changed an applied field (observe/drift.ts). An object of another owner is never taken over;
+ * differs, or someone else changed an applied field (drift.ts). An object of another owner is never taken over;
  * the name conflict is reported. A terminating object is not written: it is recreated once it is gone, and a finalizer
  * that holds it for a minute is reported.
  */

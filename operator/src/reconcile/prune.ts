@@ -3,7 +3,7 @@
  *
  * - Full nodes: the StatefulSet, the TimeCoinNode and, by policy, the claim once its pod is gone. Key Secrets stay, so
  * a group that returns has the same identities.
- * - Validators: only the TimeCoinNode of a former member, which is harmless to recreate. membership/scale.ts removes
+ * - Validators: only the TimeCoinNode of a former member, which is harmless to recreate. scale.ts removes
  * the rest step by step.
  * - The network: its Ingress, budgets without members, and the TimeCoinGroup of a removed group.
  */

@@ -1,7 +1,7 @@
 /**
  * An upgrade at a height (docs/adr/0055): the image is checked, the members are configured to stop after that height,
  * and each gets the new image once it is there. This only decides `status.upgrade`. The next reconcile builds the
- * workloads from it, and permits/rollout.ts replaces the pods.
+ * workloads from it, and rollout.ts replaces the pods.
  */
 
 import type { Verdict } from "../../api/condition.ts";

@@ -23,7 +23,7 @@ export class RepairPace {
     return this.#clock.monotonicMs() - repairedMs >= pauseMs;
   }
 
-  /** Records a successful repair. A failed one is paced by action-backoff.ts, and reported by every reconcile. */
+  /** Records a successful repair. A failed one is paced by attempts.ts, and reported by every reconcile. */
   note(uid: string): void {
     this.#repaired.set(uid, this.#clock.monotonicMs());
   }

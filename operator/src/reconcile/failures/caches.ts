@@ -1,6 +1,6 @@
 /**
  * A cache whose list request fails is stale, and nothing else would notice. So the reconcile repeats that request, and
- * reports its failure like that of any action. observe/cordons.ts handles the Node cache, which is optional.
+ * reports its failure like that of any action. cordons.ts handles the Node cache, which is optional.
  */
 import { NETWORK_LABEL } from "../../desired/labels.ts";
 import { KINDS } from "../../kube/kinds.ts";

@@ -1,5 +1,5 @@
 /**
- * The condition message for a failed reconcile. action-backoff.ts covers single actions; this covers the rest: reads,
+ * The condition message for a failed reconcile. attempts.ts covers single actions; this covers the rest: reads,
  * and bugs of the operator.
  */
 import { reasonOf } from "@timecoin/node/types/errors";

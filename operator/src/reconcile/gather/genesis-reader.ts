@@ -92,7 +92,7 @@ function mendOf({ status }: Pick<Network, "status">): string {
 
 /**
  * A recreated chain has the id and the keys of its predecessor, so a backup of the old genesis matches the spec too.
- * The genesis is refused if most claims name another one. plan/validation/checks.ts reports a minority of wrong claims.
+ * The genesis is refused if most claims name another one. plan/checks.ts reports a minority of wrong claims.
  */
 function otherChainOf(
   { name: network }: Network,

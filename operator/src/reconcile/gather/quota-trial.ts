@@ -1,6 +1,6 @@
 /**
  * Reads the ResourceQuotas of a new network's namespace, and refuses it if one cannot hold all members
- * (plan/validation/quota.ts). Scoped quotas are left to the API server, as are all quotas if the operator may not list
+ * (plan/quota.ts). Scoped quotas are left to the API server, as are all quotas if the operator may not list
  * them. Bound: 1,000 networks.
  */
 import { LRUCache } from "lru-cache";
