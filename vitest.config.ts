@@ -42,6 +42,7 @@ export default defineConfig({
         "unit",
         [
           "scripts/**/*.test.ts",
+          "packages/*/src/**/*.test.ts",
           "node/{src,test,mutation}/**/*.test.ts",
           "operator/{src,test}/**/*.test.ts",
           "e2e/{bench,scenarios,tools}/**/*.test.ts",

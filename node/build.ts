@@ -5,10 +5,10 @@
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { copyAddons } from "../scripts/packaging/addons.ts";
+import { bundlePrograms } from "../scripts/packaging/bundle-programs.ts";
+import { writeBundledPackages } from "../scripts/packaging/bundled-packages.ts";
 import manifest from "./package.json" with { type: "json" };
-import { copyAddons } from "./src/packaging/addons.ts";
-import { bundlePrograms } from "./src/packaging/bundle-programs.ts";
-import { writeBundledPackages } from "./src/packaging/bundled-packages.ts";
 
 const outdir = join(import.meta.dirname, "dist");
 rmSync(outdir, { recursive: true, force: true });

@@ -10,6 +10,10 @@ RUN printf '%s\n' "$EXTRA_CERTIFICATES" > "$NODE_EXTRA_CA_CERTS"
 ARG NPM_REGISTRY=
 WORKDIR /src
 COPY package.json package-lock.json ./
+COPY packages/protocol/package.json packages/protocol/
+COPY packages/runtime/package.json packages/runtime/
+COPY packages/sdk/package.json packages/sdk/
+COPY packages/chaos/package.json packages/chaos/
 COPY node/package.json node/
 COPY operator/package.json operator/
 COPY e2e/package.json e2e/
@@ -17,7 +21,11 @@ COPY e2e/package.json e2e/
 RUN if [ -n "$NPM_REGISTRY" ]; then npm config set registry "$NPM_REGISTRY" --location=user; fi \
  && npm ci --workspace node --workspace operator --no-audit --no-fund --ignore-scripts
 COPY tsconfig.base.json ./
-COPY node/src node/src
+COPY scripts/packaging scripts/packaging
+COPY packages/protocol/src packages/protocol/src
+COPY packages/runtime/src packages/runtime/src
+COPY packages/sdk/src packages/sdk/src
+COPY packages/chaos/src packages/chaos/src
 COPY operator/build.ts operator/
 COPY operator/src operator/src
 RUN npm run build --workspace operator

@@ -9,7 +9,7 @@ import {
   bundledFolders,
   CHECKOUT,
   writeBundledPackages,
-} from "../node/src/packaging/bundled-packages.ts";
+} from "../scripts/packaging/bundled-packages.ts";
 import manifest from "./package.json" with { type: "json" };
 
 const outdir = join(import.meta.dirname, "dist");

@@ -2,12 +2,12 @@
 
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
+import type { CliIo } from "@timecoin/node/internal/cli/cli-io";
+import { createProgram } from "@timecoin/node/internal/cli/program";
+import { createPlugin, type PluginIo } from "@timecoin/operator/internal/plugin/program";
 import type { Command } from "commander";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import type { CliIo } from "../node/src/cli/cli-io.ts";
-import { createProgram } from "../node/src/cli/program.ts";
-import { createPlugin, type PluginIo } from "../operator/src/plugin/program.ts";
 
 const page = ["docs/chaos/tutorial.md", "docs/chaos/faults.md", "docs/ci.md"]
   .map((path) => readFileSync(path, "utf8"))

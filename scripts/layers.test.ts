@@ -1,128 +1,141 @@
-// The arrows of ARCHITECTURE.md, import by import: no room imports what its row in layers.ts does not
-// name, no file stands outside the rooms, and no exception outlives its cause.
+// Checks every import against the package manifests and layers.ts, and that pure modules stay pure.
 
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync, statSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join, relative } from "node:path";
 import { describe, expect, it } from "vitest";
-import { EXCEPTIONS } from "./layer-exceptions.ts";
-import { ROOMS } from "./layers.ts";
-import { PURE_ROOMS } from "./pure-rooms.ts";
+import { LAYERS } from "./layers.ts";
 
-const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
+const ROOT = realpathSync(dirname(import.meta.dirname));
+const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
+const isIn = (path: string, module: string): boolean =>
+  path === module || path.startsWith(`${module}/`) || path === `${module}.ts`;
+const isTest = (path: string): boolean => /\.(test|config)\.ts$|\/test\//.test(path);
 
 const sources = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard"], {
   cwd: ROOT,
   encoding: "utf8",
 })
   .split("\n")
-  .filter((path) => /\.(ts|mjs)$/.test(path) && path.includes("/"))
-  .filter((path) => !path.endsWith(".d.ts") && existsSync(join(ROOT, path)));
+  .filter((path) => /(?<!\.d)\.(ts|mjs)$/.test(path) && existsSync(join(ROOT, path)));
 
-/** May import everything. */
-const isTest = (path: string): boolean =>
-  /\.(test|bench|config)\.ts$|\/(test|testing)\/|^e2e\/(process|image|cluster)\//.test(path);
-
-const lies = (path: string, room: string): boolean =>
-  path === room || path.startsWith(`${room}/`) || path === `${room}.ts`;
-
-/** The room of a file: the longest name that fits. */
-function roomOf(path: string): string | undefined {
-  const fitting = Object.keys(ROOMS).filter((room) => lies(path, room));
-  return fitting.toSorted((a, b) => b.length - a.length)[0];
+interface Workspace {
+  readonly folder: string;
+  readonly name: string;
+  readonly dependencies?: Readonly<Record<string, string>>;
+  readonly devDependencies?: Readonly<Record<string, string>>;
 }
 
-/** What `exports` of a workspace's package.json says a name leads to. */
-function exported(workspace: string, name: string): string {
-  const manifest = JSON.parse(readFileSync(join(ROOT, workspace, "package.json"), "utf8")) as {
-    readonly exports: Readonly<Record<string, string>>;
-  };
-  for (const [key, target] of Object.entries(manifest.exports)) {
-    if (key === `./${name}`) return join(workspace, target);
-    const [head = "", tail] = key.slice(2).split("*");
-    if (tail === undefined || !name.startsWith(head)) continue;
-    return join(workspace, target.replace("*", name.slice(head.length)));
-  }
-  throw new Error(`${workspace} exports no ${name}`);
-}
+/** In the order of the root manifest, in which each depends only on earlier ones. */
+const workspaces = (JSON.parse(read("package.json")) as { workspaces: string[] }).workspaces.map(
+  (folder) => ({ ...JSON.parse(read(`${folder}/package.json`)), folder }) as Workspace,
+);
+const workspaceOf = (path: string) => workspaces.find(({ folder }) => isIn(path, folder));
 
-/** The files of the repository that a file imports. */
-function importsOf(path: string): string[] {
-  const text = readFileSync(join(ROOT, path), "utf8");
-  const names = [...text.matchAll(/(?:^|\s)(?:from|import)\s*\(?\s*"([^"]+)"/g)].map(
-    (match) => match[1] ?? "",
-  );
-  return names.flatMap((name) => {
-    if (name.startsWith(".")) return [join(dirname(path), name)];
-    const own = /^@timecoin\/(node|operator)\/(.+)$/.exec(name);
-    return own === null ? [] : [exported(own[1] ?? "", own[2] ?? "")];
-  });
-}
+const { resolve } = createRequire(import.meta.url);
+const imports = sources.flatMap((from) =>
+  [
+    ...read(from).matchAll(
+      /(?:^(?:import|export|\})[^"\n]*\bfrom |\bimport\(\s*|^import )"([^"]+)"/gm,
+    ),
+  ]
+    .map(([, name = ""]) => name)
+    .filter((name) => /^(\.|@timecoin\/\w+\/)/.test(name))
+    .map((name) => ({
+      from,
+      name,
+      to: name.startsWith(".") ? join(dirname(from), name) : relative(ROOT, resolve(name)),
+    })),
+);
+const productImports = imports.filter(({ from }) => !isTest(from));
+const shown = (edges: typeof imports): string[] => edges.map(({ from, to }) => `${from} -> ${to}`);
 
-const isFolder = (room: string): boolean => statSync(join(ROOT, room)).isDirectory();
-
-const edges = sources
-  .filter((path) => !isTest(path))
-  .flatMap((from) => importsOf(from).map((to) => ({ from, to })));
-
-function isAllowed({ from, to }: { readonly from: string; readonly to: string }): boolean {
-  const room = roomOf(from);
-  if (room === undefined) return false;
-  const target = roomOf(to);
-  if (!isTest(to) && target === room) return true;
-  return (ROOMS[room] ?? []).some((allowed) =>
-    // A row that names a room means that room alone, not the rooms inside it.
-    allowed in ROOMS ? target === allowed : lies(to, allowed),
-  );
-}
-
-const isException = (edge: { readonly from: string; readonly to: string }): boolean =>
-  EXCEPTIONS.some(({ from, to }) => from === edge.from && to === edge.to);
-
-describe("the layers", () => {
-  it("find the imports at all", () => {
-    expect(edges.length).toBeGreaterThan(1_000);
-    expect(edges.filter(({ to }) => !existsSync(join(ROOT, to)))).toEqual([]);
+describe("packages", () => {
+  it("depend only on earlier packages, and the operator not on the node", () => {
+    const needs = workspaces.map(({ dependencies = {} }) =>
+      Object.keys(dependencies).filter((name) => name.startsWith("@timecoin/")),
+    );
+    for (const [i, needed] of needs.entries()) {
+      const earlier = workspaces.slice(0, i).map(({ name }) => name);
+      expect(earlier).toEqual(expect.arrayContaining(needed));
+    }
+    expect(workspaceOf("operator")?.dependencies).not.toHaveProperty("@timecoin/node");
   });
 
-  it("hold every source file in a room", () => {
-    const homeless = sources.filter((path) => !isTest(path) && roomOf(path) === undefined);
-    expect(homeless).toEqual([]);
-  });
-
-  it("let no room import what its row does not name", () => {
-    const against = edges.filter((edge) => !isAllowed(edge) && !isException(edge));
-    expect(against.map(({ from, to }) => `${from} -> ${to}`)).toEqual([]);
-  });
-
-  it("are told to lint: the same rooms are pure there", () => {
-    const lint = JSON.parse(readFileSync(join(ROOT, ".oxlintrc.json"), "utf8")) as {
-      readonly overrides: readonly {
-        readonly files: readonly string[];
-        readonly rules: Readonly<Record<string, unknown>>;
-      }[];
-    };
-    const pure = lint.overrides.find(({ rules }) =>
-      Array.isArray(rules["no-restricted-globals"]),
-    )?.files;
-    expect(pure).toEqual(PURE_ROOMS.map((room) => `${room}/**/*.ts`));
-  });
-
-  it("give every room a README that opens with what always holds", () => {
-    const rooms = Object.keys(ROOMS).filter((room) => isFolder(room));
-    const silent = rooms.filter((room) => {
-      const path = join(ROOT, room, "README.md");
-      return (
-        !existsSync(path) ||
-        !/^# .*\n\n\| always holds \| test \|\n/.test(readFileSync(path, "utf8"))
-      );
+  it("import each other by name, and only what their manifest declares", () => {
+    expect(imports.length).toBeGreaterThan(1_000);
+    const undeclared = imports.filter(({ from, name, to }) => {
+      const [own, other] = [workspaceOf(from), workspaceOf(to)];
+      const isShipped = own !== undefined && isIn(from, `${own.folder}/src`) && !isTest(from);
+      if (isShipped && isTest(to)) return true;
+      if (own === undefined || own === other) return false;
+      if (other === undefined) return isShipped;
+      const declared = { ...own.dependencies, ...(isShipped ? {} : own.devDependencies) };
+      return name.startsWith(".") || !(other.name in declared);
     });
-    expect(silent).toEqual([]);
+    expect(shown(undeclared)).toEqual([]);
+  });
+});
+
+describe.each(Object.entries(LAYERS))("the modules of %s", (folder, layers) => {
+  const longestFirst = Object.keys(layers).toSorted((a, b) => b.length - a.length);
+  const moduleOf = (path: string): string =>
+    longestFirst.find((module) => isIn(path, `${folder}/${module}`)) ?? ".";
+
+  it("import only what their rows name", () => {
+    const forbidden = productImports.filter(({ from, to }) => {
+      if (!isIn(from, folder) || !isIn(to, folder)) return false;
+      const row = layers[moduleOf(from)];
+      if (row === undefined) return true;
+      const allows = (name: string): boolean =>
+        name in layers ? moduleOf(to) === name : isIn(to, `${folder}/${name}`);
+      return ![moduleOf(from), ...row].some(allows);
+    });
+    expect(shown(forbidden)).toEqual([]);
   });
 
-  it("keep no exception that nobody needs", () => {
-    const needed = edges.filter((edge) => !isAllowed(edge)).map(({ from, to }) => `${from} ${to}`);
-    expect(EXCEPTIONS.filter(({ from, to }) => !needed.includes(`${from} ${to}`))).toEqual([]);
+  it("exist, and each folder has a README with its invariants", () => {
+    const undocumented = longestFirst.filter((module) => {
+      const path = join(folder, module);
+      if (!existsSync(join(ROOT, path))) return !sources.includes(`${path}.ts`);
+      const readme = join(path, "README.md");
+      return !existsSync(join(ROOT, readme)) || !/^\| .* \| test \|$/m.test(read(readme));
+    });
+    expect(undocumented).toEqual([]);
+  });
+});
+
+describe("pure modules", () => {
+  // Lint forbids clocks, randomness and platform modules in these folders.
+  const lint = JSON.parse(read(".oxlintrc.json")) as {
+    overrides: { files: string[]; rules: Record<string, unknown> }[];
+  };
+  const folders = lint.overrides
+    .filter(({ rules }) => Array.isArray(rules["no-restricted-globals"]))
+    .flatMap(({ files }) => files.map((glob) => glob.replace("/**/*.ts", "")));
+  const isPure = (path: string): boolean => folders.some((folder) => isIn(path, folder));
+
+  it("are synchronous", () => {
+    const pure = sources.filter((path) => isPure(path) && !isTest(path));
+    expect(pure.length).toBeGreaterThan(100);
+    const asynchronous = /^(?!\s*(\/\/|\/?\*)).*\b(async|await|Promise)\b/m;
+    expect(pure.filter((path) => asynchronous.test(read(path)))).toEqual([]);
+  });
+
+  it("and the driver import no I/O from other packages", () => {
+    const withoutIo = [
+      "packages/protocol",
+      "packages/sdk/src/node",
+      "packages/sdk/src/coin-ladder",
+    ];
+    const impure = productImports.filter(
+      ({ from, name, to }) =>
+        (isPure(from) || isIn(from, "node/src/driver")) &&
+        !name.startsWith(".") &&
+        !isPure(to) &&
+        !withoutIo.some((module) => isIn(to, module)),
+    );
+    expect(shown(impure)).toEqual([]);
   });
 });

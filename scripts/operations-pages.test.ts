@@ -1,8 +1,8 @@
 // The operations guides name only metrics, error codes, /status fields, settings and commands that exist.
 
 import { readdirSync, readFileSync } from "node:fs";
+import { OperatorMetrics } from "@timecoin/operator/internal/metrics";
 import { expect, it } from "vitest";
-import { OperatorMetrics } from "../operator/src/metrics.ts";
 
 const FOLDER = "docs/operations";
 const read = (path: string): string => readFileSync(path, "utf8");

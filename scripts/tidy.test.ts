@@ -1,12 +1,11 @@
-// Style as a test (docs/adr/0002): what a reviewer would say again and again, a machine says once.
-// Marks of unfinished work, names and purity; references.test.ts has what leads nowhere.
+// Style rules that a machine can check (docs/adr/0002).
+// This file checks module comments, marks of unfinished work, commit subjects and file names.
 
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { PURE_ROOMS } from "./pure-rooms.ts";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const MAX_SUBJECT = 72;
@@ -58,14 +57,8 @@ describe("tidy", () => {
     expect(long).toEqual([]);
   });
 
-  it("names no file after a drawer", () => {
-    const drawers = /(^|[/-])(utils?|helpers?|manager|misc|common)(\.|\/|-)/;
-    expect(files.filter((path) => drawers.test(path))).toEqual([]);
-  });
-
-  it("keeps pure rooms synchronous", () => {
-    const pure = product.filter((path) => PURE_ROOMS.some((room) => path.startsWith(`${room}/`)));
-    const awaiting = linesMatching(pure, /\basync\b|\bawait\b|\bPromise\b/);
-    expect(awaiting.filter((line) => !/: (\/\/|\*)/.test(line))).toEqual([]);
+  it("gives no file a catch-all name", () => {
+    const catchAll = /(^|[/-])(utils?|helpers?|manager|misc|common)(\.|\/|-)/;
+    expect(files.filter((path) => catchAll.test(path))).toEqual([]);
   });
 });

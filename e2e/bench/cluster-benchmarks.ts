@@ -3,7 +3,7 @@
 // is killed in the first moments (cluster.first-minute).
 
 import { setTimeout as delay } from "node:timers/promises";
-import { newRng } from "../../node/sim/world/rng.ts";
+import { newRng } from "@timecoin/node/sim/world/rng";
 import { Faucet } from "../tools/network/faucet.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import type { InstalledProduct } from "../tools/network/operator-release.ts";

@@ -4,9 +4,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ChaosStatusSchema } from "@timecoin/operator/internal/api/chaos";
 import { execa } from "execa";
 import { afterAll, describe, expect, it } from "vitest";
-import { ChaosStatusSchema } from "../../operator/src/api/chaos.ts";
 import { formatFailure } from "../tools/coded-error.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { killAllProcesses } from "../tools/network/pod-processes.ts";

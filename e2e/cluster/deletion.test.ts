@@ -1,9 +1,9 @@
 // What deletion leaves, and what it never takes: keys, treasury, genesis and claims stay; applied again the chain
 // goes on; without the claims it is a new chain of the same members.
 
-import { toHex } from "@timecoin/node/codec/hex";
-import { publicKeyOf } from "@timecoin/node/keys";
-import type { NodeStatus } from "@timecoin/node/status";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
+import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { describe, expect, it } from "vitest";
 import { followGuide } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";

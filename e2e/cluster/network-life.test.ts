@@ -1,8 +1,8 @@
 // From apply to a chain that commits, crashes that do not stop it, full nodes that join without a
 // restart of any member, and a transaction that becomes final.
 
+import { type ObjectReader, waitForNetwork } from "@timecoin/operator/internal/client/client";
 import { describe, expect, it } from "vitest";
-import { type ObjectReader, waitForNetwork } from "../../operator/src/client/client.ts";
 import { Faucet } from "../tools/network/faucet.ts";
 import { KubeAccess } from "../tools/network/kube-access.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";

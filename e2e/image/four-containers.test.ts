@@ -8,7 +8,9 @@ import { join } from "node:path";
 import { deflateSync, inflateSync } from "node:zlib";
 import { writeDevnet } from "@timecoin/node/devnet/devnet-files";
 import { devnetPaths } from "@timecoin/node/devnet/devnet-plan";
-import { type NodeStatus, NodeStatusSchema } from "@timecoin/node/status";
+import { SignatureQueue } from "@timecoin/node/internal/adapters/verify-threads/signature-queue";
+import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
+import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import {
   GenericContainer,
   Network,
@@ -17,8 +19,6 @@ import {
   Wait,
 } from "testcontainers";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { SignatureQueue } from "../../node/src/adapters/verify-threads/signature-queue.ts";
-import { walletOf } from "../../node/test/ledger-fixtures.ts";
 import { ensureImageBuilder } from "../tools/cluster/cluster.ts";
 import { docker } from "../tools/cluster/docker.ts";
 import { fromRoot, nodeImage } from "../tools/network/product-images.ts";

@@ -1,22 +1,22 @@
 // The shipped health check runs in Argo CD's Lua VM, on statuses that the operator's own code makes.
 import { readFileSync } from "node:fs";
-import { expect, it } from "vitest";
-import { parse } from "yaml";
-import { UNOBSERVED } from "../../operator/src/api/kstatus.ts";
-import type { NetworkSpecInput } from "../../operator/src/api/network-spec.ts";
-import { rfc3339 } from "../../operator/src/api/rfc3339.ts";
-import * as runs from "../../operator/src/chaos/states.ts";
-import type { Facts, MemberFacts } from "../../operator/src/plan/facts.ts";
-import { plan } from "../../operator/src/plan/plan.ts";
-import { networkStatus } from "../../operator/src/status/network-status.ts";
-import * as tasks from "../../operator/src/tasks/states.ts";
+import { UNOBSERVED } from "@timecoin/operator/internal/api/kstatus";
+import type { NetworkSpecInput } from "@timecoin/operator/internal/api/network-spec";
+import { rfc3339 } from "@timecoin/operator/internal/api/rfc3339";
+import * as runs from "@timecoin/operator/internal/chaos/states";
+import type { Facts, MemberFacts } from "@timecoin/operator/internal/plan/facts";
+import { plan } from "@timecoin/operator/internal/plan/plan";
+import { networkStatus } from "@timecoin/operator/internal/status/network-status";
+import * as tasks from "@timecoin/operator/internal/tasks/states";
 import {
   healthyFacts,
   NOW_MS,
   outdated,
   withMembers,
   withStatus,
-} from "../../operator/test/facts-fixture.ts";
+} from "@timecoin/operator/test/facts-fixture";
+import { expect, it } from "vitest";
+import { parse } from "yaml";
 import { cachePath } from "../tools/cluster/cache.ts";
 import { runGo } from "../tools/cluster/packages/go-toolchain.ts";
 import { fromRoot } from "../tools/network/product-images.ts";

@@ -3,10 +3,9 @@
 import { spawnSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { systemDisk } from "../../node/src/adapters/disk.ts";
-import { openLevelStore } from "../../node/src/adapters/level-store/open.ts";
-import { openDatabase } from "../../node/src/adapters/level-store/reads.ts";
+import { systemDisk } from "@timecoin/node/internal/adapters/disk";
+import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
+import { openDatabase } from "@timecoin/node/internal/adapters/level-store/reads";
 import {
   BALANCE_RANGE,
   HeightRecord,
@@ -14,11 +13,15 @@ import {
   LocationRecord,
   seal,
   unseal,
-} from "../../node/src/adapters/level-store/records.ts";
-import { put } from "../../node/src/adapters/level-store/writes.ts";
-import { readSignState, signStatePath } from "../../node/src/adapters/signer/sign-state-file.ts";
-import { decodeCertifiedBlock, encodeCertifiedBlock } from "../../node/src/codec/chain.ts";
-import { finished } from "../../node/src/daemon/open-chain.ts";
+} from "@timecoin/node/internal/adapters/level-store/records";
+import { put } from "@timecoin/node/internal/adapters/level-store/writes";
+import {
+  readSignState,
+  signStatePath,
+} from "@timecoin/node/internal/adapters/signer/sign-state-file";
+import { finished } from "@timecoin/node/internal/daemon/open-chain";
+import { decodeCertifiedBlock, encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
+import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 

@@ -4,8 +4,8 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { alterState } from "@timecoin/node/test/alter-state";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { alterState } from "../../node/test/alter-state.ts";
 import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 

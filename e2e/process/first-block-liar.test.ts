@@ -1,7 +1,7 @@
 // No snapshot fits, and a stranger gives a joining node block 1, and nothing after it. The node goes back to joining
 // by itself, and joins by snapshot once its peers are there.
 
-import { decodeFrame, encodeFrame, type Message } from "@timecoin/node/codec/frames";
+import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
 import {

@@ -3,10 +3,10 @@
 import { spawnSync } from "node:child_process";
 import { closeSync, openSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { toHex } from "@timecoin/node/codec/hex";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { txidOf } from "../../node/src/crypto/ids.ts";
 import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
 import { SpreadCoins } from "../tools/processes/spread-coins.ts";
 import { waitFor } from "../tools/wait-for.ts";

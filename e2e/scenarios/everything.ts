@@ -1,8 +1,8 @@
 // Everything at once, drawn by the seed. In each step all members are far apart and have bad links, one has a slow disk
 // and one little CPU time, and as many as may fail do fail. A quorum is always left, so blocks must go on.
 
-import type { ExperimentInput } from "@timecoin/node/chaos-experiment";
-import { newRng } from "../../node/sim/world/rng.ts";
+import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
+import { newRng } from "@timecoin/node/sim/world/rng";
 
 type StepInput = ExperimentInput["steps"][number];
 

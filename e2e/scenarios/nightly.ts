@@ -4,12 +4,12 @@
 import { randomBytes } from "node:crypto";
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import type { Outcome } from "@timecoin/chaos/verdict/judge";
+import { runChaos } from "@timecoin/node/devnet/chaos/run-command";
+import { reasonOf } from "@timecoin/protocol/types/errors";
+import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
+import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { Command } from "commander";
-import { runChaos } from "../../node/src/chaos/run-command.ts";
-import type { Outcome } from "../../node/src/chaos/verdict/judge.ts";
-import { wholeNumber } from "../../node/src/config/whole-number.ts";
-import { stopOnSignals } from "../../node/src/devnet/stop-on-signals.ts";
-import { reasonOf } from "../../node/src/types/errors.ts";
 
 const here = (name: string): string => join(import.meta.dirname, name);
 

@@ -1,9 +1,9 @@
 // Ten steps of anything, drawn by the seed: never more than the network tolerates at once, so blocks must always go
 // on. Run it with `time-cli chaos run e2e/scenarios/random.ts --devnet --seed 7`; each seed is another experiment.
 
-import { ExperimentBuilder, type FaultInput, on } from "@timecoin/node/chaos-builder";
-import type { ExperimentInput } from "@timecoin/node/chaos-experiment";
-import { newRng, type Rng } from "../../node/sim/world/rng.ts";
+import { ExperimentBuilder, type FaultInput, on } from "@timecoin/chaos/plan/builder";
+import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
+import { newRng, type Rng } from "@timecoin/node/sim/world/rng";
 
 const STEPS = 10;
 const MOST_SECONDS = 12;

@@ -1,14 +1,14 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { checkPlan, hitsOf } from "@timecoin/chaos/plan/check-plan";
+import { kindOf, signsTwice } from "@timecoin/chaos/plan/experiment";
+import { FaultShapes } from "@timecoin/chaos/plan/fault-shapes";
+import { experimentOf, parseExperiment } from "@timecoin/chaos/plan/parse-experiment";
+import { predict } from "@timecoin/chaos/plan/prediction";
+import { inRegions } from "@timecoin/chaos/plan/targets";
+import { twinMembers } from "@timecoin/chaos/test/chaos-twin";
+import { orThrow } from "@timecoin/protocol/types/errors";
 import { expect, it } from "vitest";
-import { checkPlan, hitsOf } from "../../node/src/chaos/plan/check-plan.ts";
-import { kindOf, signsTwice } from "../../node/src/chaos/plan/experiment.ts";
-import { FaultShapes } from "../../node/src/chaos/plan/fault-shapes.ts";
-import { experimentOf, parseExperiment } from "../../node/src/chaos/plan/parse-experiment.ts";
-import { predict } from "../../node/src/chaos/plan/prediction.ts";
-import { inRegions } from "../../node/src/chaos/plan/targets.ts";
-import { orThrow } from "../../node/src/types/errors.ts";
-import { twinMembers } from "../../node/test/chaos-twin.ts";
 import { experiment as everything } from "./everything.ts";
 import { experiment as random } from "./random.ts";
 

@@ -2,7 +2,7 @@
 // A failure may say more exactly what to do (the log's name, the variable); else it says this.
 // docs/reference/errors.md is generated from it.
 
-import { type ErrorEntry, entry } from "@timecoin/node/types/errors/error-entry";
+import { type ErrorEntry, entry } from "@timecoin/protocol/types/errors/error-entry";
 
 export const TOOLING_ERRORS = {
   // the engine, packages and programs

@@ -23,11 +23,11 @@ const PROPOSAL = "node/src/consensus/receive-proposal.ts";
 const VOTE = "node/src/consensus/vote.ts";
 const ROUNDS = "node/src/consensus/rounds.ts";
 const FETCH = "node/src/consensus/fetch-polka.ts";
-const LEDGER_EVIDENCE = "node/src/ledger/evidence.ts";
-const SLOTS = "node/src/ledger/failed-slots.ts";
+const LEDGER_EVIDENCE = "packages/protocol/src/ledger/evidence.ts";
+const SLOTS = "packages/protocol/src/ledger/failed-slots.ts";
 const SIGN_HOLD = "node/src/driver/watches/sign-hold.ts";
-const CERTIFICATE = "node/src/crypto/certificate.ts";
-const ROUND_CERTIFICATE = "node/src/crypto/round-certificate.ts";
+const CERTIFICATE = "packages/protocol/src/crypto/certificate.ts";
+const ROUND_CERTIFICATE = "packages/protocol/src/crypto/round-certificate.ts";
 const AHEAD =
   "the jump rule looks once more than it need: it reads the highest rounds, which are what they were";
 const NO_FAILURES =

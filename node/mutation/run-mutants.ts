@@ -3,7 +3,15 @@
 // survived.
 
 import { spawn } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { applyMutant, type Mutant } from "./mutants.ts";
@@ -91,11 +99,16 @@ export async function checkBaseline(): Promise<string | undefined> {
   return killedBy;
 }
 
-/** Works in a copy of node/ with the project's own modules, gone afterwards. */
+/** Works in a temporary copy of the node and its packages. */
 async function inCopy(work: (copy: string) => Promise<void>): Promise<void> {
   const copy = mkdtempSync(join(tmpdir(), "timecoin-mutants-"));
   try {
-    cpSync(join(ROOT, "node"), join(copy, "node"), { recursive: true });
+    for (const folder of ["node", "packages"]) {
+      cpSync(join(ROOT, folder), join(copy, folder), { recursive: true });
+      // Found before the root's node_modules, whose @timecoin links lead to the unmutated checkout.
+      mkdirSync(join(copy, folder, "node_modules"), { recursive: true });
+      symlinkSync(join(copy, "packages"), join(copy, folder, "node_modules/@timecoin"));
+    }
     cpSync(join(ROOT, "package.json"), join(copy, "package.json"));
     symlinkSync(join(ROOT, "node_modules"), join(copy, "node_modules"));
     await work(copy);

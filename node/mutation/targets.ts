@@ -17,8 +17,8 @@ export interface Target {
 
 const CORE_TESTS = [
   "node/src/consensus/",
-  "node/src/crypto/certificate.test.ts",
-  "node/src/crypto/round-certificate.test.ts",
+  "packages/protocol/src/crypto/certificate.test.ts",
+  "packages/protocol/src/crypto/round-certificate.test.ts",
 ];
 
 const inCore = (file: string): Target => ({ file, tests: CORE_TESTS, isSimulated: true });
@@ -47,10 +47,16 @@ export const TARGETS: readonly Target[] = [
     "proposer",
     "timeouts",
   ].map((name) => inCore(`node/src/consensus/${name}.ts`)),
-  inCore("node/src/crypto/certificate.ts"),
-  inCore("node/src/crypto/round-certificate.ts"),
-  outside("node/src/ledger/evidence.ts", "node/src/ledger/evidence.test.ts"),
-  outside("node/src/ledger/failed-slots.ts", "node/src/ledger/failed-slots.test.ts"),
+  inCore("packages/protocol/src/crypto/certificate.ts"),
+  inCore("packages/protocol/src/crypto/round-certificate.ts"),
+  outside(
+    "packages/protocol/src/ledger/evidence.ts",
+    "packages/protocol/src/ledger/evidence.test.ts",
+  ),
+  outside(
+    "packages/protocol/src/ledger/failed-slots.ts",
+    "packages/protocol/src/ledger/failed-slots.test.ts",
+  ),
   outside("node/src/adapters/signer/sign-guard.ts", "node/src/adapters/signer/file-signer.test.ts"),
   outside("node/src/driver/watches/sign-hold.ts", "node/src/driver/watches/sign-hold.test.ts"),
   outside("node/src/driver/watches/new-key.ts", "node/src/driver/watches/new-key.test.ts"),
@@ -60,9 +66,9 @@ export const TARGETS: readonly Target[] = [
     "node/src/driver/watches/lost-memory.test.ts",
   ),
   outside(
-    "node/src/ledger/snapshot.ts",
-    "node/src/ledger/snapshot.test.ts",
-    "node/src/ledger/signer-counts.test.ts",
+    "packages/protocol/src/ledger/snapshot.ts",
+    "packages/protocol/src/ledger/snapshot.test.ts",
+    "packages/protocol/src/ledger/signer-counts.test.ts",
   ),
   outside(
     "node/src/driver/state-sync/trusted-links.ts",

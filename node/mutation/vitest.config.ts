@@ -1,4 +1,4 @@
-// The unit tests that judge a mutant, run in a copy of node/. For run-mutants.ts only.
+// The unit tests that judge a mutant, run in a copy of the sources. For run-mutants.ts only.
 
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
@@ -6,7 +6,7 @@ import { defineConfig } from "vitest/config";
 export default defineConfig({
   root: join(import.meta.dirname, "../.."),
   test: {
-    include: ["node/{src,sim}/**/*.test.ts"],
+    include: ["node/{src,sim}/**/*.test.ts", "packages/protocol/src/**/*.test.ts"],
     testTimeout: 180_000,
     maxWorkers: 1,
     // The files share one worker, as starting one for each takes longer than the tests.

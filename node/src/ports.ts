@@ -11,11 +11,22 @@ import type {
   Satoshi,
   Transaction,
   UnixMs,
-} from "./types/chain.ts";
-import type { Result } from "./types/errors.ts";
-import type { BlockCommit, ChainHead, StoredBlock, TxLocation, Utxo } from "./types/ledger.ts";
-import type { CounterName, GaugeName, HistogramName, LabelsOf } from "./types/metrics.ts";
-import type { SnapshotManifest } from "./types/snapshot.ts";
+} from "@timecoin/protocol/types/chain";
+import type { Result } from "@timecoin/protocol/types/errors";
+import type {
+  BlockCommit,
+  ChainHead,
+  StoredBlock,
+  TxLocation,
+  Utxo,
+} from "@timecoin/protocol/types/ledger";
+import type {
+  CounterName,
+  GaugeName,
+  HistogramName,
+  LabelsOf,
+} from "@timecoin/protocol/types/metrics";
+import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 
 export interface Timer {
   cancel(): void;

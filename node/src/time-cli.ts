@@ -4,13 +4,13 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { callersDirectory } from "./adapters/callers-directory.ts";
-import { obeySigtermAsFirstProcess } from "./adapters/first-process.ts";
-import { onOutputLost } from "./adapters/standard-output.ts";
-import { EXIT_CODES } from "./cli/exit-codes.ts";
+import { ERRORS } from "@timecoin/protocol/types/errors";
+import { callersDirectory } from "@timecoin/runtime/callers-directory";
+import { obeySigtermAsFirstProcess } from "@timecoin/runtime/first-process";
+import { onOutputLost } from "@timecoin/runtime/standard-output";
+import { EXIT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
 import { runCli } from "./cli/program.ts";
-import { VERSION } from "./cli/version.ts";
-import { ERRORS } from "./types/errors.ts";
+import { VERSION } from "./version.ts";
 
 obeySigtermAsFirstProcess();
 const directory = callersDirectory(process.env);

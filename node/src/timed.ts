@@ -5,16 +5,16 @@
 
 import { enableCompileCache } from "node:module";
 import { fileURLToPath } from "node:url";
+import { CodedError, ERRORS } from "@timecoin/protocol/types/errors";
+import { closest } from "@timecoin/protocol/types/errors/closest";
+import { callersDirectory } from "@timecoin/runtime/callers-directory";
+import { obeySigtermAsFirstProcess } from "@timecoin/runtime/first-process";
+import { onOutputLost } from "@timecoin/runtime/standard-output";
+import { DAEMON_EXITS, exitFor } from "@timecoin/sdk/node/daemon-exit-codes";
 import { Command, CommanderError } from "commander";
-import { callersDirectory } from "./adapters/callers-directory.ts";
-import { obeySigtermAsFirstProcess } from "./adapters/first-process.ts";
-import { onOutputLost } from "./adapters/standard-output.ts";
 import { buildVersion } from "./daemon/build-version.ts";
 import { leaveLastWord } from "./daemon/ending/last-word.ts";
-import { DAEMON_EXITS, exitFor } from "./daemon/exit-codes.ts";
 import { compileCacheDirectory } from "./devnet/compile-cache.ts";
-import { closest } from "./types/errors/closest.ts";
-import { CodedError, ERRORS } from "./types/errors.ts";
 
 const COMMANDS = ["run", "init", "config", "halt", "chain", "devnet", "help"];
 

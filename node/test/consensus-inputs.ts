@@ -1,22 +1,22 @@
 // Random inputs for one validator of four at one height, with unchecked signatures: for properties of step().
 
-import * as fc from "fast-check";
-import type { ConsensusParams, Input } from "../src/consensus/api.ts";
-import { leaderOf } from "../src/consensus/proposer.ts";
-import { groupVotes } from "../src/consensus/round-certificate.ts";
-import { type ConsensusState, initialState } from "../src/consensus/state.ts";
-import { step } from "../src/consensus/step.ts";
-import { blockHashOf } from "../src/crypto/ids.ts";
-import { weighRoundCertificate } from "../src/crypto/round-certificate.ts";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { weighRoundCertificate } from "@timecoin/protocol/crypto/round-certificate";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import { BLOCK, PROPOSAL } from "@timecoin/protocol/test/sample-messages";
 import {
   type Block,
   type Certificate,
   PRECOMMIT,
   PREVOTE,
   type VoteType,
-} from "../src/types/chain.ts";
-import type { RoundCertificate, RoundReason, Vote } from "../src/types/consensus.ts";
-import { BLOCK, PROPOSAL } from "./sample-messages.ts";
+} from "@timecoin/protocol/types/chain";
+import type { RoundCertificate, RoundReason, Vote } from "@timecoin/protocol/types/consensus";
+import * as fc from "fast-check";
+import type { ConsensusParams, Input } from "../src/consensus/api.ts";
+import { groupVotes } from "../src/consensus/round-certificate.ts";
+import { type ConsensusState, initialState } from "../src/consensus/state.ts";
+import { step } from "../src/consensus/step.ts";
 
 const PARAMS: ConsensusParams = {
   timeoutProposeMs: 300,

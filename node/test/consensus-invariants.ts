@@ -1,9 +1,9 @@
 // What every state of the core must satisfy, after any input.
 
+import { weighRoundCertificate } from "@timecoin/protocol/crypto/round-certificate";
+import { invariant } from "@timecoin/protocol/types/errors";
 import { type ConsensusState, FUTURE_ROUNDS, RETAINED_ROUNDS } from "../src/consensus/state.ts";
 import type { Tally } from "../src/consensus/tally.ts";
-import { weighRoundCertificate } from "../src/crypto/round-certificate.ts";
-import { invariant } from "../src/types/errors.ts";
 
 function checkTally(state: ConsensusState, tally: Tally): void {
   const { validators } = state.context;

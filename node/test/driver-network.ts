@@ -2,19 +2,18 @@
 // signatures, links that can be cut, and peers that do what they like. A run is a function of its options, so a
 // failing test fails again.
 
-import { decodeFrame, encodeFrame, type Message } from "../src/codec/frames.ts";
-import { toHex } from "../src/codec/hex.ts";
-import { proposalSignBytes, txSignBytes, voteSignBytes } from "../src/codec/sign-bytes.ts";
-import { leaderOf } from "../src/consensus/proposer.ts";
-import { blockHashOf, txidOf } from "../src/crypto/ids.ts";
-import { openSigningKey, type SigningKey } from "../src/crypto/keys.ts";
-import { nodeIdOf, publicKeyOf, signWithSeed } from "../src/crypto/pure-keys.ts";
-import { verifySignature } from "../src/crypto/verify/verify.ts";
-import type { NodeOptions } from "../src/daemon/consensus-node.ts";
-import { ledgerParamsOf } from "../src/genesis/ledger-start.ts";
-import { type Genesis, genesisHashOf, validatorSetOf } from "../src/genesis.ts";
-import type { CheckedTransaction } from "../src/ledger/validate-transaction.ts";
-import type { Peer, SignRequest } from "../src/ports.ts";
+import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { proposalSignBytes, txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
+import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
+import { nodeIdOf, publicKeyOf, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
+import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { type Genesis, genesisHashOf, validatorSetOf } from "@timecoin/protocol/genesis";
+import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import type { CheckedTransaction } from "@timecoin/protocol/ledger/validate-transaction";
+import { checkedOf, sampleGenesis, walletOf } from "@timecoin/protocol/test/ledger-fixtures";
 import type {
   Block,
   HashHex,
@@ -22,12 +21,13 @@ import type {
   Round,
   Transaction,
   ValidatorSet,
-} from "../src/types/chain.ts";
-import type { ProposalMessage, Vote } from "../src/types/consensus.ts";
-import { invariant } from "../src/types/errors.ts";
-import type { Utxo } from "../src/types/ledger.ts";
+} from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
+import { invariant } from "@timecoin/protocol/types/errors";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
+import type { NodeOptions } from "../src/daemon/consensus-node.ts";
+import type { Peer, SignRequest } from "../src/ports.ts";
 import { TestNode } from "./driver-node.ts";
-import { checkedOf, sampleGenesis, walletOf } from "./ledger-fixtures.ts";
 import { MemoryHub } from "./memory/memory-hub.ts";
 import { MemoryTransport } from "./memory/memory-transport.ts";
 import { VirtualClock } from "./memory/virtual-clock.ts";

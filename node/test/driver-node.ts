@@ -3,17 +3,21 @@
 // on the same disks, wipe() replaces them. Every call of a port is a point at which the node can be made
 // to die, before or after the call took effect.
 
-import type { SigningKey } from "../src/crypto/keys.ts";
-import { createVerifiedCache } from "../src/crypto/verify/verified-cache.ts";
-import { verifySignature } from "../src/crypto/verify/verify.ts";
+import type { SigningKey } from "@timecoin/protocol/crypto/keys";
+import { createVerifiedCache } from "@timecoin/protocol/crypto/verify/verified-cache";
+import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
+import type { ForkFound } from "@timecoin/protocol/types/fork";
+import type { BlockCommit } from "@timecoin/protocol/types/ledger";
 import {
   buildNode,
   type ConsensusNode,
   type NodeOptions,
   type NodePorts,
 } from "../src/daemon/consensus-node.ts";
-import { genesisState } from "../src/genesis/ledger-start.ts";
-import { type Genesis, genesisHashOf } from "../src/genesis.ts";
 import type {
   Clock,
   LastingSigner,
@@ -22,10 +26,6 @@ import type {
   SignRequest,
   TransportEvents,
 } from "../src/ports.ts";
-import type { CertifiedBlock, Height } from "../src/types/chain.ts";
-import { invariant } from "../src/types/errors.ts";
-import type { ForkFound } from "../src/types/fork.ts";
-import type { BlockCommit } from "../src/types/ledger.ts";
 import type { MemoryHub } from "./memory/memory-hub.ts";
 import { MemorySigner } from "./memory/memory-signer.ts";
 import { MemoryStore } from "./memory/memory-store.ts";

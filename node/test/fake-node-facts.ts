@@ -1,24 +1,24 @@
 // A node's facts over arrays, for tests of the RPC and of the CLI against it: a genesis of one
 // validator, blocks that are well formed though signed by nobody, a mempool that admits everything.
 
-import { ZERO_HASH } from "../src/codec/bytes.ts";
-import { toHex } from "../src/codec/hex.ts";
-import { blockHashOf, txidOf } from "../src/crypto/ids.ts";
-import { generateKeyPair, keyHashOf, nodeIdOf } from "../src/crypto/pure-keys.ts";
+import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
+import { generateKeyPair, keyHashOf, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import {
   type Genesis,
   genesisHashOf,
   genesisValidatorOf,
   parseGenesis,
   validatorSetOf,
-} from "../src/genesis.ts";
-import { genesisValidatorState } from "../src/ledger/validator-state.ts";
+} from "@timecoin/protocol/genesis";
+import { genesisValidatorState } from "@timecoin/protocol/ledger/validator-state";
+import type { Ban } from "@timecoin/protocol/types/bans";
+import type { CertifiedBlock, OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import { ok, type Result } from "@timecoin/protocol/types/errors";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
+import type { Ejected } from "@timecoin/protocol/types/validator-state";
 import type { NodeFacts, SignerFacts } from "../src/rpc/node-facts.ts";
-import type { Ban } from "../src/types/bans.ts";
-import type { CertifiedBlock, OutPoint, Transaction } from "../src/types/chain.ts";
-import { ok, type Result } from "../src/types/errors.ts";
-import type { Utxo } from "../src/types/ledger.ts";
-import type { Ejected } from "../src/types/validator-state.ts";
 
 export const VALIDATOR = generateKeyPair(new Uint8Array(32).fill(1));
 export const NODE = generateKeyPair(new Uint8Array(32).fill(2));

@@ -3,9 +3,8 @@
 // die (node-2 ends with code 3), deaf (ignores SIGTERM), stall (never makes a block).
 
 import { createServer } from "node:http";
+import { fakeStatus } from "@timecoin/sdk/test/fake-status";
 import { loadConfig } from "../src/config/load.ts";
-import { onParentGone } from "../src/devnet/node-process.ts";
-import { fakeStatus } from "./fake-status.ts";
 
 const mode = process.env.FAKE_TIMED;
 const loaded = loadConfig({ file: process.argv[4], env: process.env, directory: process.cwd() });
@@ -21,7 +20,7 @@ createServer((_request, response) => response.end(JSON.stringify(status))).liste
   ops.port,
   ops.host,
 );
-onParentGone(() => process.exit(0));
+process.once("disconnect", () => process.exit(0));
 process.on("SIGTERM", () => {
   if (mode !== "deaf") process.exit(0);
 });

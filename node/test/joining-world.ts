@@ -1,19 +1,25 @@
 // A node that joins by snapshot, among peers that answer as the test says.
 
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { LtHash } from "@timecoin/protocol/crypto/lthash";
+import { utxoElement } from "@timecoin/protocol/ledger/state-root";
+import { encodeOutputs } from "@timecoin/protocol/test/encode-outputs";
+import {
+  GENESIS_HASH,
+  ledgerWorld,
+  outputOf,
+  payAll,
+  VALIDATORS,
+} from "@timecoin/protocol/test/ledger-fixtures";
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import type { CodedError } from "@timecoin/protocol/types/errors";
+import type { ChainHead, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
+import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import { expect } from "vitest";
-import { equalBytes } from "../src/codec/bytes.ts";
-import { decodeFrame, encodeFrame, type Message } from "../src/codec/frames.ts";
-import { LtHash } from "../src/crypto/lthash.ts";
 import type { SnapshotSink } from "../src/driver/state-sync/phase.ts";
 import { StateSync } from "../src/driver/state-sync/state-sync.ts";
-import { utxoElement } from "../src/ledger/state-root.ts";
 import type { Peer, Transport, TransportEvents } from "../src/ports.ts";
-import type { CertifiedBlock, Height } from "../src/types/chain.ts";
-import type { CodedError } from "../src/types/errors.ts";
-import type { ChainHead, StoredBlock, Utxo } from "../src/types/ledger.ts";
-import type { SnapshotManifest } from "../src/types/snapshot.ts";
-import { encodeOutputs } from "./encode-outputs.ts";
-import { GENESIS_HASH, ledgerWorld, outputOf, payAll, VALIDATORS } from "./ledger-fixtures.ts";
 import { MemoryStore } from "./memory/memory-store.ts";
 import { VirtualClock } from "./memory/virtual-clock.ts";
 import { RecordedMetrics } from "./recorded-metrics.ts";

@@ -1,15 +1,15 @@
 // The Metrics port for tests: sums, last values and numbers of observations, by name and labels. It is
 // as strict as the real registry: labels other than the table's throw.
 
-import type { Metrics } from "../src/ports.ts";
-import { invariant } from "../src/types/errors.ts";
+import { invariant } from "@timecoin/protocol/types/errors";
 import {
   type CounterName,
   type GaugeName,
   type HistogramName,
   METRICS,
   type MetricName,
-} from "../src/types/metrics.ts";
+} from "@timecoin/protocol/types/metrics";
+import type { Metrics } from "../src/ports.ts";
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -1,13 +1,19 @@
 // Blocks for stores in tests: the port's callbacks as promises, and the commit of the next block, built
 // by the ledger itself on what the store holds.
 
-import { ZERO_HASH } from "../src/codec/bytes.ts";
-import type { AppliedBlock } from "../src/ledger/apply-block.ts";
-import { buildBlock } from "../src/ledger/build-block.ts";
+import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
+import { buildBlock } from "@timecoin/protocol/ledger/build-block";
+import {
+  checkedOf,
+  commitOf,
+  GENESIS_HASH,
+  ledgerWorld,
+  VALIDATORS,
+} from "@timecoin/protocol/test/ledger-fixtures";
+import type { Certificate, Transaction } from "@timecoin/protocol/types/chain";
+import type { BlockCommit, Utxo } from "@timecoin/protocol/types/ledger";
 import type { Store } from "../src/ports.ts";
-import type { Certificate, Transaction } from "../src/types/chain.ts";
-import type { BlockCommit, Utxo } from "../src/types/ledger.ts";
-import { checkedOf, commitOf, GENESIS_HASH, ledgerWorld, VALIDATORS } from "./ledger-fixtures.ts";
 
 const world = ledgerWorld();
 

@@ -2,10 +2,10 @@
 // `write` commits blocks without end, each spending outputs of the last, and prints each height that
 // the store reported as written, until it is killed.
 
+import { ownerOf, transfer, walletOf } from "@timecoin/protocol/test/ledger-fixtures";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
 import { openLevelStore } from "../src/adapters/level-store/open.ts";
-import { CodedError } from "../src/types/errors.ts";
-import type { Utxo } from "../src/types/ledger.ts";
-import { ownerOf, transfer, walletOf } from "./ledger-fixtures.ts";
 import { commit, initialise, nextCommit, utxosOf } from "./store-commits.ts";
 
 const [task, directory = ""] = process.argv.slice(2);

@@ -2,7 +2,7 @@
  * The operator's log. Each line is written before the call returns. pino's default hands it to a thread, and `flush`
  * does not wait for that, so the last line before `execve` could be lost.
  */
-import { logFormat } from "@timecoin/node/log-format";
+import { logFormat } from "@timecoin/runtime/log-format";
 import { destination, type Logger, pino } from "pino";
 import type { OperatorConfig } from "./config.ts";
 

@@ -3,7 +3,7 @@
  * failure; the kubelet restarts it either way.
  */
 
-import { obeySigtermAsFirstProcess } from "@timecoin/node/first-process";
+import { obeySigtermAsFirstProcess } from "@timecoin/runtime/first-process";
 import { parseConfig } from "./config.ts";
 import { startHttpServer } from "./http-server.ts";
 import { type Endpoint, kubeEndpoint, podEndpoint } from "./kube/connection/endpoint.ts";

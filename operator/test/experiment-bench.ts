@@ -1,6 +1,6 @@
 /** Experiments on the operator's bench. The test plays the Job controller and the runner, and sets the time. */
 import { randomUUID } from "node:crypto";
-import type { RunnerAnswer } from "@timecoin/node/chaos-runner";
+import type { RunnerAnswer } from "@timecoin/chaos/plan/runner-protocol";
 import { ChaosStatusSchema } from "../src/api/chaos.ts";
 import { API_VERSION } from "../src/api/network.ts";
 import { rfc3339 } from "../src/api/rfc3339.ts";

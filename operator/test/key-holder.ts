@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { genesisValidatorOf, type MemberSeeds } from "@timecoin/node/genesis";
-import { formatSeed } from "@timecoin/node/key-file";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { genesisValidatorOf, type MemberSeeds } from "@timecoin/protocol/genesis";
 import type { KubeObject } from "../src/kube/types.ts";
 import type { Kubectl } from "../src/plugin/kubectl.ts";
 import { runPlugin } from "../src/plugin/program.ts";

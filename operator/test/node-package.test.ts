@@ -13,7 +13,7 @@ it("has both programs, and loads the TypeScript experiment of the guide with its
   const node = (...args: string[]): string => run(process.execPath, ...args);
   const folder = join(cwd, "node_modules/@timecoin/node");
   mkdirSync(folder, { recursive: true });
-  const packed = node(resolve("operator/pack.ts"), "node", "--out", cwd);
+  const packed = node(resolve("scripts/packaging/pack.ts"), "node", "--out", cwd);
   run("tar", "-xzf", packed, "-C", folder, "--strip-components=1");
   const { version, bin, dependencies } = JSON.parse(
     readFileSync(join(folder, "package.json"), "utf8"),

@@ -5,9 +5,9 @@
  */
 import { randomBytes, randomUUID } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
-import { logFormat } from "@timecoin/node/log-format";
+import { verifyPossessionNative } from "@timecoin/protocol/crypto/keys";
+import { logFormat } from "@timecoin/runtime/log-format";
 import { pino } from "pino";
-import { verifyPossessionNative } from "../../node/src/crypto/keys.ts";
 import type { Condition } from "../src/api/condition.ts";
 import { rfc3339 } from "../src/api/rfc3339.ts";
 import { type Clock, systemClock } from "../src/kube/clock.ts";

@@ -2,25 +2,25 @@
  * The chain behind the pretended nodes: the real ledger, mempool and RPC methods, and blocks that nobody has to agree
  * on. So a request of a validator meets the very rules that it will meet on a network.
  */
-import { toHex } from "@timecoin/node/codec/hex";
-import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/node/genesis";
-import { listDigest } from "@timecoin/node/members-digest";
-import { RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
-import { CodedError } from "@timecoin/node/types/errors";
-import { verifyPossessionNative } from "../../node/src/crypto/keys.ts";
-import { verifySignature } from "../../node/src/crypto/verify/verify.ts";
-import { WaitingRequests } from "../../node/src/driver/peers/transactions/waiting-requests.ts";
-import { genesisState, ledgerParamsOf } from "../../node/src/genesis/ledger-start.ts";
-import { buildBlock } from "../../node/src/ledger/build-block.ts";
-import { identify, type TxRules } from "../../node/src/ledger/validate-transaction.ts";
-import { Mempool } from "../../node/src/mempool/mempool.ts";
-import { methodNamed } from "../../node/src/rpc/method-table.ts";
-import type { NodeFacts } from "../../node/src/rpc/node-facts.ts";
-import { PRECOMMIT, type Transaction } from "../../node/src/types/chain.ts";
-import { fail, ok, type Result } from "../../node/src/types/errors.ts";
-import type { ChainHead, Utxo } from "../../node/src/types/ledger.ts";
-import { FakeNode } from "../../node/test/fake-node-facts.ts";
-import { MemoryStore } from "../../node/test/memory/memory-store.ts";
+
+import { WaitingRequests } from "@timecoin/node/internal/driver/peers/transactions/waiting-requests";
+import { Mempool } from "@timecoin/node/internal/mempool/mempool";
+import { methodNamed } from "@timecoin/node/internal/rpc/method-table";
+import type { NodeFacts } from "@timecoin/node/internal/rpc/node-facts";
+import { FakeNode } from "@timecoin/node/test/fake-node-facts";
+import { MemoryStore } from "@timecoin/node/test/memory/memory-store";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { verifyPossessionNative } from "@timecoin/protocol/crypto/keys";
+import { listDigest } from "@timecoin/protocol/crypto/members-digest";
+import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
+import { buildBlock } from "@timecoin/protocol/ledger/build-block";
+import { identify, type TxRules } from "@timecoin/protocol/ledger/validate-transaction";
+import { PRECOMMIT, type Transaction } from "@timecoin/protocol/types/chain";
+import { CodedError, fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
+import { RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { ListSchema } from "../src/reconcile/gather/validator-list.ts";
 
 const CALL = { signal: new AbortController().signal, takeWaitingPlace: () => undefined };

@@ -5,10 +5,10 @@
  * one beat of that world; nothing here knows the operator.
  */
 
-import { fromHex, toHex } from "@timecoin/node/codec/hex";
-import { generateKeyPair, keyHashOf } from "@timecoin/node/keys";
-import type { RpcClient } from "@timecoin/node/rpc-client";
-import { CodedError } from "@timecoin/node/types/errors";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { generateKeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import { intentHash } from "../src/desired/intent-hash.ts";
 import {
   CHECK_LABEL,

@@ -1,11 +1,11 @@
 // docs/reference/cli.md: the commands of time-cli and of timed, from their own command trees.
 
+import { addDevnetCommand } from "@timecoin/node/devnet/devnet-command";
+import { createProgram, DEFAULT_RPC_URL } from "@timecoin/node/internal/cli/program";
+import { addRunCommands } from "@timecoin/node/internal/daemon/run-command";
+import { EXIT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
+import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
 import { Command } from "commander";
-import { EXIT_CODES } from "../../node/src/cli/exit-codes.ts";
-import { createProgram, DEFAULT_RPC_URL } from "../../node/src/cli/program.ts";
-import { DAEMON_EXITS } from "../../node/src/daemon/exit-codes.ts";
-import { addRunCommands } from "../../node/src/daemon/run-command.ts";
-import { addDevnetCommand } from "../../node/src/devnet/devnet-command.ts";
 import { code, pageHead, table } from "./markdown.ts";
 
 const GENESIS = `## Typed values

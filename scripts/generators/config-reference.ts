@@ -1,7 +1,7 @@
 // docs/reference/config.md: every key of the node's configuration.
 
-import { CONFIG_LEAVES, type ConfigLeaf } from "../../node/src/config/leaves.ts";
-import { DEFAULT_PORTS } from "../../node/src/config.ts";
+import { CONFIG_LEAVES, type ConfigLeaf } from "@timecoin/node/internal/config/leaves";
+import { DEFAULT_PORTS } from "@timecoin/sdk/node/config";
 import { code, pageHead, table } from "./markdown.ts";
 
 function fallbackOf({ fallback, required, path }: ConfigLeaf): string {
@@ -76,7 +76,7 @@ export function configReference(): string {
     String(admin),
   ]);
   return [
-    pageHead("Configuration of timed", "node/src/config.ts", INTRO),
+    pageHead("Configuration of timed", "packages/sdk/src/node/config.ts", INTRO),
     `${table(columns, rows)}\n`,
     `## Default ports\n\n${table(["profile", "peers", "RPC", "operations", "admin"], ports)}\n`,
     VALUES,

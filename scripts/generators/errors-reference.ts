@@ -1,11 +1,11 @@
 // docs/reference/errors.md: the error catalogues of node, operator and tooling, all of one form.
 
+import { CLIENT_ERRORS } from "@timecoin/operator/internal/client/client";
+import { PLUGIN_ERRORS } from "@timecoin/operator/internal/plugin/errors";
+import { KUBE_ERRORS } from "@timecoin/operator/kube/errors";
+import { ERRORS } from "@timecoin/protocol/types/errors";
+import type { ErrorEntry } from "@timecoin/protocol/types/errors/error-entry";
 import { TOOLING_ERRORS } from "../../e2e/tools/tooling-errors.ts";
-import type { ErrorEntry } from "../../node/src/types/errors/error-entry.ts";
-import { ERRORS } from "../../node/src/types/errors.ts";
-import { CLIENT_ERRORS } from "../../operator/src/client/client.ts";
-import { KUBE_ERRORS } from "../../operator/src/kube/errors.ts";
-import { PLUGIN_ERRORS } from "../../operator/src/plugin/errors.ts";
 import { code, pageHead, table } from "./markdown.ts";
 
 const INTRO =
@@ -44,6 +44,6 @@ export function errorsReference(): string {
     return `## ${title}\n\n${where}\n\n${table(["code", "meaning", "next step"], rows)}\n`;
   });
   const source =
-    "node/src/types/errors.ts, operator/src/kube/errors.ts, operator/src/plugin/errors.ts, operator/src/client/client.ts and e2e/tools/tooling-errors.ts";
+    "packages/protocol/src/types/errors.ts, operator/src/kube/errors.ts, operator/src/plugin/errors.ts, operator/src/client/client.ts and e2e/tools/tooling-errors.ts";
   return [pageHead("Error codes", source, INTRO), ...sections].join("\n");
 }

@@ -1,6 +1,6 @@
 // docs/reference/metrics.md: every metric of the node.
 
-import { MAX_SERIES, METRIC_PREFIX, METRIC_ROWS } from "../../node/src/types/metrics.ts";
+import { MAX_SERIES, METRIC_PREFIX, METRIC_ROWS } from "@timecoin/protocol/types/metrics";
 import { code, pageHead, table } from "./markdown.ts";
 
 export function metricsReference(): string {
@@ -15,6 +15,6 @@ export function metricsReference(): string {
     "Node's own metrics (`process_*`, `nodejs_*`) and `event_loop_utilization`. A metric has at most " +
     `${MAX_SERIES} combinations of label values; further ones are counted under "other". ` +
     "Seven `nodejs_eventloop_lag_*` metrics are [deprecated](../compatibility.md#deprecated-names).\n";
-  const head = pageHead("Metrics", "node/src/types/metrics.ts", intro);
+  const head = pageHead("Metrics", "packages/protocol/src/types/metrics.ts", intro);
   return `${head}\n${table(["metric", "type", "labels", "meaning"], rows)}\n`;
 }

@@ -1,7 +1,7 @@
 // docs/reference/kubectl-timecoin.md: the commands of the kubectl plugin, from its own command tree.
 
-import { kubectlOf } from "../../operator/src/plugin/kubectl.ts";
-import { createPlugin } from "../../operator/src/plugin/program.ts";
+import { kubectlOf } from "@timecoin/operator/internal/plugin/kubectl";
+import { createPlugin } from "@timecoin/operator/internal/plugin/program";
 import { sections } from "./cli-reference.ts";
 import { code, pageHead, table } from "./markdown.ts";
 

@@ -1,11 +1,11 @@
 // docs/reference/rpc.md: every JSON-RPC method of the node.
 
-import { HTTP_LIMITS } from "../../node/src/adapters/http/http-server.ts";
-import { ANSWER_LIMITS } from "../../node/src/rpc/answer-room.ts";
-import { numberTable } from "../../node/src/rpc/error-numbers.ts";
-import type { RpcMethod } from "../../node/src/rpc/method.ts";
-import { RPC_METHODS } from "../../node/src/rpc/method-table.ts";
-import { MAX_BODY_VALUES } from "../../node/src/rpc/raw-ids.ts";
+import { HTTP_LIMITS } from "@timecoin/node/internal/adapters/http/http-server";
+import { ANSWER_LIMITS } from "@timecoin/node/internal/rpc/answer-room";
+import { numberTable } from "@timecoin/node/internal/rpc/error-numbers";
+import type { RpcMethod } from "@timecoin/node/internal/rpc/method";
+import { RPC_METHODS } from "@timecoin/node/internal/rpc/method-table";
+import { MAX_BODY_VALUES } from "@timecoin/node/internal/rpc/raw-ids";
 import { schemaTable } from "./json-schema.ts";
 import { code, pageHead, table } from "./markdown.ts";
 import { transactionFormat } from "./transaction-format.ts";

@@ -1,6 +1,6 @@
 // docs/reference/status.md: the operations endpoints and the fields of /status.
 
-import { NodeStatusSchema } from "../../node/src/ops/status-schema.ts";
+import { NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { schemaTable } from "./json-schema.ts";
 import { code, pageHead, table } from "./markdown.ts";
 
@@ -26,7 +26,7 @@ export function statusReference(): string {
   const fields = rows.map(({ path, type, description }) => [code(path), type, description]);
   const endpoints = ENDPOINTS.map(([path, status, meaning]) => [code(path), status, meaning]);
   return [
-    pageHead("Operations endpoints", "node/src/ops/status-schema.ts", intro),
+    pageHead("Operations endpoints", "packages/sdk/src/node/status-schema.ts", intro),
     `${table(["path", "HTTP status", "meaning"], endpoints)}\n`,
     `## /status\n\n${table(["field", "type", "meaning"], fields)}\n`,
   ].join("\n");

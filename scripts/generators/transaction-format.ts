@@ -2,13 +2,13 @@
 // what is signed, and one example. The example is made by the node's own code;
 // scripts/transaction-example.test.ts makes it again without that.
 
-import { signTransfer } from "../../node/src/cli/sign-transfer.ts";
-import { encodeTransaction, encodeTransactionBody } from "../../node/src/codec/chain.ts";
-import { fromHex, toHex } from "../../node/src/codec/hex.ts";
-import { txSignBytes } from "../../node/src/codec/sign-bytes.ts";
-import { txidOf } from "../../node/src/crypto/ids.ts";
-import { generateKeyPair, keyHashOf } from "../../node/src/crypto/pure-keys.ts";
-import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "../../node/src/types/limits.ts";
+import { encodeTransaction, encodeTransactionBody } from "@timecoin/protocol/codec/chain";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { generateKeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
+import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "@timecoin/protocol/types/limits";
+import { signTransfer } from "@timecoin/sdk/sign-transfer";
 import { code, table } from "./markdown.ts";
 
 const FORMAT = `## Transactions

@@ -1,8 +1,8 @@
 // chain.membership: simulated runs in which validators join, leave and change their keys, and the planted bugs that only
 // such runs can show. chain.churn: an hour at the limit of the changes.
 
-import { simulateChurn } from "../../../node/sim/modes/churn.ts";
-import { PLANTED_BUGS } from "../../../node/sim/planted/planted-bugs.ts";
+import { simulateChurn } from "@timecoin/node/sim/modes/churn";
+import { PLANTED_BUGS } from "@timecoin/node/sim/planted/planted-bugs";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
 import { runSimulator, summaryOf } from "../consensus/simulations.ts";
 import { runProgram } from "../own-program.ts";

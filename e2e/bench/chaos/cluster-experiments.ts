@@ -1,7 +1,7 @@
 // The chaos benchmarks that need a cluster: latency, crashes, Byzantine validators, load and random seeds. Each row is one experiment, which
 // must be Passed and keep the row's own figures.
 
-import type { ExperimentInput } from "@timecoin/node/chaos-experiment";
+import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
 import { experiment as random } from "../../scenarios/random.ts";
 import { type Benchmark, seconds } from "../benchmark.ts";
 import { onChaosCluster, type Ran, type Run, type WithNetwork } from "./networks.ts";

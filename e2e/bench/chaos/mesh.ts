@@ -1,7 +1,7 @@
 // chaos.mesh: experiments with `via: ChaosMesh` against the real Chaos Mesh. Its daemon is privileged, so this runs on a
 // kind cluster of its own, which is removed afterwards.
 
-import type { ExperimentInput } from "@timecoin/node/chaos-experiment";
+import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
 import { deleteCluster, givenCluster } from "../../tools/cluster/cluster.ts";
 import { ToolingError } from "../../tools/coded-error.ts";
 import { KubeAccess } from "../../tools/network/kube-access.ts";

@@ -1,10 +1,6 @@
 // What chaos.mutation does to a good run of real daemons, and which check must fail by it.
 
-import type {
-  Observations,
-  Payment,
-  StepFacts,
-} from "../../../node/src/chaos/verdict/observations.ts";
+import type { Observations, Payment, StepFacts } from "@timecoin/chaos/verdict/observations";
 
 /** The members answer questions of this method with another text, as a lying build would. */
 export type RpcLie = readonly [

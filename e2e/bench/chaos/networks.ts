@@ -1,8 +1,8 @@
 // Networks for the chaos benchmarks on a real cluster, and experiments on them as TimeCoinChaos objects.
 
 import { gunzipSync } from "node:zlib";
-import type { ExperimentInput } from "@timecoin/node/chaos-experiment";
-import type { Report } from "../../../node/src/chaos/verdict/report.ts";
+import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
+import type { Report } from "@timecoin/chaos/verdict/report";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { PREPARED_CLASS, PreparedVolumes } from "../../tools/network/prepared-volumes.ts";

@@ -2,7 +2,7 @@
 // final where there are always more.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { quantile } from "../../../node/src/chaos/verdict/timeline.ts";
+import { quantile } from "@timecoin/chaos/verdict/timeline";
 import type { Chain, Transactions } from "./chain.ts";
 import { OfferedLoad } from "./offered-load.ts";
 import type { Trial, TrialRun } from "./trial.ts";

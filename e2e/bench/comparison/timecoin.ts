@@ -1,8 +1,8 @@
 // Our network as the trials see it: the daemons as they are shipped, with their defaults.
 
-import { encodeTransaction } from "@timecoin/node/codec/chain";
-import { toHex } from "@timecoin/node/codec/hex";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { encodeTransaction } from "@timecoin/protocol/codec/chain";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { LocalNetwork, type LocalNode } from "../../tools/processes/local-network.ts";
 import { type PayingNetwork, SpreadCoins } from "../../tools/processes/spread-coins.ts";
 import type { Chain, Conditions, Contender, DecidedBlock, Transactions } from "./chain.ts";

@@ -1,9 +1,9 @@
 // The page docs/benchmarks/generated/consensus.md, made from the figures on record. Pure; record-consensus.ts
 // measures and writes.
 
-import type { RoundZeroCell } from "../../../node/sim/timed/round-zero.ts";
-import { roundZeroMarkdown, viewChangeMarkdown } from "../../../node/sim/timed/tables.ts";
-import type { Cell } from "../../../node/sim/timed/view-change.ts";
+import type { RoundZeroCell } from "@timecoin/node/sim/timed/round-zero";
+import { roundZeroMarkdown, viewChangeMarkdown } from "@timecoin/node/sim/timed/tables";
+import type { Cell } from "@timecoin/node/sim/timed/view-change";
 
 /** A benchmark's verdict as `npm run benchmarks -- NAME --json` gives it, with when and where. */
 export interface RecordedVerdict {

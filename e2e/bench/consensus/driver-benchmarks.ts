@@ -2,7 +2,7 @@
 // how many complete runs the simulator does in a second of CPU time.
 
 import { availableParallelism } from "node:os";
-import type { CrashPointsReport } from "../../../node/sim/modes/crash-points.ts";
+import type { CrashPointsReport } from "@timecoin/node/sim/modes/crash-points";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { runProgram } from "../own-program.ts";
 import { onAllCores } from "./simulations.ts";

@@ -5,7 +5,7 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { parseArgs } from "node:util";
-import { newRng } from "../../../node/sim/world/rng.ts";
+import { newRng } from "@timecoin/node/sim/world/rng";
 import { endWithThisProcess } from "../../tools/child-processes.ts";
 import {
   type FirstMinutePlan,

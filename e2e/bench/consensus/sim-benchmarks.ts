@@ -1,8 +1,8 @@
 // sim.safety, sim.liveness, sim.view-change and sim.round-zero: what the simulators find, at the size the
 // project promises. All of them scale down for a quick try, and pass at scale 1 only.
 
-import type { RoundZeroCell } from "../../../node/sim/timed/round-zero.ts";
-import type { Cell } from "../../../node/sim/timed/view-change.ts";
+import type { RoundZeroCell } from "@timecoin/node/sim/timed/round-zero";
+import type { Cell } from "@timecoin/node/sim/timed/view-change";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { recordedRuns, recordRuns } from "./run-record.ts";
 import { BEYOND_PLAN, describePlan, scaledPlan } from "./seed-plan.ts";

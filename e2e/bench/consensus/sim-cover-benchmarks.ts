@@ -3,7 +3,7 @@
 
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { type Search, totalsOf } from "../../../node/sim/planted/table.ts";
+import { type Search, totalsOf } from "@timecoin/node/sim/planted/table";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { runProgram } from "../own-program.ts";

@@ -2,8 +2,8 @@
 // drawn as for any seed: nine in ten have a Byzantine validator. The figure belongs to the benchmark sim.speed;
 // `node e2e/bench/consensus/speed-part.ts [SECONDS]` prints it as JSON, from a process that does nothing else.
 
-import type { DisksMode } from "../../../node/sim/modes/node-config.ts";
-import { simulate } from "../../../node/sim/modes/simulation.ts";
+import type { DisksMode } from "@timecoin/node/sim/modes/node-config";
+import { simulate } from "@timecoin/node/sim/modes/simulation";
 
 export interface SimulationSpeed {
   readonly runs: number;

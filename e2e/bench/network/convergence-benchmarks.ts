@@ -3,7 +3,7 @@
 // are the machine's. Alone: `node e2e/bench/network/convergence-benchmarks.ts --minutes 3 --validators 7 --seed 5`.
 
 import { parseArgs } from "node:util";
-import { newRng } from "../../../node/sim/world/rng.ts";
+import { newRng } from "@timecoin/node/sim/world/rng";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import { type ConvergenceReport, convergenceTrial } from "../../tools/processes/convergence.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";

@@ -7,17 +7,17 @@ import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { fromHex, toHex } from "@timecoin/node/codec/hex";
-import { newRng, type Rng } from "../../../node/sim/world/rng.ts";
-import { equalBytes } from "../../../node/src/codec/bytes.ts";
+import { newRng, type Rng } from "@timecoin/node/sim/world/rng";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import {
   decodeBlock,
   decodeTransaction,
   encodeBlock,
   encodeTransaction,
-} from "../../../node/src/codec/chain.ts";
-import { decodeFrame, encodeFrame } from "../../../node/src/codec/frames.ts";
-import { CodedError } from "../../../node/src/types/errors.ts";
+} from "@timecoin/protocol/codec/chain";
+import { decodeFrame, encodeFrame } from "@timecoin/protocol/codec/frames";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { LocalNetwork } from "../../tools/processes/local-network.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
@@ -35,10 +35,9 @@ interface Kind {
 }
 
 const goldenOf = (file: string): Readonly<Record<string, string>> =>
-  JSON.parse(readFileSync(fromRoot(`node/src/codec/golden/${file}.json`), "utf8")) as Record<
-    string,
-    string
-  >;
+  JSON.parse(
+    readFileSync(fromRoot(`packages/protocol/src/codec/golden/${file}.json`), "utf8"),
+  ) as Record<string, string>;
 
 function kinds(): readonly Kind[] {
   const frames = Object.values(goldenOf("frames")).map((hex) => fromHex(hex));

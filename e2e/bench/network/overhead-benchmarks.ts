@@ -4,7 +4,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import type { Transaction } from "../../../node/src/types/chain.ts";
+import type { Transaction } from "@timecoin/protocol/types/chain";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import { LocalNetwork, type LocalNode } from "../../tools/processes/local-network.ts";
 import { SpreadCoins } from "../../tools/processes/spread-coins.ts";

@@ -12,23 +12,23 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { encodeTransaction } from "../../../node/src/codec/chain.ts";
-import { toHex } from "../../../node/src/codec/hex.ts";
-import { txSignBytes } from "../../../node/src/codec/sign-bytes.ts";
-import { txidOf } from "../../../node/src/crypto/ids.ts";
-import { loadSeed } from "../../../node/src/crypto/key-file.ts";
-import { openSigningKey } from "../../../node/src/crypto/keys.ts";
-import { keyHashOf } from "../../../node/src/crypto/pure-keys.ts";
-import { writeDevnet } from "../../../node/src/devnet/devnet-files.ts";
+import { writeDevnet } from "@timecoin/node/devnet/devnet-files";
 import {
   type DevnetPlan,
   devnetPaths,
   type NodePlan,
   rpcUrlOf,
-} from "../../../node/src/devnet/devnet-plan.ts";
-import { choosePorts } from "../../../node/src/devnet/devnet-ports.ts";
-import { memoryFlags } from "../../../node/src/devnet/memory-flags.ts";
-import { genesisHashOf, parseGenesis } from "../../../node/src/genesis.ts";
+} from "@timecoin/node/devnet/devnet-plan";
+import { choosePorts } from "@timecoin/node/devnet/devnet-ports";
+import { memoryFlags } from "@timecoin/node/devnet/memory-flags";
+import { encodeTransaction } from "@timecoin/protocol/codec/chain";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { loadSeed } from "@timecoin/protocol/crypto/key-file";
+import { openSigningKey } from "@timecoin/protocol/crypto/keys";
+import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
+import { genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,

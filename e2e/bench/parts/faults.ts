@@ -2,12 +2,12 @@
 // JSON line; docs/adr/0039-faults-inside-the-node.md holds the figures.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { systemClock } from "../../../node/src/adapters/system-clock.ts";
-import { decodeFrame, encodeFrame } from "../../../node/src/codec/frames.ts";
-import { FaultyTransport } from "../../../node/src/faults/faulty-transport.ts";
-import { Hits } from "../../../node/src/faults/hits.ts";
-import type { Peer, Transport, TransportEvents } from "../../../node/src/ports.ts";
-import { WsNodes } from "../../../node/test/ws-nodes.ts";
+import { systemClock } from "@timecoin/node/internal/adapters/system-clock";
+import { FaultyTransport } from "@timecoin/node/internal/faults/faulty-transport";
+import { Hits } from "@timecoin/node/internal/faults/hits";
+import type { Peer, Transport, TransportEvents } from "@timecoin/node/internal/ports";
+import { WsNodes } from "@timecoin/node/test/ws-nodes";
+import { decodeFrame, encodeFrame } from "@timecoin/protocol/codec/frames";
 
 const FRAMES = 5_000_000;
 const DELAYS_MS = [50, 125, 250];

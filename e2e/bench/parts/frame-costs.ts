@@ -1,11 +1,11 @@
 // node e2e/bench/parts/frame-costs.ts: what it takes to read each type of frame, small and large, beside what the
 // work budget charges for it (codec/frame-costs.ts). The charge covers the link and the handling, too.
 
-import { frameCostMs } from "../../../node/src/codec/frame-costs.ts";
-import { decodeFrame, encodeFrame, type Message } from "../../../node/src/codec/frames.ts";
-import type { Transaction } from "../../../node/src/types/chain.ts";
-import { MAX_SYNC_BLOCKS, MAX_TX_IDS } from "../../../node/src/types/limits.ts";
-import { BLOCK, CERTIFICATE, MESSAGES, TRANSACTION } from "../../../node/test/sample-messages.ts";
+import { frameCostMs } from "@timecoin/protocol/codec/frame-costs";
+import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { BLOCK, CERTIFICATE, MESSAGES, TRANSACTION } from "@timecoin/protocol/test/sample-messages";
+import type { Transaction } from "@timecoin/protocol/types/chain";
+import { MAX_SYNC_BLOCKS, MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import { cpuUsOf, rounded } from "./costs/stopwatch.ts";
 
 const witnessIds = Array.from({ length: MAX_TX_IDS }, (_, i) => new Uint8Array(32).fill(i % 256));

@@ -3,18 +3,18 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { openLevelStore } from "../../../node/src/adapters/level-store/open.ts";
-import type { Store } from "../../../node/src/ports.ts";
-import type { Transaction } from "../../../node/src/types/chain.ts";
-import type { BlockCommit } from "../../../node/src/types/ledger.ts";
+import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
+import type { Store } from "@timecoin/node/internal/ports";
+import { close, commit } from "@timecoin/node/test/store-commits";
 import {
   GENESIS_HASH,
   ledgerWorld,
   sampleGenesis,
   transfer,
   walletOf,
-} from "../../../node/test/ledger-fixtures.ts";
-import { close, commit } from "../../../node/test/store-commits.ts";
+} from "@timecoin/protocol/test/ledger-fixtures";
+import type { Transaction } from "@timecoin/protocol/types/chain";
+import type { BlockCommit } from "@timecoin/protocol/types/ledger";
 import { cpuUsOf } from "./costs/stopwatch.ts";
 
 /** As many as fit into 1 MiB. */

@@ -2,12 +2,12 @@
 // signatures, to apply it after the mempool has checked it, and to write it. All threads count, and the coins are read from
 // a store on disk. Each is the least of some rounds. Started by the benchmark ledger.apply.
 
-import { toHex } from "../../../node/src/codec/hex.ts";
-import { applyBlock } from "../../../node/src/ledger/apply-block.ts";
-import type { TxRules } from "../../../node/src/ledger/validate-transaction.ts";
-import { orThrow } from "../../../node/src/types/errors.ts";
-import { checkedOf } from "../../../node/test/ledger-fixtures.ts";
-import { nextCommit } from "../../../node/test/store-commits.ts";
+import { nextCommit } from "@timecoin/node/test/store-commits";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { applyBlock } from "@timecoin/protocol/ledger/apply-block";
+import type { TxRules } from "@timecoin/protocol/ledger/validate-transaction";
+import { checkedOf } from "@timecoin/protocol/test/ledger-fixtures";
+import { orThrow } from "@timecoin/protocol/types/errors";
 import { cpuUsOf } from "./costs/stopwatch.ts";
 import { PAYMENTS, payments, withStore, world, writeUsOf } from "./full-block.ts";
 

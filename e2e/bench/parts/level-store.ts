@@ -4,13 +4,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { openLevelStore } from "../../../node/src/adapters/level-store/open.ts";
-import { uint64BigEndian } from "../../../node/src/codec/bytes.ts";
-import { sha256 } from "../../../node/src/crypto/hash.ts";
-import type { Store } from "../../../node/src/ports.ts";
-import type { Utxo } from "../../../node/src/types/ledger.ts";
-import { ledgerWorld, sampleGenesis } from "../../../node/test/ledger-fixtures.ts";
-import { close, commit, nextCommit, utxosOf } from "../../../node/test/store-commits.ts";
+import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
+import type { Store } from "@timecoin/node/internal/ports";
+import { close, commit, nextCommit, utxosOf } from "@timecoin/node/test/store-commits";
+import { uint64BigEndian } from "@timecoin/protocol/codec/bytes";
+import { sha256 } from "@timecoin/protocol/crypto/hash";
+import { ledgerWorld, sampleGenesis } from "@timecoin/protocol/test/ledger-fixtures";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
 
 const OUTPUTS = Number(process.argv[2] ?? 1_000_000);
 const PER_BLOCK = 10_000;

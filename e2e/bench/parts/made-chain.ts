@@ -7,29 +7,29 @@
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { openLevelStore } from "../../../node/src/adapters/level-store/open.ts";
-import { readSeedFile } from "../../../node/src/adapters/signer/seed-file.ts";
-import { txSignBytes, voteSignBytes } from "../../../node/src/codec/sign-bytes.ts";
-import { sha256 } from "../../../node/src/crypto/hash.ts";
-import { txidOf } from "../../../node/src/crypto/ids.ts";
-import { openSigningKey, type SigningKey } from "../../../node/src/crypto/keys.ts";
-import { keyHashOf } from "../../../node/src/crypto/pure-keys.ts";
-import { DevnetPlan, devnetPaths } from "../../../node/src/devnet/devnet-plan.ts";
-import { genesisState, ledgerParamsOf } from "../../../node/src/genesis/ledger-start.ts";
-import { genesisHashOf, parseGenesis } from "../../../node/src/genesis.ts";
-import { buildBlock } from "../../../node/src/ledger/build-block.ts";
-import { outputsOf } from "../../../node/src/ledger/utxo-view.ts";
+import { DevnetPlan, devnetPaths } from "@timecoin/node/devnet/devnet-plan";
+import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
+import { readSeedFile } from "@timecoin/node/internal/adapters/signer/seed-file";
+import type { Store } from "@timecoin/node/internal/ports";
+import { txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { sha256 } from "@timecoin/protocol/crypto/hash";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
+import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
+import { genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
+import { buildBlock } from "@timecoin/protocol/ledger/build-block";
+import { outputsOf } from "@timecoin/protocol/ledger/utxo-view";
 import {
   type CheckedTransaction,
   checkSpend,
   checkWitnesses,
   identify,
   type TxRules,
-} from "../../../node/src/ledger/validate-transaction.ts";
-import type { Store } from "../../../node/src/ports.ts";
-import { type Certificate, PRECOMMIT, type ValidatorSet } from "../../../node/src/types/chain.ts";
-import { invariant } from "../../../node/src/types/errors.ts";
-import type { BlockCommit, ChainHead, Utxo } from "../../../node/src/types/ledger.ts";
+} from "@timecoin/protocol/ledger/validate-transaction";
+import { type Certificate, PRECOMMIT, type ValidatorSet } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
+import type { BlockCommit, ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -2,14 +2,14 @@
 // and what the driver takes for a height. CPU time, the least of some rounds: other work on the machine makes it
 // longer, never shorter. Whole networks are measured by `npm run bench`.
 
-import { assertOk } from "../../../node/sim/command/run-report.ts";
-import { Simulation } from "../../../node/sim/modes/simulation.ts";
-import { devnetRun } from "../../../node/sim/timed/devnet.ts";
-import { decodeBlock, encodeBlock } from "../../../node/src/codec/chain.ts";
-import { applyBlock } from "../../../node/src/ledger/apply-block.ts";
-import type { Store } from "../../../node/src/ports.ts";
-import type { BlockCommit } from "../../../node/src/types/ledger.ts";
-import { nextCommit } from "../../../node/test/store-commits.ts";
+import type { Store } from "@timecoin/node/internal/ports";
+import { assertOk } from "@timecoin/node/sim/command/run-report";
+import { Simulation } from "@timecoin/node/sim/modes/simulation";
+import { devnetRun } from "@timecoin/node/sim/timed/devnet";
+import { nextCommit } from "@timecoin/node/test/store-commits";
+import { decodeBlock, encodeBlock } from "@timecoin/protocol/codec/chain";
+import { applyBlock } from "@timecoin/protocol/ledger/apply-block";
+import type { BlockCommit } from "@timecoin/protocol/types/ledger";
 import { cpuUsOf } from "./costs/stopwatch.ts";
 import { PAYMENTS, payments, withStore, world, writeUsOf } from "./full-block.ts";
 

@@ -1,13 +1,10 @@
 // What peer links cost: `node e2e/bench/parts/peer-links.ts [nodes]`. All nodes run in this one process, so
 // each figure is of both ends together. CPU time, not wall time: it does not move with other load.
 
-import { systemClock } from "../../../node/src/adapters/system-clock.ts";
-import { systemRandom } from "../../../node/src/adapters/system-random.ts";
-import { openNodeIdentity } from "../../../node/src/adapters/ws-transport/handshake/node-identity.ts";
-import {
-  openWsTransport,
-  type WsTransport,
-} from "../../../node/src/adapters/ws-transport/ws-transport.ts";
+import { systemClock } from "@timecoin/node/internal/adapters/system-clock";
+import { systemRandom } from "@timecoin/node/internal/adapters/system-random";
+import { openNodeIdentity } from "@timecoin/node/peer-links/handshake/node-identity";
+import { openWsTransport, type WsTransport } from "@timecoin/node/peer-links/ws-transport";
 
 const nodeCount = Number(process.argv[2] ?? 30);
 const ROUNDS = 40;

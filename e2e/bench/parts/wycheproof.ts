@@ -3,9 +3,9 @@
 // testvectors_v1 of C2SP/wycheproof. Prints every disagreement; exits 1 where there is one.
 
 import { readFileSync } from "node:fs";
+import { fromHex } from "@timecoin/protocol/codec/hex";
+import { BACKENDS } from "@timecoin/protocol/test/crypto/backends";
 import { z } from "zod";
-import { fromHex } from "../../../node/src/codec/hex.ts";
-import { BACKENDS } from "../../../node/src/crypto/testing/backends.ts";
 
 const File = z.object({
   testGroups: z.array(

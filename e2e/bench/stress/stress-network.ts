@@ -3,9 +3,9 @@
 
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { addressOf } from "@timecoin/node/address";
-import { formatSeed } from "@timecoin/node/key-file";
-import { generateKeyPair } from "@timecoin/node/keys";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { generateKeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { parse } from "yaml";
 import type { KubeGateway } from "../../tools/network/kube-gateway.ts";
 import type { NetworkHandle } from "../../tools/network/network-handle.ts";

@@ -2,15 +2,15 @@
 // the genesis allocation. It sends through the network's RPC, like any wallet.
 
 import { randomBytes } from "node:crypto";
-import { addressOf, decodeAddress } from "@timecoin/node/address";
-import { parseTime } from "@timecoin/node/amount";
-import { buildTransfer, type Coin } from "@timecoin/node/build-transfer";
-import { encodeTransaction } from "@timecoin/node/codec/chain";
-import { fromHex, toHex } from "@timecoin/node/codec/hex";
-import { parseGenesis } from "@timecoin/node/genesis";
-import { formatSeed, loadSeed } from "@timecoin/node/key-file";
-import { generateKeyPair, type KeyPair, keyHashOf } from "@timecoin/node/keys";
-import { signTransfer } from "@timecoin/node/sign-transfer";
+import { parseTime } from "@timecoin/protocol/codec/amount";
+import { encodeTransaction } from "@timecoin/protocol/codec/chain";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
+import { formatSeed, loadSeed } from "@timecoin/protocol/crypto/key-file";
+import { generateKeyPair, type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
+import { parseGenesis } from "@timecoin/protocol/genesis";
+import { buildTransfer, type Coin } from "@timecoin/sdk/build-transfer";
+import { signTransfer } from "@timecoin/sdk/sign-transfer";
 import { reasonOf, ToolingError } from "../coded-error.ts";
 import type { KubeAccess } from "./kube-access.ts";
 import type { NetworkHandle } from "./network-handle.ts";

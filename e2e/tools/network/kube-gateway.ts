@@ -3,7 +3,7 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { type NodeStatus, NodeStatusSchema } from "@timecoin/node/status";
+import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { endWithThisProcess } from "../child-processes.ts";
 import { ToolingError } from "../coded-error.ts";
 import { waitFor } from "../wait-for.ts";

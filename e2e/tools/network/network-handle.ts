@@ -1,7 +1,7 @@
 // One TimeCoinNetwork on a cluster, as the start script, the benchmarks and the cluster tests use it: apply
 // it, wait for conditions, read its pods and the status that each node gives of itself.
 
-import { type NodeStatus, NodeStatusSchema } from "@timecoin/node/status";
+import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { waitFor } from "../wait-for.ts";
 import { type KubeAccess, type KubeJson } from "./kube-access.ts";
 

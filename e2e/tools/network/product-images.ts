@@ -11,15 +11,6 @@ import { type ImageSpec, inputFiles } from "../cluster/images/build-image.ts";
 
 const ROOT = dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
 
-const MANIFESTS = [
-  "package.json",
-  "package-lock.json",
-  "node/package.json",
-  "operator/package.json",
-  "e2e/package.json",
-  "tsconfig.base.json",
-];
-
 /** Repository and tag apart, as charts and specs take them. */
 export interface ProductImage {
   readonly spec: ImageSpec;
@@ -30,26 +21,24 @@ export interface ProductImage {
 interface Recipe {
   readonly repository: string;
   readonly dockerfile: string;
-  readonly inputs: readonly string[];
 }
 
 const NODE: Recipe = {
   repository: "timecoin/timed",
   dockerfile: "node/Dockerfile",
-  inputs: [...MANIFESTS, "node/build.ts", "node/src"],
 };
 
 const OPERATOR: Recipe = {
   repository: "timecoin/operator",
   dockerfile: "operator/Dockerfile",
-  inputs: [...MANIFESTS, "operator/build.ts", "operator/src", "node/src"],
 };
 
 export const nodeImage = (): ProductImage => productImage(NODE, ROOT);
 /** Of this checkout, or of another one. */
 export const operatorImage = (checkout = ROOT): ProductImage => productImage(OPERATOR, checkout);
 
-function productImage({ repository, dockerfile, inputs }: Recipe, root: string): ProductImage {
+function productImage({ repository, dockerfile }: Recipe, root: string): ProductImage {
+  const inputs = copiedBy(join(root, dockerfile));
   const files = inputFiles(root, [dockerfile, ...inputs]);
   const key = contentKey({
     files: keyOfFiles(Object.fromEntries(files.map((name) => [name, join(root, name)]))),
@@ -67,6 +56,12 @@ function productImage({ repository, dockerfile, inputs }: Recipe, root: string):
       buildArgs: { VERSION: version, REVISION: lastCommitOf(root, [dockerfile, ...inputs]) },
     },
   };
+}
+
+/** The paths that a Dockerfile copies from its build context. */
+function copiedBy(dockerfile: string): string[] {
+  const lines = readFileSync(dockerfile, "utf8").matchAll(/^COPY (?!--from)(.+) \S+$/gm);
+  return [...lines].flatMap(([, sources = ""]) => sources.split(" "));
 }
 
 /**

@@ -4,7 +4,7 @@
 
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Rng } from "../../../node/sim/world/rng.ts";
+import type { Rng } from "@timecoin/node/sim/world/rng";
 import { waitFor } from "../wait-for.ts";
 import { LocalNetwork, type LocalNode } from "./local-network.ts";
 import { MISHAPS } from "./mishaps.ts";

@@ -4,10 +4,10 @@
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { addressOf } from "@timecoin/node/address";
-import { toHex } from "@timecoin/node/codec/hex";
-import { generateKeyPair, keyHashOf } from "@timecoin/node/keys";
-import { txidOf } from "../../../node/src/crypto/ids.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { generateKeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { waitFor } from "../wait-for.ts";
 import { type CutWay, groups, oneWay, ring } from "./cuts.ts";
 import type { CuttableLinks } from "./cuttable-links.ts";

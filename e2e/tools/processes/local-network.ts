@@ -16,7 +16,7 @@ import {
 } from "@timecoin/node/devnet/devnet-plan";
 import { choosePorts, type PortClaim } from "@timecoin/node/devnet/devnet-ports";
 import { memoryFlags } from "@timecoin/node/devnet/memory-flags";
-import { type NodeStatus, NodeStatusSchema } from "@timecoin/node/status";
+import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { fromRoot } from "../network/product-images.ts";
 import { waitFor } from "../wait-for.ts";
 import { DaemonProcess } from "./daemon-process.ts";

@@ -4,7 +4,7 @@
 import { closeSync, openSync, readdirSync, rmSync, statSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Rng } from "../../../node/sim/world/rng.ts";
+import type { Rng } from "@timecoin/node/sim/world/rng";
 import { waitFor } from "../wait-for.ts";
 import type { LocalNode } from "./local-network.ts";
 

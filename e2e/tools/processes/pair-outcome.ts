@@ -1,7 +1,7 @@
 // Pairs of payments that spend the same coin, and the verdict on them: which of each became final at which node.
 // Pure. Made and sent by double-spends.ts.
 
-import type { Transaction } from "../../../node/src/types/chain.ts";
+import type { Transaction } from "@timecoin/protocol/types/chain";
 
 export interface Side {
   readonly tx: Transaction;

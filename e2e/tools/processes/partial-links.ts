@@ -2,8 +2,8 @@
 // them are killed, and the chain must go on.
 
 import { readFileSync, writeFileSync } from "node:fs";
-import { parseGenesis } from "@timecoin/node/genesis";
-import { nodeIdOf } from "@timecoin/node/keys";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { parseGenesis } from "@timecoin/protocol/genesis";
 import { parse, stringify } from "yaml";
 import { LocalNetwork } from "./local-network.ts";
 

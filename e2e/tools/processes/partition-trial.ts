@@ -3,7 +3,7 @@
 // still commit a new block, and how soon all links stand. At the end all blocks of all members are compared.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import type { NodeStatus } from "@timecoin/node/status";
+import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { waitFor } from "../wait-for.ts";
 import { type CutWay, groups, oneWay, ring } from "./cuts.ts";
 import { CuttableLinks } from "./cuttable-links.ts";

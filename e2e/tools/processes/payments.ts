@@ -4,14 +4,14 @@
 
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { addressOf } from "@timecoin/node/address";
-import { buildTransfer } from "@timecoin/node/build-transfer";
-import { encodeTransaction } from "@timecoin/node/codec/chain";
-import { fromHex, toHex } from "@timecoin/node/codec/hex";
-import { type Genesis, parseGenesis } from "@timecoin/node/genesis";
-import { loadSeed } from "@timecoin/node/key-file";
-import { generateKeyPair, type KeyPair, keyHashOf } from "@timecoin/node/keys";
-import { signTransfer } from "@timecoin/node/sign-transfer";
+import { encodeTransaction } from "@timecoin/protocol/codec/chain";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { loadSeed } from "@timecoin/protocol/crypto/key-file";
+import { generateKeyPair, type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
+import { type Genesis, parseGenesis } from "@timecoin/protocol/genesis";
+import { buildTransfer } from "@timecoin/sdk/build-transfer";
+import { signTransfer } from "@timecoin/sdk/sign-transfer";
 import type { LocalNetwork, LocalNode } from "./local-network.ts";
 
 const AMOUNT = 100_000_000n;

@@ -2,10 +2,10 @@
 // then f of them, while payments flow; at the end every block is the same everywhere. The benchmark
 // consensus.processes runs it.
 
-import { decodeBlock } from "@timecoin/node/codec/chain";
-import { fromHex, toHex } from "@timecoin/node/codec/hex";
-import { decodeLightBlock } from "@timecoin/node/codec/light-block";
-import { type ViewChange, viewChangesOf } from "../../../node/src/chaos/verdict/view-changes.ts";
+import { type ViewChange, viewChangesOf } from "@timecoin/chaos/verdict/view-changes";
+import { decodeBlock } from "@timecoin/protocol/codec/chain";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { decodeLightBlock } from "@timecoin/protocol/codec/light-block";
 import { waitFor } from "../wait-for.ts";
 import { LocalNetwork, type LocalNode } from "./local-network.ts";
 import { Payments } from "./payments.ts";

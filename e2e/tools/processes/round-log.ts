@@ -1,8 +1,8 @@
 // When real daemons entered rounds and committed blocks, read from their debug logs. All of them share the machine's
-// clock, so view changes can be measured with it (node/src/chaos/verdict/view-changes.ts).
+// clock, so view changes can be measured with it (packages/chaos/src/verdict/view-changes.ts).
 
+import type { RoundEntry } from "@timecoin/chaos/verdict/view-changes";
 import { z } from "zod";
-import type { RoundEntry } from "../../../node/src/chaos/verdict/view-changes.ts";
 
 const NewRound = z.object({
   time: z.string(),

@@ -1,16 +1,16 @@
 // Payments in number: coins of a network's first account, split into hundreds of parts, and payments from
 // each part. For benchmarks that fill blocks and pools.
 
-import { addressOf } from "@timecoin/node/address";
-import { encodeTransaction } from "@timecoin/node/codec/chain";
-import { toHex } from "@timecoin/node/codec/hex";
-import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/node/genesis";
-import { loadSeed } from "@timecoin/node/key-file";
-import { keyHashOf } from "@timecoin/node/keys";
-import { type Coin, coinsOf, payCoin } from "../../../node/src/chaos/load/signed-payment.ts";
-import { txidOf } from "../../../node/src/crypto/ids.ts";
-import { openSigningKey, type SigningKey } from "../../../node/src/crypto/keys.ts";
-import type { Transaction, TxOutput } from "../../../node/src/types/chain.ts";
+import { type Coin, coinsOf, payCoin } from "@timecoin/chaos/load/signed-payment";
+import { encodeTransaction } from "@timecoin/protocol/codec/chain";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { loadSeed } from "@timecoin/protocol/crypto/key-file";
+import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
+import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
+import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import type { Transaction, TxOutput } from "@timecoin/protocol/types/chain";
 import { waitFor } from "../wait-for.ts";
 
 const WAIT_MS = 120_000;

@@ -1,6 +1,6 @@
 // The SBOM of a release, merged from those of its parts.
 import { expect, it } from "vitest";
-import type { Sbom } from "../../../node/src/packaging/bundled-packages.ts";
+import type { Sbom } from "../../../scripts/packaging/bundled-packages.ts";
 import { mergeSboms } from "./contents.ts";
 
 const sbomOf = (name: string, packages: readonly string[]): Sbom => ({

@@ -8,7 +8,7 @@ import {
   NOTICES_FILE,
   SBOM_FILE,
   type Sbom,
-} from "../../../node/src/packaging/bundled-packages.ts";
+} from "../../../scripts/packaging/bundled-packages.ts";
 import { run } from "../run-command.ts";
 import { copyFromImage, type PushedImage } from "./images.ts";
 

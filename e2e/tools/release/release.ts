@@ -67,7 +67,7 @@ async function buildAndPush(
   await progress.step("release", "packing the plugin and the npm packages", async () => {
     const plugin = baseUrl === undefined ? ["plugin"] : ["plugin", "--base-url", baseUrl];
     for (const args of [plugin, ["node"], ["client"]]) {
-      const command = [fromRoot("operator/pack.ts"), ...args, "--out", files];
+      const command = [fromRoot("scripts/packaging/pack.ts"), ...args, "--out", files];
       await run(process.execPath, command, { timeoutMs: 300_000 });
     }
   });

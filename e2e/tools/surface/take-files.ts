@@ -3,14 +3,14 @@
 
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import * as chaosBuilder from "@timecoin/node/chaos-builder";
-import { ExperimentSpec } from "@timecoin/node/chaos-experiment";
-import { NodeConfigSchema } from "@timecoin/node/config";
-import { GenesisFileSchema } from "@timecoin/node/genesis";
-import { NodeStatusSchema } from "@timecoin/node/status";
+import * as chaosBuilder from "@timecoin/chaos/plan/builder";
+import { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
+import * as client from "@timecoin/operator/internal/client/client";
+import { GenesisFileSchema } from "@timecoin/protocol/genesis";
+import { NodeConfigSchema } from "@timecoin/sdk/node/config";
+import { NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { parse } from "yaml";
 import * as z from "zod";
-import * as client from "../../../operator/src/client/client.ts";
 import { manifestOf, ROOT, readText } from "./programs.ts";
 import { type Direction, defaultEntries, type JsonSchema, schemaEntries } from "./shapes.ts";
 import type { NamedEntry } from "./surface.ts";

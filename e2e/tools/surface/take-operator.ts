@@ -3,9 +3,9 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { runPlugin } from "@timecoin/operator/internal/plugin/program";
 import { KINDS } from "@timecoin/operator/kube/kinds";
-import { runPlugin } from "../../../operator/src/plugin/program.ts";
-import { OperatorBench } from "../../../operator/test/operator-bench.ts";
+import { OperatorBench } from "@timecoin/operator/test/operator-bench";
 import { freePort } from "../processes/free-port.ts";
 import { waitFor } from "../wait-for.ts";
 import { LONGEST_RUN_MS, start } from "./programs.ts";

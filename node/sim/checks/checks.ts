@@ -2,17 +2,22 @@
 // signer, a block that becomes durable, a log line, a process that ends, a peer that is banned. No check reads a
 // node's internal state.
 
-import { equalBytes } from "../../src/codec/bytes.ts";
-import { decodeFrame, type Message } from "../../src/codec/frames.ts";
-import { fromHex, toHex } from "../../src/codec/hex.ts";
-import { DAEMON_EXITS, exitFor } from "../../src/daemon/exit-codes.ts";
-import { EPOCH_BLOCKS } from "../../src/ledger/epochs.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { decodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { EPOCH_BLOCKS } from "@timecoin/protocol/ledger/epochs";
+import {
+  type CertifiedBlock,
+  type Height,
+  PRECOMMIT,
+  PREVOTE,
+} from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
+import { CodedError, type ErrorCode, InvariantError } from "@timecoin/protocol/types/errors";
+import type { Conflict, ForkFound } from "@timecoin/protocol/types/fork";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import { DAEMON_EXITS, exitFor } from "@timecoin/sdk/node/daemon-exit-codes";
 import type { SignRequest } from "../../src/ports.ts";
-import { type CertifiedBlock, type Height, PRECOMMIT, PREVOTE } from "../../src/types/chain.ts";
-import type { Vote } from "../../src/types/consensus.ts";
-import { CodedError, type ErrorCode, InvariantError } from "../../src/types/errors.ts";
-import type { Conflict, ForkFound } from "../../src/types/fork.ts";
-import type { ChainHead } from "../../src/types/ledger.ts";
 import { indexOfKey } from "../world/chain.ts";
 import type { Machine } from "../world/machine.ts";
 import { type Counts, Coverage } from "./coverage.ts";

@@ -1,8 +1,8 @@
 // That each way in which a certificate can fail to prove a commit is seen.
 
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import type { Certificate } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
-import { voteSignBytes } from "../../src/codec/sign-bytes.ts";
-import type { Certificate } from "../../src/types/chain.ts";
 import { chainOf, keyOf } from "../world/chain.ts";
 import { type CommitClaim, commitFault } from "./commit-proof.ts";
 

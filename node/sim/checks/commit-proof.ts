@@ -1,9 +1,9 @@
 // The simulator's own check of certificates. It shares only types and signed bytes with the product, so that a bug in
 // the product's check, planted or not, is not in its judge too.
 
-import { equalBytes } from "../../src/codec/bytes.ts";
-import { voteSignBytes } from "../../src/codec/sign-bytes.ts";
-import { type Certificate, PRECOMMIT, type ValidatorSet } from "../../src/types/chain.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { type Certificate, PRECOMMIT, type ValidatorSet } from "@timecoin/protocol/types/chain";
 import { fakeVerify } from "../world/keyring.ts";
 
 /** What a commit certificate is to prove, and to whom. */

@@ -1,10 +1,10 @@
 // The blocks that honest validators decide: one block and one state root a height, each block valid on its
 // parent, each certificate of the set of its height, and nobody honest ever convicted.
 
-import { equalBytes } from "../../src/codec/bytes.ts";
-import { toHex } from "../../src/codec/hex.ts";
-import type { CertifiedBlock, Height, ValidatorSet } from "../../src/types/chain.ts";
-import type { BlockCommit, ChainHead } from "../../src/types/ledger.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { CertifiedBlock, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
+import type { BlockCommit, ChainHead } from "@timecoin/protocol/types/ledger";
 import { type Chain, indexOfKey } from "../world/chain.ts";
 import { commitFault } from "./commit-proof.ts";
 import { SecondLedger } from "./second-ledger.ts";

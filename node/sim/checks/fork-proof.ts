@@ -1,11 +1,11 @@
 // Checks what an honest node reports when it halts on a fork: two valid certificates, and who signed both. No honest
 // validator may be named a culprit.
 
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Conflict, ForkFound } from "@timecoin/protocol/types/fork";
 import type { HaltMarker } from "../../src/adapters/halt-marker.ts";
-import { equalBytes } from "../../src/codec/bytes.ts";
-import { toHex } from "../../src/codec/hex.ts";
 import { isConflict } from "../../src/consensus/conflict.ts";
-import type { Conflict, ForkFound } from "../../src/types/fork.ts";
 import type { Chain } from "../world/chain.ts";
 import { commitFault } from "./commit-proof.ts";
 

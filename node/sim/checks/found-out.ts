@@ -6,9 +6,9 @@
 // of the machine's height that are the first of their kind or advance its round. Holds with at most f faulty. Bound:
 // one height per machine.
 
-import type { Message } from "../../src/codec/frames.ts";
-import { toHex } from "../../src/codec/hex.ts";
-import type { Certificate, Height, Round } from "../../src/types/chain.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Certificate, Height, Round } from "@timecoin/protocol/types/chain";
 import type { Genuine } from "./genuine.ts";
 
 /** A machine, as far as it matters here. */

@@ -1,9 +1,9 @@
 // Verifies signed messages and proofs with the simulator's own code (commit-proof.ts). A message with many receivers
 // is verified once per run.
 
-import { proposalSignBytes, voteSignBytes } from "../../src/codec/sign-bytes.ts";
-import { type Certificate, type Height, PRECOMMIT, PREVOTE } from "../../src/types/chain.ts";
-import type { Proposal, RoundCertificate, Vote } from "../../src/types/consensus.ts";
+import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { type Certificate, type Height, PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
+import type { Proposal, RoundCertificate, Vote } from "@timecoin/protocol/types/consensus";
 import type { Chain } from "../world/chain.ts";
 import { fakeVerify } from "../world/keyring.ts";
 import { quorumFault } from "./commit-proof.ts";

@@ -1,9 +1,9 @@
 // That each thing which an honest validator does not stand for can be seen.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Block } from "@timecoin/protocol/types/chain";
+import type { Evidence } from "@timecoin/protocol/types/evidence";
 import { expect, it } from "vitest";
-import { toHex } from "../../src/codec/hex.ts";
-import type { Block } from "../../src/types/chain.ts";
-import type { Evidence } from "../../src/types/evidence.ts";
 import { chainOf, keyOf } from "../world/chain.ts";
 import { OwnWords } from "./own-words.ts";
 

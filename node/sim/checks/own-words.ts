@@ -3,10 +3,10 @@
 // nor soon after a height that a lost disk may have signed, nor soon after the blocks that the node then had to catch
 // up on. Bound: one entry per proposal and evidence report of honest validators.
 
-import { equalBytes } from "../../src/codec/bytes.ts";
-import { toHex } from "../../src/codec/hex.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Block, Height, Round } from "@timecoin/protocol/types/chain";
 import type { SignRequest } from "../../src/ports.ts";
-import type { Block, Height, Round } from "../../src/types/chain.ts";
 import { type Chain, indexOfKey } from "../world/chain.ts";
 
 /**

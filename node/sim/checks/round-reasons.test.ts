@@ -1,7 +1,7 @@
 // That a round without a reason can be seen, and that each reason is one.
 
+import type { VoteType } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
-import type { VoteType } from "../../src/types/chain.ts";
 import { RoundReasons } from "./round-reasons.ts";
 
 const [A, B, NIL] = [1, 2, 0].map((byte) => new Uint8Array(32).fill(byte)) as [

@@ -4,8 +4,8 @@
 // 1 votes of a round prove that an honest node is there. Shares no rule with the product. Holds with at most f
 // faulty. Bound: one entry per value signed in a round.
 
-import { equalBytes } from "../../src/codec/bytes.ts";
-import { type Height, PREVOTE, type Round, type VoteType } from "../../src/types/chain.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { type Height, PREVOTE, type Round, type VoteType } from "@timecoin/protocol/types/chain";
 
 export interface SignedVote {
   readonly type: VoteType;

@@ -2,12 +2,12 @@
 // too. So a rule that all nodes break alike is detected. It costs at least as much as the nodes' own work, so only
 // some runs have it.
 
-import { ledgerParamsOf } from "../../src/genesis/ledger-start.ts";
-import type { Block } from "../../src/types/chain.ts";
-import { invariant } from "../../src/types/errors.ts";
-import type { BlockCommit } from "../../src/types/ledger.ts";
-import { hexOf } from "../../test/naive/naive-bytes.ts";
-import { NaiveLedger } from "../../test/naive/naive-ledger.ts";
+import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
+import { hexOf } from "@timecoin/protocol/test/naive/naive-bytes";
+import { NaiveLedger } from "@timecoin/protocol/test/naive/naive-ledger";
+import type { Block } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
+import type { BlockCommit } from "@timecoin/protocol/types/ledger";
 import type { Chain } from "../world/chain.ts";
 import { fakeVerify } from "../world/keyring.ts";
 

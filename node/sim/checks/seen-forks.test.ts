@@ -1,8 +1,8 @@
 // That a node which decides beside two commits can be seen.
 
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import type { Certificate } from "@timecoin/protocol/types/chain";
 import { expect, it } from "vitest";
-import { voteSignBytes } from "../../src/codec/sign-bytes.ts";
-import type { Certificate } from "../../src/types/chain.ts";
 import { chainOf, keyOf } from "../world/chain.ts";
 import { SeenForks } from "./seen-forks.ts";
 

@@ -4,11 +4,16 @@
 // As in the node, a validator's first precommit of a round counts, however it arrived. Messages in the last moments
 // before a block is durable arrive after the decision, and are ignored. Bound: one height per machine.
 
-import type { Message } from "../../src/codec/frames.ts";
-import { toHex } from "../../src/codec/hex.ts";
-import { voteSignBytes } from "../../src/codec/sign-bytes.ts";
-import { type Height, PRECOMMIT, type Round, type ValidatorSet } from "../../src/types/chain.ts";
-import type { Vote } from "../../src/types/consensus.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import {
+  type Height,
+  PRECOMMIT,
+  type Round,
+  type ValidatorSet,
+} from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import { fakeVerify } from "../world/keyring.ts";
 import { quorumFault } from "./commit-proof.ts";
 

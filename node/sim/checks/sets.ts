@@ -1,8 +1,8 @@
 // Who votes at a height, and with which key: the checks' own reading of the decided blocks. What block h changes
 // holds from h + 2 on. Shares no rule with the product.
 
-import type { Block, Height, ValidatorSet } from "../../src/types/chain.ts";
-import { wishIn } from "../../test/naive/naive-wishes.ts";
+import { wishIn } from "@timecoin/protocol/test/naive/naive-wishes";
+import type { Block, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
 import { type Chain, indexOfKey } from "../world/chain.ts";
 
 /** The first height of each: with a vote, with the spare key, without a vote. */

@@ -1,9 +1,9 @@
 // That a node which does not use what it was shown can be seen, and that nothing follows from less.
 
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import type { Certificate, VoteType } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import { describe, expect, it } from "vitest";
-import { voteSignBytes } from "../../src/codec/sign-bytes.ts";
-import type { Certificate, VoteType } from "../../src/types/chain.ts";
-import type { Vote } from "../../src/types/consensus.ts";
 import { chainOf, keyOf } from "../world/chain.ts";
 import { Genuine } from "./genuine.ts";
 import { ShownProofs } from "./shown-proofs.ts";

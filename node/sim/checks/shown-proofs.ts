@@ -8,11 +8,11 @@
 // validators, because those of others may conflict. What it received before its last start is ignored. Bound: the
 // current height of each machine.
 
-import type { Message } from "../../src/codec/frames.ts";
-import { toHex } from "../../src/codec/hex.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { type Certificate, type Height, PREVOTE, type Round } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import { bodyMatchesHeader } from "../../src/driver/chain/verify-message.ts";
-import { type Certificate, type Height, PREVOTE, type Round } from "../../src/types/chain.ts";
-import type { ProposalMessage, Vote } from "../../src/types/consensus.ts";
 import type { Decisions } from "./decisions.ts";
 import type { Genuine } from "./genuine.ts";
 import type { SignedVote } from "./round-reasons.ts";

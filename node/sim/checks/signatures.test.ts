@@ -1,7 +1,7 @@
 // That each rule for signatures can be seen to be broken.
 
+import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { describe, expect, it } from "vitest";
-import { proposalSignBytes, voteSignBytes } from "../../src/codec/sign-bytes.ts";
 import type { SignRequest } from "../../src/ports.ts";
 import { Coverage } from "./coverage.ts";
 import { hashIn, Signatures, validRoundIn } from "./signatures.ts";

@@ -2,11 +2,11 @@
 // across crashes and lost disks; a precommit only after a polka; a prevote against the signer's lock only with a
 // later polka. Whatever Byzantine validators sign counts towards a polka, sent or not.
 
-import { equalBytes } from "../../src/codec/bytes.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { PREVOTE, type Round } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import { isNil } from "../../src/consensus/tally.ts";
 import type { SignRequest } from "../../src/ports.ts";
-import { PREVOTE, type Round } from "../../src/types/chain.ts";
-import type { Vote } from "../../src/types/consensus.ts";
 import type { Coverage } from "./coverage.ts";
 
 const HASH_BYTES = 32;

@@ -1,16 +1,16 @@
 // That a node which shows something false can be seen, and one that lets itself be lied to.
 
-import { expect, it } from "vitest";
-import type { Message } from "../../src/codec/frames.ts";
-import { proposalSignBytes, voteSignBytes } from "../../src/codec/sign-bytes.ts";
-import { blockHashOf } from "../../src/crypto/ids.ts";
-import { type Block, type Certificate, PRECOMMIT, PREVOTE } from "../../src/types/chain.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { type Block, type Certificate, PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
 import type {
   Proposal,
   ProposalMessage,
   RoundCertificate,
   VoteGroup,
-} from "../../src/types/consensus.ts";
+} from "@timecoin/protocol/types/consensus";
+import { expect, it } from "vitest";
 import { chainOf, keyOf } from "../world/chain.ts";
 import { historyOf } from "../world/history.ts";
 import { FoundOut } from "./found-out.ts";

@@ -3,12 +3,12 @@
 // uses it, long before a block results. Each message is checked once, when it is read. Bound: one entry per proposal
 // of a run.
 
-import { equalBytes } from "../../src/codec/bytes.ts";
-import type { Message } from "../../src/codec/frames.ts";
-import { toHex } from "../../src/codec/hex.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { PREVOTE } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import { bodyMatchesHeader } from "../../src/driver/chain/verify-message.ts";
-import { PREVOTE } from "../../src/types/chain.ts";
-import type { ProposalMessage } from "../../src/types/consensus.ts";
 import type { Genuine } from "./genuine.ts";
 import type { SignedVote } from "./round-reasons.ts";
 

@@ -2,7 +2,7 @@
 
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
-import { MAX_VALIDATORS } from "../../src/types/limits.ts";
+import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { drawFaults } from "../faults/draw.ts";
 import type { FaultName, PlanChange } from "../faults/plan.ts";
 import { FAULT_NAMES } from "../faults/weights.ts";

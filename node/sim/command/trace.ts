@@ -1,7 +1,7 @@
 // `--trace`: a run as lines, one for each message that a node reads, each line of its log, each signature.
 
-import type { Message } from "../../src/codec/frames.ts";
-import { toHex } from "../../src/codec/hex.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { hashIn } from "../checks/signatures.ts";
 import { nameOf, showCertificate, showRoundCertificate } from "../scenario/show.ts";
 import type { Machine, MachineEvents } from "../world/machine.ts";

@@ -2,11 +2,16 @@
 // forgeries. A node that accepts one miscounts. They are sent rarely, because a node that detects one closes the
 // link.
 
-import type { Message } from "../../src/codec/frames.ts";
-import { voteSignBytes } from "../../src/codec/sign-bytes.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import {
+  type Certificate,
+  PRECOMMIT,
+  PREVOTE,
+  type VoteType,
+} from "@timecoin/protocol/types/chain";
+import type { RoundCertificate, Vote } from "@timecoin/protocol/types/consensus";
 import { groupVotes, votesOf } from "../../src/consensus/round-certificate.ts";
-import { type Certificate, PRECOMMIT, PREVOTE, type VoteType } from "../../src/types/chain.ts";
-import type { RoundCertificate, Vote } from "../../src/types/consensus.ts";
 import type { Rng } from "../world/rng.ts";
 import {
   type Behaviour,

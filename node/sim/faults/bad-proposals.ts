@@ -1,11 +1,11 @@
 // What a Byzantine leader may put into a proposal: blocks that no ledger accepts, wrong times, rounds and
 // parents, values that once had a polka, values that never had one, and proposals out of turn.
 
-import { certificateHashOf } from "../../src/crypto/ids.ts";
-import { txRootOf } from "../../src/ledger/apply-block.ts";
-import { identify } from "../../src/ledger/validate-transaction.ts";
-import type { Block, BlockHeader } from "../../src/types/chain.ts";
-import type { ProposalMessage, Vote } from "../../src/types/consensus.ts";
+import { certificateHashOf } from "@timecoin/protocol/crypto/ids";
+import { txRootOf } from "@timecoin/protocol/ledger/apply-block";
+import { identify } from "@timecoin/protocol/ledger/validate-transaction";
+import type { Block, BlockHeader } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import { chainOf, payment } from "../world/chain.ts";
 import type { Rng } from "../world/rng.ts";
 import { type CulpritAdapter, type Outgoing, sent } from "./culprit.ts";

@@ -1,11 +1,11 @@
 // How each kind of Byzantine validator alters the messages of its node. One row per kind; the longer ones have their
 // own modules. Undefined means that the frame is sent unchanged.
 
-import { ZERO_HASH } from "../../src/codec/bytes.ts";
-import { encodeFrame, type Message } from "../../src/codec/frames.ts";
+import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { PREVOTE, type VoteType } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import { isNil } from "../../src/consensus/tally.ts";
-import { PREVOTE, type VoteType } from "../../src/types/chain.ts";
-import type { ProposalMessage, Vote } from "../../src/types/consensus.ts";
 import { certifier, forger } from "./bad-certificates.ts";
 import { badBlock, stale, unjustified, usurper } from "./bad-proposals.ts";
 import { type Behaviour, type CulpritAdapter, type Outgoing, sent } from "./culprit.ts";

@@ -6,9 +6,9 @@
 // anywhere, and all votes are in at once. In a round of an honest leader half of the honest hear the culprits' votes,
 // the others nil. They show no certificates.
 
-import { ZERO_HASH } from "../../src/codec/bytes.ts";
-import { PREVOTE } from "../../src/types/chain.ts";
-import type { Vote } from "../../src/types/consensus.ts";
+import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { PREVOTE } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import type { Rng } from "../world/rng.ts";
 import { type Behaviour, sent } from "./culprit.ts";
 import type { Culprit } from "./plan.ts";

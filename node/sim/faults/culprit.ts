@@ -1,14 +1,14 @@
 // A Byzantine validator: an adapter at the transport port of an unmodified node. It intercepts each frame for each
 // peer and sends what it likes instead (behaviours.ts), signed with the node's key. The node does not notice.
 
-import { encodeFrame, type Message } from "../../src/codec/frames.ts";
-import { proposalSignBytes, voteSignBytes } from "../../src/codec/sign-bytes.ts";
-import { quorumPower } from "../../src/crypto/certificate.ts";
-import { blockHashOf } from "../../src/crypto/ids.ts";
+import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { quorumPower } from "@timecoin/protocol/crypto/certificate";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import type { Block } from "@timecoin/protocol/types/chain";
+import type { Proposal, ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import { around } from "../../src/faults/around.ts";
 import type { Transport, TransportEvents } from "../../src/ports.ts";
-import type { Block } from "../../src/types/chain.ts";
-import type { Proposal, ProposalMessage, Vote } from "../../src/types/consensus.ts";
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { type Chain, keyOf } from "../world/chain.ts";
 import type { FrameReader } from "../world/frame-reader.ts";

@@ -2,7 +2,7 @@
 // links, while up to f others, usually f, are silent. In half of the runs the silent ones have no links. The chain
 // must still start and advance (docs/concepts/consensus.md).
 
-import { faultyPower } from "../../src/crypto/certificate.ts";
+import { faultyPower } from "@timecoin/protocol/crypto/certificate";
 import { newRng, type Rng, shuffled } from "../world/rng.ts";
 
 /** How often fewer than f are silent: rounds then fail in other ways, as more votes are seen. */

@@ -1,7 +1,7 @@
 // Who is Byzantine in a run, and how: mostly f validators, side by side, so that they lead in a row; one less for
 // each machine that loses its disk. Each is of one kind, and many do other things besides.
 
-import { faultyPower } from "../../src/crypto/certificate.ts";
+import { faultyPower } from "@timecoin/protocol/crypto/certificate";
 import type { Rng } from "../world/rng.ts";
 import { CULPRIT_KINDS, type CulpritKind, SIDELINES } from "./culprit-kinds.ts";
 import { silentOnes } from "./dead-links.ts";

@@ -1,7 +1,7 @@
 // Draws which steps of a height's first rounds are blocked on which links, for every third height or more. The cuts
 // are random, or arranged so that a lock has to move.
 
-import { quorumPower } from "../../src/crypto/certificate.ts";
+import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import type { Rng } from "../world/rng.ts";
 import type { RoundCut } from "./plan.ts";
 

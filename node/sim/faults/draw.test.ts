@@ -1,8 +1,8 @@
 // That plans are drawn as they say: each part by itself, within what the protocol bears, and that links which are
 // dead permanently leave the honest connected.
 
+import { faultyPower } from "@timecoin/protocol/crypto/certificate";
 import { describe, expect, it } from "vitest";
-import { faultyPower } from "../../src/crypto/certificate.ts";
 import { drawFaults, type FaultOptions } from "./draw.ts";
 import type { FaultName, FaultPlan } from "./plan.ts";
 import { CALM, FAULT_NAMES, shareOf } from "./weights.ts";

@@ -2,8 +2,8 @@
 // left out or replaced changes no other. The order of WEIGHTS is the order of drawing: a draw may look at what is
 // before it.
 
-import { faultyPower } from "../../src/crypto/certificate.ts";
-import { EPOCH_BLOCKS } from "../../src/ledger/epochs.ts";
+import { faultyPower } from "@timecoin/protocol/crypto/certificate";
+import { EPOCH_BLOCKS } from "@timecoin/protocol/ledger/epochs";
 import { PAYMENT_FAULTS, WALLETS } from "../world/chain.ts";
 import type { DiskTrouble } from "../world/disks.ts";
 import { newRng, type Rng } from "../world/rng.ts";

@@ -2,12 +2,12 @@
 // leader's, false evidence, and proof of their own guilt after it has expired. These are sent rarely, because a node
 // that detects one closes the link.
 
-import { newEvidence } from "../../src/codec/evidence.ts";
-import { encodeFrame, type Message } from "../../src/codec/frames.ts";
-import { voteSignBytes } from "../../src/codec/sign-bytes.ts";
-import { type Block, PREVOTE } from "../../src/types/chain.ts";
-import type { ProposalMessage, Vote } from "../../src/types/consensus.ts";
-import type { Evidence } from "../../src/types/evidence.ts";
+import { newEvidence } from "@timecoin/protocol/codec/evidence";
+import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { type Block, PREVOTE } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
+import type { Evidence } from "@timecoin/protocol/types/evidence";
 import { chainOf, keyOf, payment } from "../world/chain.ts";
 import { type Behaviour, type CulpritAdapter, type Outgoing, sent } from "./culprit.ts";
 

@@ -1,15 +1,15 @@
 // Byzantine validators that send what no honest node would make: single fields changed and signed again, as
 // in ByzzFuzz, bits flipped, claims of heights that do not exist, and false blocks for those who catch up.
 
-import { encodeFrame, type Message } from "../../src/codec/frames.ts";
-import { blockHashOf } from "../../src/crypto/ids.ts";
+import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import {
   type Certificate,
   type CertifiedBlock,
   PRECOMMIT,
   PREVOTE,
-} from "../../src/types/chain.ts";
-import type { ProposalMessage, Vote } from "../../src/types/consensus.ts";
+} from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import type { Rng } from "../world/rng.ts";
 import { forgedCertificate, resigned } from "./bad-certificates.ts";
 import { type Behaviour, type CulpritAdapter, sent } from "./culprit.ts";

@@ -2,10 +2,10 @@
 // plotters do together. If both blocks have a commit, some of those who have not decided yet are shown both.
 // Colluders have the same plot and vote otherwise (collusion.ts).
 
-import type { Message } from "../../src/codec/frames.ts";
-import { quorumPower } from "../../src/crypto/certificate.ts";
-import { type Certificate, PRECOMMIT } from "../../src/types/chain.ts";
-import type { ProposalMessage, Vote } from "../../src/types/consensus.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { quorumPower } from "@timecoin/protocol/crypto/certificate";
+import { type Certificate, PRECOMMIT } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import type { Rng } from "../world/rng.ts";
 import { type CulpritAdapter, type Outgoing, onceKnown, type Send, sent } from "./culprit.ts";
 import { certificateOf, keyOf } from "./seen.ts";

@@ -1,9 +1,9 @@
 // What a Byzantine validator knows of the current height, from the frames that it hears and sends: proposals, votes
 // and polkas, as material for what it makes up. Bounds: MAX_PROPOSALS, MAX_TALLIES.
 
-import type { Message } from "../../src/codec/frames.ts";
-import { type Certificate, PREVOTE, type VoteType } from "../../src/types/chain.ts";
-import type { ProposalMessage, Vote } from "../../src/types/consensus.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { type Certificate, PREVOTE, type VoteType } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import type { Rng } from "../world/rng.ts";
 
 const MAX_PROPOSALS = 8;

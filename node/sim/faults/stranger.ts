@@ -2,9 +2,9 @@
 // transactions, but can sign nothing that counts. They start with the nodes, and each sends PER_TURN frames to every
 // node in each of TURNS turns.
 
-import { encodeFrame, type Message } from "../../src/codec/frames.ts";
-import { nodeIdOf } from "../../src/crypto/pure-keys.ts";
-import type { Transaction } from "../../src/types/chain.ts";
+import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import type { Transaction } from "@timecoin/protocol/types/chain";
 import type { MemoryHub } from "../../test/memory/memory-hub.ts";
 import { MemoryTransport } from "../../test/memory/memory-transport.ts";
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";

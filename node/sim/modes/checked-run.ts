@@ -1,10 +1,10 @@
 // What all runs share: the virtual clock, the network, machines that report to the checks, and the loop that advances
 // the clock. Each kind of run defines how long a frame takes, what happens to its machines and when it ends.
 
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import type { ForkFound } from "@timecoin/protocol/types/fork";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { SignRequest } from "../../src/ports.ts";
-import type { CertifiedBlock } from "../../src/types/chain.ts";
-import type { ForkFound } from "../../src/types/fork.ts";
-import type { ChainHead } from "../../src/types/ledger.ts";
 import { MemoryHub } from "../../test/memory/memory-hub.ts";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { Checks } from "../checks/checks.ts";

@@ -2,8 +2,8 @@
 // that has been there longest leaves, and its node is stopped. Bonds come back after 100 blocks. One founder is silent all
 // the time. Each request is sent as early as possible, so the chain must refuse it until the next epoch.
 
-import { EPOCH_BLOCKS } from "../../src/ledger/epochs.ts";
-import type { ChainHead } from "../../src/types/ledger.ts";
+import { EPOCH_BLOCKS } from "@timecoin/protocol/ledger/epochs";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { RunReport } from "../command/run-report.ts";
 import { chainOf } from "../world/chain.ts";
 import { exitStep, joinSteps, memberAt } from "./member-steps.ts";

@@ -2,10 +2,10 @@
 // node, or of all at once, with given losses. The script provokes what makes a log long: two heights whose first
 // round fails, and payments.
 
-import { decodeFrame } from "../../src/codec/frames.ts";
+import { decodeFrame } from "@timecoin/protocol/codec/frames";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 import type { SignRequest } from "../../src/ports.ts";
-import type { Height } from "../../src/types/chain.ts";
-import { invariant } from "../../src/types/errors.ts";
 import { chainOf, payment } from "../world/chain.ts";
 import type { Losses, Machine } from "../world/machine.ts";
 import type { PointKind } from "../world/process-gate.ts";

@@ -1,21 +1,21 @@
 // What is asked of the members of a chain in a run, as steps: each says what to send, and how the chain shows that it is
 // done. Each request spends a wallet of its own, so a step that is sent again is done once. Played by members-run.ts.
 
-import type { SigningKey } from "../../src/crypto/keys.ts";
+import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import {
   exitPayload,
   readyPayload,
   registerPayload,
   rotatePayload,
-} from "../../src/crypto/member-request.ts";
-import { keyHashOf } from "../../src/crypto/pure-keys.ts";
-import type { Height, OutPoint, Transaction } from "../../src/types/chain.ts";
-import { invariant } from "../../src/types/errors.ts";
-import type { Evidence } from "../../src/types/evidence.ts";
-import type { ChainHead } from "../../src/types/ledger.ts";
-import { bondOfTier, type Tier } from "../../src/types/tiers.ts";
-import { type Member, NEVER } from "../../src/types/validator-state.ts";
-import { doubleSigned } from "../../test/ledger-fixtures.ts";
+} from "@timecoin/protocol/crypto/member-request";
+import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
+import { doubleSigned } from "@timecoin/protocol/test/ledger-fixtures";
+import type { Height, OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
+import type { Evidence } from "@timecoin/protocol/types/evidence";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import { bondOfTier, type Tier } from "@timecoin/protocol/types/tiers";
+import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import { type Chain, keyOf, REQUESTS, requesting, WALLETS } from "../world/chain.ts";
 
 export type Step = {

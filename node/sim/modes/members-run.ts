@@ -7,11 +7,11 @@
 // One founder is permanently silent, so all others are needed. A run passes once the last set has decided some
 // blocks.
 
-import { encodeFrame } from "../../src/codec/frames.ts";
+import { encodeFrame } from "@timecoin/protocol/codec/frames";
+import type { CertifiedBlock, Height, Transaction } from "@timecoin/protocol/types/chain";
+import type { Evidence } from "@timecoin/protocol/types/evidence";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { PeerState } from "../../src/driver/peers/peer-book.ts";
-import type { CertifiedBlock, Height, Transaction } from "../../src/types/chain.ts";
-import type { Evidence } from "../../src/types/evidence.ts";
-import type { ChainHead } from "../../src/types/ledger.ts";
 import type { MemoryTransport } from "../../test/memory/memory-transport.ts";
 import type { RunReport } from "../command/run-report.ts";
 import { type Machine, newTransport } from "../world/machine.ts";

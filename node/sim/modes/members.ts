@@ -7,11 +7,11 @@
 // votes, so no failed round lets that one catch up. A large run has 31 founders: its set grows past the size at which
 // votes go by way of the leader and heights are announced in turns, and shrinks again.
 
-import { equalBytes } from "../../src/codec/bytes.ts";
-import { txidOf } from "../../src/crypto/ids.ts";
-import type { CertifiedBlock, Transaction } from "../../src/types/chain.ts";
-import type { ChainHead } from "../../src/types/ledger.ts";
-import { TIERS } from "../../src/types/tiers.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import type { CertifiedBlock, Transaction } from "@timecoin/protocol/types/chain";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import { TIERS } from "@timecoin/protocol/types/tiers";
 import type { RunReport } from "../command/run-report.ts";
 import { type Chain, chainOf, paymentAfter, WALLETS } from "../world/chain.ts";
 import { historyOf } from "../world/history.ts";

@@ -1,6 +1,6 @@
 // Puts the faults of a plan on the virtual clock. Called once by each run, before it begins.
 
-import { invariant } from "../../src/types/errors.ts";
+import { invariant } from "@timecoin/protocol/types/errors";
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { type FaultPlan, isApart, type Partition } from "../faults/plan.ts";
 import { type Chain, payment } from "../world/chain.ts";

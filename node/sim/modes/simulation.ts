@@ -4,8 +4,8 @@
 // slow links the next height within SLOW_BOUND_MS. Same options, same report. The tables of timed runs are such runs
 // with a plan of their own (timed/run.ts).
 
-import type { CertifiedBlock } from "../../src/types/chain.ts";
-import type { ChainHead } from "../../src/types/ledger.ts";
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { conflictLine } from "../checks/fork-proof.ts";
 import type { RunReport } from "../command/run-report.ts";
 import { BEHAVIOURS } from "../faults/behaviours.ts";

@@ -1,12 +1,10 @@
-// Plants a bug in this thread: from now on, modules of node/src are loaded with its edits. It has to come before the
+// Plants a bug in this thread: from now on, modules are loaded with its edits. It has to come before the
 // first import of any of them, and imports none itself.
 
 import { registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
-import { type Edit, editSource, type PlantedBug } from "./planted-bug.ts";
+import { type Edit, editSource, type PlantedBug, sourceUrl } from "./planted-bug.ts";
 import { bugNamed } from "./planted-bugs.ts";
-
-const SOURCES = new URL("../../src/", import.meta.url).href;
 
 export interface Planted {
   /** Edits whose file has not been loaded: if the program is running, they change nothing. */
@@ -35,7 +33,7 @@ export function editWhileLoading(edits: readonly Edit[]): Planted {
   registerHooks({
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);
-      const here = edits.filter(({ file }) => url === `${SOURCES}${file}`);
+      const here = edits.filter(({ file }) => url === sourceUrl(file).href);
       if (here.length === 0) return loaded;
       let source = textOf(loaded.source, url);
       for (const edit of here) {

@@ -3,7 +3,7 @@
 // planting nothing.
 
 export interface Edit {
-  /** Below node/src. */
+  /** Below node/src, or from the root if it begins with packages/. */
   readonly file: string;
   /** Exact text, which is in the file exactly once. */
   readonly find: string;
@@ -44,3 +44,7 @@ export function editSource(source: string, { file, find, replace }: Edit): strin
   }
   return `${before}${replace}${after}`;
 }
+
+/** The location of an edit's file. */
+export const sourceUrl = (file: string): URL =>
+  new URL(file.startsWith("packages/") ? `../../../${file}` : `../../src/${file}`, import.meta.url);

@@ -7,17 +7,15 @@ import { stripTypeScriptTypes } from "node:module";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { runRequest } from "../command/run-request.ts";
-import { editSource, type PlantedBug } from "./planted-bug.ts";
+import { editSource, type PlantedBug, sourceUrl } from "./planted-bug.ts";
 import { PLANTED_BUGS } from "./planted-bugs.ts";
 import type { Trial, TrialResult } from "./search.ts";
-
-const SOURCES = join(import.meta.dirname, "../../src");
 
 /** The files of a bug with all of its edits, by name. */
 function edited({ edits }: PlantedBug): ReadonlyMap<string, string> {
   const files = new Map<string, string>();
   for (const edit of edits) {
-    const source = files.get(edit.file) ?? readFileSync(join(SOURCES, edit.file), "utf8");
+    const source = files.get(edit.file) ?? readFileSync(sourceUrl(edit.file), "utf8");
     files.set(edit.file, editSource(source, edit));
   }
   return files;

@@ -3,14 +3,14 @@
 // compares. Values are letters; a block is of the round that first names it (of its validRound, if a re-proposal is
 // the first).
 
-import { ZERO_HASH } from "../../src/codec/bytes.ts";
+import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import type { Block, Certificate, VoteType } from "@timecoin/protocol/types/chain";
+import type { RoundCertificate, RoundReason, Vote } from "@timecoin/protocol/types/consensus";
 import type { ConsensusParams, Input, Step } from "../../src/consensus/api.ts";
-import { leaderOf } from "../../src/consensus/proposer.ts";
 import { groupVotes } from "../../src/consensus/round-certificate.ts";
 import { type ConsensusState, initialState } from "../../src/consensus/state.ts";
 import { step } from "../../src/consensus/step.ts";
-import type { Block, Certificate, VoteType } from "../../src/types/chain.ts";
-import type { RoundCertificate, RoundReason, Vote } from "../../src/types/consensus.ts";
 import { checkInvariants } from "../../test/consensus-invariants.ts";
 import { newValidators } from "../world/keyring.ts";
 import { showEffect, showState } from "./show.ts";

@@ -1,11 +1,11 @@
 // How scenarios and traces show what the core does: one line an effect, values as the letters they
 // stand for.
 
-import { fromHex, toHex } from "../../src/codec/hex.ts";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import type { Certificate } from "@timecoin/protocol/types/chain";
+import type { RoundCertificate } from "@timecoin/protocol/types/consensus";
 import type { Effect, HeldMessages } from "../../src/consensus/api.ts";
 import type { ConsensusState } from "../../src/consensus/state.ts";
-import type { Certificate } from "../../src/types/chain.ts";
-import type { RoundCertificate } from "../../src/types/consensus.ts";
 
 /** Scenarios fill a hash with one letter; any other hash is known by its first bytes. */
 export function nameOf(hash: Uint8Array): string {

@@ -2,7 +2,8 @@
 // out of the node charges what it costs on a real machine (costs.ts). Nothing is done otherwise than by the ports
 // below; only when it is done changes.
 
-import type { VerifyFunction } from "../../src/crypto/verify/verify.ts";
+import type { VerifyFunction } from "@timecoin/protocol/crypto/verify/verify";
+import type { BlockCommit } from "@timecoin/protocol/types/ledger";
 import type { NodePorts } from "../../src/daemon/consensus-node.ts";
 import { around } from "../../src/faults/around.ts";
 import type {
@@ -15,7 +16,6 @@ import type {
   TransportEvents,
   Wal,
 } from "../../src/ports.ts";
-import type { BlockCommit } from "../../src/types/ledger.ts";
 import type { Scheduler } from "../../test/memory/memory-hub.ts";
 import type { FrameReader } from "../world/frame-reader.ts";
 import { readUint32 } from "../world/keyring.ts";

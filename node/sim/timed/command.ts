@@ -41,7 +41,7 @@ const ADMITTED = 256;
 /** Raises that bound for this process. It must come before any module of the product is loaded. */
 export function admitValidators(most: number): void {
   const bound = (count: number) => `const MAX_VALIDATORS = ${count};`;
-  editWhileLoading([edit("types/limits.ts", bound(ADMITTED), bound(most))]);
+  editWhileLoading([edit("packages/protocol/src/types/limits.ts", bound(ADMITTED), bound(most))]);
 }
 
 export const asksForTable = (args: readonly string[]): boolean =>

@@ -5,7 +5,7 @@
 // All times are CPU time in microseconds, but for `waitMs`, which a disk takes.
 
 import { readFileSync } from "node:fs";
-import type { Message, MessageType } from "../../src/codec/frames.ts";
+import type { Message, MessageType } from "@timecoin/protocol/codec/frames";
 
 export interface CostLine {
   readonly baseUs: number;

@@ -2,12 +2,12 @@
 // has decided the heights asked for. This module writes its plan and takes its times: view changes, how each height
 // went, and what each node spent and sent after the first few heights. Same options, same report.
 
+import { faultyPower } from "@timecoin/protocol/crypto/certificate";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import { leadersOf } from "@timecoin/protocol/ledger/validator-state";
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { HeightContext } from "../../src/consensus/api.ts";
-import { leaderOf } from "../../src/consensus/proposer.ts";
-import { faultyPower } from "../../src/crypto/certificate.ts";
-import { leadersOf } from "../../src/ledger/validator-state.ts";
-import type { CertifiedBlock } from "../../src/types/chain.ts";
-import type { ChainHead } from "../../src/types/ledger.ts";
 import { assertOk } from "../command/run-report.ts";
 import type { Culprit } from "../faults/plan.ts";
 import { Simulation } from "../modes/simulation.ts";

@@ -2,7 +2,7 @@
 // at one a second, on links of one delay or in the regions of a table, with a core for each node or cores that all
 // share.
 
-import { FAST_VALIDATORS } from "../../src/genesis.ts";
+import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import { measuredCosts } from "./costs.ts";
 import { type RunOptions, runTimed, type Stretch } from "./run.ts";
 import { markdownRow } from "./tables.ts";

@@ -2,9 +2,9 @@
 // nodes. Figures as such are benchmarks, not tests, but for two small tables that show every change.
 
 import { execFileSync } from "node:child_process";
+import { encodeTransaction } from "@timecoin/protocol/codec/chain";
+import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { describe, expect, it } from "vitest";
-import { encodeTransaction } from "../../src/codec/chain.ts";
-import { MAX_VALIDATORS } from "../../src/types/limits.ts";
 import { chainOf, payment } from "../world/chain.ts";
 import { timedCommand } from "./command.ts";
 import { type Costs, HANDLED, measuredCosts } from "./costs.ts";
@@ -312,7 +312,7 @@ describe("the bound on validators", () => {
     const script = [
       'import { admitValidators } from "./command.ts";',
       "admitValidators(400);",
-      'const { MAX_VALIDATORS } = await import("../../src/types/limits.ts");',
+      'const { MAX_VALIDATORS } = await import("@timecoin/protocol/types/limits");',
       "console.log(MAX_VALIDATORS);",
     ].join("\n");
     const args = ["--input-type=module", "--eval", script];

@@ -2,7 +2,7 @@
 // power are in the next one. A round fails if they get there; a round that some leave and that still decides before a
 // quorum has left it counts as none.
 
-import { quorumPower } from "../../src/crypto/certificate.ts";
+import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 
 export interface ViewChange {
   readonly height: number;

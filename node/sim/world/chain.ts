@@ -3,21 +3,21 @@
 // simulator's (keyring.ts): everything else about keys, hashes and ids is the production code's.
 
 import { inspect } from "node:util";
-import { compareBytes, equalBytes } from "../../src/codec/bytes.ts";
-import { txSignBytes } from "../../src/codec/sign-bytes.ts";
-import { txidOf } from "../../src/crypto/ids.ts";
-import type { SigningKey } from "../../src/crypto/keys.ts";
-import { keyHashOf, nodeIdOf, publicKeyOf } from "../../src/crypto/pure-keys.ts";
-import { type GenesisState, genesisState } from "../../src/genesis/ledger-start.ts";
-import { type Genesis, genesisHashOf, validatorSetOf } from "../../src/genesis.ts";
-import type { NodeSigner } from "../../src/ports.ts";
+import { compareBytes, equalBytes } from "@timecoin/protocol/codec/bytes";
+import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import type { SigningKey } from "@timecoin/protocol/crypto/keys";
+import { keyHashOf, nodeIdOf, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
+import { type Genesis, genesisHashOf, validatorSetOf } from "@timecoin/protocol/genesis";
+import { type GenesisState, genesisState } from "@timecoin/protocol/genesis/ledger-start";
 import type {
   OutPoint,
   Transaction,
   TransactionBody,
   ValidatorSet,
-} from "../../src/types/chain.ts";
-import { invariant } from "../../src/types/errors.ts";
+} from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
+import type { NodeSigner } from "../../src/ports.ts";
 import { fakeSign } from "./keyring.ts";
 
 /** Wallets with one genesis allocation each. */

@@ -2,10 +2,10 @@
 // with the machine, as `timed init` does. They outlive its processes. Two ways to keep them: quick-disks.ts, lists in memory that obey the rules of both ports,
 // for fast runs; and file-disks.ts, the production formats on a simulated disk, for whole runs.
 
+import type { SigningKey } from "@timecoin/protocol/crypto/keys";
+import type { Height } from "@timecoin/protocol/types/chain";
 import type { SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
-import type { SigningKey } from "../../src/crypto/keys.ts";
 import type { LastingSigner, Wal } from "../../src/ports.ts";
-import type { Height } from "../../src/types/chain.ts";
 import type { CrashKeeps } from "../../test/memory/memory-disk.ts";
 import type { ProcessGate } from "./process-gate.ts";
 

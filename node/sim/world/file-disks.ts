@@ -1,14 +1,14 @@
 // Log and sign state as production keeps them: the file formats of both, every byte of them, on a disk in memory that
 // loses, tears, fills up and fails.
 
+import type { SigningKey } from "@timecoin/protocol/crypto/keys";
+import type { Height } from "@timecoin/protocol/types/chain";
 import type { Disk } from "../../src/adapters/disk.ts";
 import { openFileWal } from "../../src/adapters/file-wal.ts";
 import { guardKey } from "../../src/adapters/signer/file-signer.ts";
 import { guardNextKey } from "../../src/adapters/signer/next-key.ts";
 import type { SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
 import { asidePath, writeSignState } from "../../src/adapters/signer/sign-state-file.ts";
-import type { SigningKey } from "../../src/crypto/keys.ts";
-import type { Height } from "../../src/types/chain.ts";
 import { type CrashKeeps, MemoryDisk } from "../../test/memory/memory-disk.ts";
 import type { Disks, DiskTrouble, OpenDisks, Seen } from "./disks.ts";
 import { KeptLog } from "./kept-log.ts";

@@ -1,6 +1,6 @@
 // The signer and the hold of a machine that remembers nothing of what its key has signed.
 
-import type { SigningKey } from "../../src/crypto/keys.ts";
+import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import { SignHold } from "../../src/driver/watches/sign-hold.ts";
 import type { LastingSigner } from "../../src/ports.ts";
 

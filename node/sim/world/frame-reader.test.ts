@@ -1,5 +1,5 @@
+import { encodeFrame } from "@timecoin/protocol/codec/frames";
 import { describe, expect, it } from "vitest";
-import { encodeFrame } from "../../src/codec/frames.ts";
 import { FrameReader } from "./frame-reader.ts";
 
 const ping = (nonce: number) => encodeFrame({ type: "ping", nonce });

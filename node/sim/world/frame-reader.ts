@@ -3,8 +3,8 @@
 // array, and what does not decode is refused again by each receiver. A message is kept for as long as somebody holds
 // its frame.
 
-import { decodeFrame, type Message } from "../../src/codec/frames.ts";
-import { CodedError } from "../../src/types/errors.ts";
+import { decodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { CodedError } from "@timecoin/protocol/types/errors";
 
 export class FrameReader {
   readonly #messages = new WeakMap<Uint8Array, Message>();

@@ -1,14 +1,14 @@
 // The blocks that exist when a run begins, so that a short run can cross the end of an epoch. They are empty, one
 // second apart and decided in round 0 by all validators. The production ledger builds them, once per size and height.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
+import { buildBlock } from "@timecoin/protocol/ledger/build-block";
+import { type Certificate, type Height, PRECOMMIT } from "@timecoin/protocol/types/chain";
+import type { BlockCommit } from "@timecoin/protocol/types/ledger";
 import type { SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
-import { toHex } from "../../src/codec/hex.ts";
-import { voteSignBytes } from "../../src/codec/sign-bytes.ts";
-import { blockHashOf } from "../../src/crypto/ids.ts";
-import { ledgerParamsOf } from "../../src/genesis/ledger-start.ts";
-import { buildBlock } from "../../src/ledger/build-block.ts";
-import { type Certificate, type Height, PRECOMMIT } from "../../src/types/chain.ts";
-import type { BlockCommit } from "../../src/types/ledger.ts";
 import { MemoryStore } from "../../test/memory/memory-store.ts";
 import { type Chain, keyOf } from "./chain.ts";
 import { fakeVerify } from "./keyring.ts";

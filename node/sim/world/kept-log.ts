@@ -1,8 +1,8 @@
 // Checks the contract of the Wal port: whatever was appended before a sync() survives any crash. There is one per
 // machine, and it outlives the machine's processes.
 
+import type { Height } from "@timecoin/protocol/types/chain";
 import type { Wal } from "../../src/ports.ts";
-import type { Height } from "../../src/types/chain.ts";
 
 export class KeptLog {
   /** What a sync() has promised last. */

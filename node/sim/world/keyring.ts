@@ -2,7 +2,7 @@
 // forge them, so only the holder of a key may call sign() with its index; what matters is that they
 // are checked everywhere and bind key and message, so a certificate that mixes them up is refused.
 
-import type { Validator, ValidatorSet } from "../../src/types/chain.ts";
+import type { Validator, ValidatorSet } from "@timecoin/protocol/types/chain";
 
 const sets = new Map<number, ValidatorSet>();
 

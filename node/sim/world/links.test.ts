@@ -1,8 +1,8 @@
 // What the links of a run lose, hold and slow down, until they heal and after.
 
+import { PRESETS } from "@timecoin/chaos/plan/regions";
+import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import { describe, expect, it } from "vitest";
-import { PRESETS } from "../../src/chaos/plan/regions.ts";
-import { decodeFrame, encodeFrame, type Message } from "../../src/codec/frames.ts";
 import { drawFaults } from "../faults/draw.ts";
 import type { FaultPlan, Partition } from "../faults/plan.ts";
 import { Links } from "./links.ts";

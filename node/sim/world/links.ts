@@ -3,7 +3,7 @@
 // If the plan gives each node a line, a frame waits until its sender's line is free and takes its size over the
 // line's rate to leave. In timed runs it comes in through the receiver's line in the same way.
 
-import { PRECOMMIT } from "../../src/types/chain.ts";
+import { PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { type FaultPlan, isApart, type Partition } from "../faults/plan.ts";
 import { delayInRegions } from "./regions.ts";
 import type { Rng } from "./rng.ts";

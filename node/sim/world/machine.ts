@@ -3,9 +3,12 @@
 // at a point of its gate, by a fatal error or with the power, and the next one finds what the disks kept.
 // Only signatures are fake (chain.ts), and in fast runs the disks have no file formats (disks.ts).
 
+import type { Message } from "@timecoin/protocol/codec/frames";
+import type { SigningKey } from "@timecoin/protocol/crypto/keys";
+import type { CertifiedBlock, Height, Transaction } from "@timecoin/protocol/types/chain";
+import type { ForkFound } from "@timecoin/protocol/types/fork";
+import type { BlockCommit, ChainHead } from "@timecoin/protocol/types/ledger";
 import { type HaltMarker, haltMarkerOf } from "../../src/adapters/halt-marker.ts";
-import type { Message } from "../../src/codec/frames.ts";
-import type { SigningKey } from "../../src/crypto/keys.ts";
 import {
   buildNode,
   type ConsensusNode,
@@ -15,9 +18,6 @@ import {
 import { seenSigning } from "../../src/daemon/seen-signing.ts";
 import { around } from "../../src/faults/around.ts";
 import type { LastingSigner, Log, Metrics, SignRequest, Transport } from "../../src/ports.ts";
-import type { CertifiedBlock, Height, Transaction } from "../../src/types/chain.ts";
-import type { ForkFound } from "../../src/types/fork.ts";
-import type { BlockCommit, ChainHead } from "../../src/types/ledger.ts";
 import { ALL_CRASHES, type CrashKeeps } from "../../test/memory/memory-disk.ts";
 import type { MemoryHub } from "../../test/memory/memory-hub.ts";
 import { type BatchKeeps, MemoryStore } from "../../test/memory/memory-store.ts";

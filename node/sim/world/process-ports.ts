@@ -1,12 +1,12 @@
 // The store and the links as one process sees them: each way out is a point of its gate, and a disk in
 // trouble fails the store's batches as the database reports them.
 
+import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { encodeFrame } from "@timecoin/protocol/codec/frames";
+import type { BlockCommit } from "@timecoin/protocol/types/ledger";
 import { storeError } from "../../src/adapters/level-store/errors.ts";
-import { ZERO_HASH } from "../../src/codec/bytes.ts";
-import { encodeFrame } from "../../src/codec/frames.ts";
 import { around } from "../../src/faults/around.ts";
 import type { Clock, Store, Transport } from "../../src/ports.ts";
-import type { BlockCommit } from "../../src/types/ledger.ts";
 import type { Disks } from "./disks.ts";
 import type { ProcessGate } from "./process-gate.ts";
 

@@ -2,11 +2,11 @@
 // ports. A record survives a crash only after sync(); a signature leaves only after its place is durable,
 // and the guard that decides what may be signed is the production rule (adapters/signer/sign-guard.ts).
 
+import type { SigningKey } from "@timecoin/protocol/crypto/keys";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { guardSigning, type SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
-import type { SigningKey } from "../../src/crypto/keys.ts";
 import type { LastingSigner, SignRequest, SignResult, Wal } from "../../src/ports.ts";
-import type { Height } from "../../src/types/chain.ts";
-import { CodedError } from "../../src/types/errors.ts";
 import type { CrashKeeps } from "../../test/memory/memory-disk.ts";
 import type { Disks, DiskTrouble, OpenDisks } from "./disks.ts";
 import type { ProcessGate } from "./process-gate.ts";

@@ -1,6 +1,6 @@
 // The delays between validators that are in the regions of a table, which is data with a source and a date.
 
-import { PRESETS, placeByWeight } from "../../src/chaos/plan/regions.ts";
+import { PRESETS, placeByWeight } from "@timecoin/chaos/plan/regions";
 
 /** The mean one-way delay between any two of so many validators that are in the 13 regions, equally many in each. */
 export function delayInRegions(nodes: number): (from: number, to: number) => number {

@@ -2,10 +2,10 @@
 // drops whatever is sent meanwhile. A round cut drops a step as a whole, rebroadcasts included, so that only some
 // nodes see a proposal, a polka or a commit.
 
-import type { Message } from "../../src/codec/frames.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { PREVOTE } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import { isNil } from "../../src/consensus/tally.ts";
-import { PREVOTE } from "../../src/types/chain.ts";
-import type { Vote } from "../../src/types/consensus.ts";
 import type { RoundCut } from "../faults/plan.ts";
 
 export interface RoundPlace {

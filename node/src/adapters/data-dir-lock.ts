@@ -6,10 +6,10 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { readPlainFile } from "@timecoin/runtime/bounded-read";
 import { ClassicLevel } from "classic-level";
 import * as z from "zod";
-import { CodedError } from "../types/errors.ts";
-import { readPlainFile } from "./bounded-read.ts";
 import { errorCodeOf } from "./disk.ts";
 
 export interface DataDirLock {

@@ -1,13 +1,13 @@
 import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { walConformance } from "../../test/conformance/wal-conformance.ts";
 import { ALL_CRASHES, DiskCrash, MemoryDisk } from "../../test/memory/memory-disk.ts";
 import { MemoryWal } from "../../test/memory/memory-wal.ts";
 import type { Wal } from "../ports.ts";
-import { CodedError } from "../types/errors.ts";
 import { openFileWal } from "./file-wal.ts";
 import { WAL_HEADER_BYTES } from "./wal-format.ts";
 

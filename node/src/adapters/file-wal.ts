@@ -11,11 +11,11 @@
 // until the log is reopened. The log has no size limit of its own; the driver bounds each height.
 
 import { dirname } from "node:path";
-import { concatBytes, equalBytes } from "../codec/bytes.ts";
-import { toHex } from "../codec/hex.ts";
+import { concatBytes, equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
 import type { Wal } from "../ports.ts";
-import type { Height } from "../types/chain.ts";
-import { CodedError, invariant, reasonOf } from "../types/errors.ts";
 import { type Disk, type FileNumber, isDiskFull, systemDisk } from "./disk.ts";
 import {
   decodeWal,

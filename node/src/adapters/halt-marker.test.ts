@@ -1,16 +1,16 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { encodeCertificate } from "@timecoin/protocol/codec/chain";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { BLOCK, CERTIFICATE } from "@timecoin/protocol/test/sample-messages";
+import { type Certificate, PRECOMMIT } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { ForkFound } from "@timecoin/protocol/types/fork";
 import { Command } from "commander";
 import { afterEach, describe, expect, it } from "vitest";
 import { ALL_CRASHES, DiskCrash, MemoryDisk } from "../../test/memory/memory-disk.ts";
-import { BLOCK, CERTIFICATE } from "../../test/sample-messages.ts";
-import { encodeCertificate } from "../codec/chain.ts";
-import { toHex } from "../codec/hex.ts";
 import { addHaltCommands } from "../daemon/halt-command.ts";
-import { type Certificate, PRECOMMIT } from "../types/chain.ts";
-import { CodedError } from "../types/errors.ts";
-import type { ForkFound } from "../types/fork.ts";
 import {
   divergenceMarkerOf,
   haltMarkerOf,

@@ -4,14 +4,14 @@
 // Clearing renames it, because it is the proof.
 
 import { dirname, join } from "node:path";
+import { encodeCertificate } from "@timecoin/protocol/codec/chain";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Certificate, UnixMs, ValidatorSet } from "@timecoin/protocol/types/chain";
+import type { Divergence } from "@timecoin/protocol/types/divergence";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { type ForkFound, namedIn } from "@timecoin/protocol/types/fork";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import * as z from "zod";
-import { encodeCertificate } from "../codec/chain.ts";
-import { toHex } from "../codec/hex.ts";
-import type { Certificate, UnixMs, ValidatorSet } from "../types/chain.ts";
-import type { Divergence } from "../types/divergence.ts";
-import { CodedError } from "../types/errors.ts";
-import { type ForkFound, namedIn } from "../types/fork.ts";
-import { STORED_FORMATS } from "../types/stored-formats.ts";
 import { type Disk, replaceDurably, systemDisk } from "./disk.ts";
 
 const MARKER_TYPE = STORED_FORMATS.halt;

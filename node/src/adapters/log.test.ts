@@ -1,5 +1,5 @@
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
-import { CodedError } from "../types/errors.ts";
 import { createLog, type LogOptions } from "./log.ts";
 import { prettyLine } from "./pretty-log.ts";
 

@@ -1,9 +1,9 @@
 // The Log port on pino: one JSON object per line, or a human-readable line.
 
+import { LOG_LEVELS, type LogLevel } from "@timecoin/protocol/types/log-level";
+import { logFormat, loggableFields } from "@timecoin/runtime/log-format";
 import { type DestinationStream, destination, type Logger, pino } from "pino";
 import type { Log } from "../ports.ts";
-import { LOG_LEVELS, type LogLevel } from "../types/log-level.ts";
-import { logFormat, loggableFields } from "./log-format.ts";
 import { prettyLine } from "./pretty-log.ts";
 
 export interface NodeLog extends Log {

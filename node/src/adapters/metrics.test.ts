@@ -1,6 +1,6 @@
+import { InvariantError } from "@timecoin/protocol/types/errors";
+import { MAX_SERIES, METRIC_ROWS } from "@timecoin/protocol/types/metrics";
 import { describe, expect, it } from "vitest";
-import { InvariantError } from "../types/errors.ts";
-import { MAX_SERIES, METRIC_ROWS } from "../types/metrics.ts";
 import { createMetrics } from "./metrics.ts";
 
 describe("createMetrics", () => {

@@ -3,16 +3,16 @@
 // under "other".
 
 import { type Histogram as Delays, monitorEventLoopDelay, performance } from "node:perf_hooks";
-import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
-import type { Metrics } from "../ports.ts";
-import { invariant } from "../types/errors.ts";
+import { invariant } from "@timecoin/protocol/types/errors";
 import {
   MAX_SERIES,
   METRIC_PREFIX,
   METRIC_ROWS,
   type MetricName,
   type MetricRow,
-} from "../types/metrics.ts";
+} from "@timecoin/protocol/types/metrics";
+import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
+import type { Metrics } from "../ports.ts";
 
 export interface PromMetrics extends Metrics {
   /** The exposition text of all metrics. */

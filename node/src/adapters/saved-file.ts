@@ -5,10 +5,10 @@
 
 import { renameSync } from "node:fs";
 import { open, rename } from "node:fs/promises";
+import { faultsOf, reasonOf } from "@timecoin/protocol/types/errors";
+import { readPlainFile } from "@timecoin/runtime/bounded-read";
 import * as z from "zod";
 import type { Clock, Log, Timer } from "../ports.ts";
-import { faultsOf, reasonOf } from "../types/errors.ts";
-import { readPlainFile } from "./bounded-read.ts";
 import { errorCodeOf } from "./disk.ts";
 
 export interface SavedFileOptions<S extends z.ZodType> {

@@ -14,7 +14,7 @@
 // detects the same errors as CRC-32C in JavaScript (0.3 GB/s, 3 ms per block).
 
 import { crc32 } from "node:zlib";
-import { fail, ok, type Result } from "../types/errors.ts";
+import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 
 export const WAL_VERSION = 1;
 export const WAL_HEADER_BYTES = 52;

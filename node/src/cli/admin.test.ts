@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import type { ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { NODE } from "../../test/fake-node-facts.ts";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { openNodeIdentity } from "../adapters/ws-transport/handshake/node-identity.ts";
-import { nodeIdOf } from "../crypto/pure-keys.ts";
 import { runCli } from "./program.ts";
 
 const TOKEN = "t".repeat(40);

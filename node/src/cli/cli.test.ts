@@ -1,28 +1,39 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { decodeTransaction } from "@timecoin/protocol/codec/chain";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { encodeLightBlock } from "@timecoin/protocol/codec/light-block";
+import { txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import {
+  blockHashOf,
+  payoutIdOf,
+  txidOf,
+  validatorsHashOf,
+  witnessIdOf,
+} from "@timecoin/protocol/crypto/ids";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { merkleRoot } from "@timecoin/protocol/crypto/merkle";
+import {
+  generateKeyPair,
+  keyHashOf,
+  signWithSeed,
+  verifyPure,
+} from "@timecoin/protocol/crypto/pure-keys";
+import { formatGenesis, validatorSetOf } from "@timecoin/protocol/genesis";
+import { isProved, requestIn } from "@timecoin/protocol/ledger/member-proofs";
+import { HEADER, TRANSACTION } from "@timecoin/protocol/test/sample-messages";
+import { PRECOMMIT, type Transaction } from "@timecoin/protocol/types/chain";
+import { fail } from "@timecoin/protocol/types/errors";
+import { readKeyFile } from "@timecoin/runtime/local-files";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { FakeNode, RICH, VALIDATOR } from "../../test/fake-node-facts.ts";
-import { HEADER, TRANSACTION } from "../../test/sample-messages.ts";
-import { readKeyFile } from "../adapters/local-files.ts";
-import { decodeTransaction } from "../codec/chain.ts";
-import { fromHex, toHex } from "../codec/hex.ts";
-import { encodeLightBlock } from "../codec/light-block.ts";
-import { txSignBytes, voteSignBytes } from "../codec/sign-bytes.ts";
-import { addressOf } from "../crypto/address.ts";
-import { blockHashOf, payoutIdOf, txidOf, validatorsHashOf, witnessIdOf } from "../crypto/ids.ts";
-import { formatSeed } from "../crypto/key-file.ts";
-import { merkleRoot } from "../crypto/merkle.ts";
-import { generateKeyPair, keyHashOf, signWithSeed, verifyPure } from "../crypto/pure-keys.ts";
-import { formatGenesis, validatorSetOf } from "../genesis.ts";
-import { isProved, requestIn } from "../ledger/member-proofs.ts";
 import { ANSWER_LIMITS, AnswerRoom } from "../rpc/answer-room.ts";
 import { dispatch } from "../rpc/dispatch.ts";
 import { methodNamed, RPC_METHODS } from "../rpc/method-table.ts";
 import { REQUEST_METHODS } from "../rpc/methods/request-methods.ts";
 import { Turns } from "../rpc/turns.ts";
-import { PRECOMMIT, type Transaction } from "../types/chain.ts";
-import { fail } from "../types/errors.ts";
 import { QUERIES } from "./commands/query-commands.ts";
 import { runCli } from "./program.ts";
 

@@ -1,13 +1,13 @@
+import { compareBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { encodeLightBlock } from "@timecoin/protocol/codec/light-block";
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { blockHashOf, validatorsHashOf } from "@timecoin/protocol/crypto/ids";
+import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { GENESIS_HASH, walletOf } from "@timecoin/protocol/test/ledger-fixtures";
+import { HEADER } from "@timecoin/protocol/test/sample-messages";
+import { type LightBlock, PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { expect, it } from "vitest";
-import { GENESIS_HASH, walletOf } from "../../test/ledger-fixtures.ts";
-import { HEADER } from "../../test/sample-messages.ts";
-import { compareBytes } from "../codec/bytes.ts";
-import { toHex } from "../codec/hex.ts";
-import { encodeLightBlock } from "../codec/light-block.ts";
-import { voteSignBytes } from "../codec/sign-bytes.ts";
-import { blockHashOf, validatorsHashOf } from "../crypto/ids.ts";
-import { verifySignature } from "../crypto/verify/verify.ts";
-import { type LightBlock, PRECOMMIT } from "../types/chain.ts";
 import { followChain } from "./follow-chain.ts";
 
 const rules = { genesisHash: GENESIS_HASH, verify: verifySignature, latestMs: Infinity };

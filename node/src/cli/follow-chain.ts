@@ -1,16 +1,20 @@
 // Verifies the chain from a trusted block to a later one, without trusting the node. If too many validators changed in
 // between, it bisects. An earlier block is proven by following parent hashes from the trusted one.
 
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { decodeBlock } from "@timecoin/protocol/codec/chain";
+import { fromHex } from "@timecoin/protocol/codec/hex";
+import { decodeLightBlock } from "@timecoin/protocol/codec/light-block";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import {
+  judgeLightBlock,
+  type LightRules,
+  type TrustedHeader,
+} from "@timecoin/protocol/ledger/light-client";
+import type { Block, BlockHeader, Height, LightBlock } from "@timecoin/protocol/types/chain";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
-import { equalBytes } from "../codec/bytes.ts";
-import { decodeBlock } from "../codec/chain.ts";
-import { fromHex } from "../codec/hex.ts";
-import { decodeLightBlock } from "../codec/light-block.ts";
-import { blockHashOf } from "../crypto/ids.ts";
-import { judgeLightBlock, type LightRules, type TrustedHeader } from "../ledger/light-client.ts";
-import type { Block, BlockHeader, Height, LightBlock } from "../types/chain.ts";
-import { CodedError, orThrow } from "../types/errors.ts";
-import { ask, RemoteError, type RpcClient } from "./rpc-client.ts";
 
 const Answer = z.object({ hex: z.string() });
 

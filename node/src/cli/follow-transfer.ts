@@ -1,10 +1,10 @@
 // Follows a submitted payment until it is final. A node that is busy, stopping or unreachable says nothing about the
 // payment, so requests are retried until the timeout. A failed request never means a failed payment.
 
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
-import { CodedError } from "../types/errors.ts";
 import type { CliIo } from "./cli-io.ts";
-import { ask, RemoteError, type RpcClient } from "./rpc-client.ts";
 
 const hash = z.string().regex(/^[0-9a-f]{64}$/);
 const FinalPlace = z.object({ height: z.int(), blockhash: hash });

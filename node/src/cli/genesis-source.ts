@@ -3,19 +3,19 @@
 // proofs of possession, so that no private key has to travel. Pure but for reading the named files.
 
 import { dirname, resolve } from "node:path";
-import * as z from "zod";
-import { readText } from "../adapters/local-files.ts";
-import { toHex } from "../codec/hex.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import {
   formatGenesis,
   type Genesis,
   GenesisFileSchema,
   parametersFor,
   parseGenesis,
-} from "../genesis.ts";
-import { settingInMs } from "../types/duration.ts";
-import { CodedError, faultsOf, orThrow } from "../types/errors.ts";
-import { yamlValueOf } from "../types/user-yaml.ts";
+} from "@timecoin/protocol/genesis";
+import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
+import { readText } from "@timecoin/runtime/local-files";
+import { settingInMs } from "@timecoin/runtime/pure/duration";
+import { yamlValueOf } from "@timecoin/runtime/pure/user-yaml";
+import * as z from "zod";
 
 const Shape = GenesisFileSchema.shape;
 

@@ -1,8 +1,11 @@
 // time-cli as a function from arguments and I/O to an exit code. Every failure is printed here with its code, reason
 // and next step (as one JSON object with --json).
 
+import { CodedError, ERRORS } from "@timecoin/protocol/types/errors";
+import { printable } from "@timecoin/runtime/pure/print";
+import { EXIT_CODES, exitCodeOf } from "@timecoin/sdk/node/cli-exit-codes";
+import { RemoteError } from "@timecoin/sdk/rpc-client";
 import { Command, CommanderError } from "commander";
-import { CodedError, ERRORS } from "../types/errors.ts";
 import type { CliIo } from "./cli-io.ts";
 import { CommandEnd } from "./command-end.ts";
 import { addAdminCommands } from "./commands/admin-commands.ts";
@@ -17,9 +20,6 @@ import { addStatusCommand } from "./commands/status-command.ts";
 import { addTrustCommand } from "./commands/trust-command.ts";
 import { addValidatorCommands } from "./commands/validator-commands.ts";
 import { addVerifyCommand } from "./commands/verify-command.ts";
-import { EXIT_CODES, exitCodeOf } from "./exit-codes.ts";
-import { printable } from "./print.ts";
-import { RemoteError } from "./rpc-client.ts";
 
 export const DEFAULT_RPC_URL = "http://127.0.0.1:24101";
 

@@ -1,7 +1,7 @@
 // Which keys differ between two configurations, by their dotted paths. Pure; used where a running node reads
 // its configuration again.
 
-import type { NodeConfig } from "../config.ts";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { valueAt } from "./layer.ts";
 import { CONFIG_LEAVES } from "./leaves.ts";
 

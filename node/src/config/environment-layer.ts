@@ -3,8 +3,8 @@
 // them: the development tooling's, and Kubernetes service links (a Service named timecoin becomes
 // TIMECOIN_SERVICE_HOST in every pod of its namespace).
 
-import { closest } from "../types/errors/closest.ts";
-import { fail, firstFaults, ok, type Result } from "../types/errors.ts";
+import { fail, firstFaults, ok, type Result } from "@timecoin/protocol/types/errors";
+import { closest } from "@timecoin/protocol/types/errors/closest";
 import { type ConfigLayer, textLayer } from "./layer.ts";
 import { CONFIG_LEAVES, type ConfigLeaf } from "./leaves.ts";
 

@@ -1,11 +1,11 @@
 // Turns schema issues into actionable lines: the key, where it was set, what is wrong, and the key
 // that was probably meant. A value is shown only if it cannot be a secret.
 
+import { firstFaults } from "@timecoin/protocol/types/errors";
+import { closest } from "@timecoin/protocol/types/errors/closest";
+import { shortened } from "@timecoin/protocol/types/user-text";
+import { DURATION_EXAMPLES } from "@timecoin/runtime/pure/duration";
 import type { z } from "zod";
-import { DURATION_EXAMPLES } from "../types/duration.ts";
-import { closest } from "../types/errors/closest.ts";
-import { firstFaults } from "../types/errors.ts";
-import { shortened } from "../types/user-text.ts";
 import { type ConfigLayer, type Path, valueAt } from "./layer.ts";
 import { CONFIG_LEAVES, leafAt } from "./leaves.ts";
 

@@ -2,8 +2,8 @@
 // description. They are derived from the schema, so variables, flags and the reference page cannot
 // drift from it.
 
+import { NodeConfigSchema } from "@timecoin/sdk/node/config";
 import * as z from "zod";
-import { NodeConfigSchema } from "../config.ts";
 
 type LeafKind = "string" | "integer" | "number" | "boolean" | "list";
 

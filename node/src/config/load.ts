@@ -2,10 +2,15 @@
 // invalid configuration is rejected as a whole, with every problem and its location.
 
 import { dirname, resolve } from "node:path";
-import { readPlainFile } from "../adapters/bounded-read.ts";
-import { isHomePath, isKeyLike, type NodeConfig, NodeConfigSchema } from "../config.ts";
-import { fail, ok, type Result, reasonOf } from "../types/errors.ts";
-import { decodeText } from "../types/user-text.ts";
+import { fail, ok, type Result, reasonOf } from "@timecoin/protocol/types/errors";
+import { decodeText } from "@timecoin/protocol/types/user-text";
+import { readPlainFile } from "@timecoin/runtime/bounded-read";
+import {
+  isHomePath,
+  isKeyLike,
+  type NodeConfig,
+  NodeConfigSchema,
+} from "@timecoin/sdk/node/config";
 import { renameAliases } from "./aliases.ts";
 import { CONFIG_FILE_VARIABLE, environmentLayer } from "./environment-layer.ts";
 import { explainIssues, sourceOf } from "./explain.ts";

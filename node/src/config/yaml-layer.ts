@@ -1,9 +1,9 @@
 // The YAML file as a configuration layer. It tracks each key's line and column, so that an error
 // points at what to edit. YAML aliases are rejected, because they can expand without bound.
 
+import { fail, firstFaults, ok, type Result } from "@timecoin/protocol/types/errors";
+import { readYaml } from "@timecoin/runtime/pure/user-yaml";
 import { isMap, isScalar, isSeq, type Node, visit } from "yaml";
-import { fail, firstFaults, ok, type Result } from "../types/errors.ts";
-import { readYaml } from "../types/user-yaml.ts";
 import { type ConfigLayer, type Path, type Tree, withTextsRead } from "./layer.ts";
 
 export const MAX_CONFIG_FILE_BYTES = 1024 * 1024;

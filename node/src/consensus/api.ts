@@ -14,8 +14,8 @@ import type {
   UnixMs,
   ValidatorSet,
   VoteType,
-} from "../types/chain.ts";
-import type { ProposalMessage, RoundCertificate, Vote } from "../types/consensus.ts";
+} from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, RoundCertificate, Vote } from "@timecoin/protocol/types/consensus";
 
 export type Step = "newHeight" | "propose" | "prevote" | "precommit" | "rebroadcast";
 

@@ -2,10 +2,10 @@
 // vote, which would make adding the votes one by one fail. Its votes are also counted singly, for the rules that
 // count voters, and compared, for evidence.
 
-import { equalBytes } from "../codec/bytes.ts";
-import type { Certificate } from "../types/chain.ts";
-import { PRECOMMIT, PREVOTE } from "../types/chain.ts";
-import { invariant } from "../types/errors.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import type { Certificate } from "@timecoin/protocol/types/chain";
+import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 import type { Effect } from "./api.ts";
 import { accuseVoter } from "./evidence.ts";
 import { startRound } from "./rounds.ts";

@@ -2,9 +2,9 @@
 // us. Its votes are also counted singly, because precommits of an old round may still commit, and compared, for
 // evidence.
 
-import { weighRoundCertificate } from "../crypto/round-certificate.ts";
-import type { RoundCertificate, VoteGroup } from "../types/consensus.ts";
-import { invariant } from "../types/errors.ts";
+import { weighRoundCertificate } from "@timecoin/protocol/crypto/round-certificate";
+import type { RoundCertificate, VoteGroup } from "@timecoin/protocol/types/consensus";
+import { invariant } from "@timecoin/protocol/types/errors";
 import type { Effect } from "./api.ts";
 import { applyCertificate } from "./apply-certificate.ts";
 import { tryDecide } from "./commit.ts";

@@ -2,8 +2,8 @@
 // because a peer may never see these votes (docs/reference/protocol.md#locks). A missing block is requested. After
 // the decision the core does nothing until enterHeight.
 
-import type { Certificate, CertifiedBlock } from "../types/chain.ts";
-import { invariant } from "../types/errors.ts";
+import type { Certificate, CertifiedBlock } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 import type { Effect, Input } from "./api.ts";
 import { type Commit, type ConsensusState, candidateOf } from "./state.ts";
 import { certificateOf, isNil, valueOf } from "./tally.ts";

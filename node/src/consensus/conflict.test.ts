@@ -1,10 +1,10 @@
 // Who is named if one height has two commit certificates.
 
+import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate";
+import type { Certificate } from "@timecoin/protocol/types/chain";
+import { InvariantError } from "@timecoin/protocol/types/errors";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { faultyPower, quorumPower } from "../crypto/certificate.ts";
-import type { Certificate } from "../types/chain.ts";
-import { InvariantError } from "../types/errors.ts";
 import { analyseConflict, isConflict } from "./conflict.ts";
 
 const hash = (byte: number) => new Uint8Array(32).fill(byte);

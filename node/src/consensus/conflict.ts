@@ -4,10 +4,10 @@
 // - Different rounds: the certificates prove nobody guilty. A validator that signed both has changed its lock. That
 //   is allowed with a PoLC for the second block, so each such validator must be asked for its PoLC.
 
-import { equalBytes } from "../codec/bytes.ts";
-import { type Certificate, PRECOMMIT } from "../types/chain.ts";
-import { invariant } from "../types/errors.ts";
-import type { Conflict } from "../types/fork.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { type Certificate, PRECOMMIT } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
+import type { Conflict } from "@timecoin/protocol/types/fork";
 import { isNil } from "./tally.ts";
 
 /** Do the two commit one height to different blocks? Both are verified commit certificates. */

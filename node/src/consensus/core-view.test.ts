@@ -1,12 +1,12 @@
 // The view on a core after any inputs: no request changes what the core holds or does next, and what it names is what
 // was fed.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { anyInput, begun, SELF, validators } from "../../test/consensus-inputs.ts";
-import { toHex } from "../codec/hex.ts";
-import { PRECOMMIT, PREVOTE } from "../types/chain.ts";
-import type { Vote } from "../types/consensus.ts";
 import type { Input } from "./api.ts";
 import { CoreView } from "./core-view.ts";
 import type { ConsensusState } from "./state.ts";

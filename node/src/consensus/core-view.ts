@@ -5,10 +5,10 @@
 // Callers must not modify a result, or keep it beyond the next input. Blocks, votes and certificates never change, so
 // they may be kept.
 
-import { equalBytes } from "../codec/bytes.ts";
-import { faultyPower } from "../crypto/certificate.ts";
-import type { Block, Certificate, Round, VoteType } from "../types/chain.ts";
-import type { ProposalMessage, Vote, VoteGroup } from "../types/consensus.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { faultyPower } from "@timecoin/protocol/crypto/certificate";
+import type { Block, Certificate, Round, VoteType } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, Vote, VoteGroup } from "@timecoin/protocol/types/consensus";
 import type { HeightContext, Step } from "./api.ts";
 import { isAwaited } from "./fetch-polka.ts";
 import { isQuorum } from "./round-certificate.ts";

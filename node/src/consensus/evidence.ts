@@ -2,8 +2,8 @@
 // self-contained and has no local times (docs/reference/protocol.md#evidence). Each offence is reported to the driver
 // once.
 
-import { PREVOTE } from "../types/chain.ts";
-import type { ProposalMessage, Vote } from "../types/consensus.ts";
+import { PREVOTE } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import type { Effect } from "./api.ts";
 import type { RoundState } from "./state.ts";
 import type { Tally } from "./tally.ts";

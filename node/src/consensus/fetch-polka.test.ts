@@ -1,8 +1,8 @@
 // The edges of asking for a polka's block; how it goes on is in node/scenarios/locks/polka-fetched.txt.
 
+import { BLOCK } from "@timecoin/protocol/test/sample-messages";
 import { describe, expect, it } from "vitest";
 import { newValidators } from "../../sim/world/keyring.ts";
-import { BLOCK } from "../../test/sample-messages.ts";
 import type { Effect } from "./api.ts";
 import { fetchPolka, isAwaited } from "./fetch-polka.ts";
 import { type ConsensusState, initialState, roundOf } from "./state.ts";

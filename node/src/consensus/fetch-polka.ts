@@ -3,7 +3,7 @@
 // The request waits until it is clear that the round's proposal will not arrive by itself. It is repeated with each
 // rebroadcast. The response is an ordinary proposal.
 
-import { equalBytes } from "../codec/bytes.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Effect } from "./api.ts";
 import { type ConsensusState, candidateOf } from "./state.ts";
 

@@ -1,14 +1,14 @@
 // The leaf rules one by one: who leads, how long to wait, what a lock permits, what justifies.
 
+import { sha256 } from "@timecoin/protocol/crypto/hash";
+import { leaderOf, leaderOrder } from "@timecoin/protocol/ledger/proposer";
+import type { Certificate } from "@timecoin/protocol/types/chain";
+import type { Proposal } from "@timecoin/protocol/types/consensus";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TEST_PARAMS } from "../../test/consensus-params.ts";
-import { sha256 } from "../crypto/hash.ts";
-import type { Certificate } from "../types/chain.ts";
-import type { Proposal } from "../types/consensus.ts";
 import type { ConsensusParams } from "./api.ts";
 import { lockPermits } from "./lock.ts";
-import { leaderOf, leaderOrder } from "./proposer.ts";
 import { polcJustifies } from "./receive-proposal.ts";
 import { grownMs, isTimely, rebroadcastMs, timeoutMs } from "./timeouts.ts";
 

@@ -2,10 +2,10 @@
 // it gets a PoLC at least as recent (lockPermits). The valid value is the block with the highest known PoLC, which
 // this node proposes when it leads. Both require that the block is held and valid.
 
-import { equalBytes } from "../codec/bytes.ts";
-import { toHex } from "../codec/hex.ts";
-import type { Certificate, Round } from "../types/chain.ts";
-import { invariant } from "../types/errors.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Certificate, Round } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 import type { Effect } from "./api.ts";
 import {
   type Candidate,

@@ -1,10 +1,10 @@
 // The leader's side of a round: propose the valid value with its PoLC if there is one, else a new block from the
 // driver. A proposal is asked for at most once per round.
 
-import { invariant } from "../types/errors.ts";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import { invariant } from "@timecoin/protocol/types/errors";
 import type { Effect, Input } from "./api.ts";
 import { polcOf } from "./lock.ts";
-import { leaderOf } from "./proposer.ts";
 import type { ConsensusState } from "./state.ts";
 
 /** Paper lines 14-19. On entering a round: the leader proposes, or asks for a block. */

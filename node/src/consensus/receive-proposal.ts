@@ -4,15 +4,20 @@
 // - The leader's signature does not cover the sender or the attached PoLC. A fault there counts against the sender
 //   only. The message is noted and dropped, and a good copy may follow.
 
-import { equalBytes } from "../codec/bytes.ts";
-import { type BlockHeader, type Certificate, PREVOTE, type UnixMs } from "../types/chain.ts";
-import type { Proposal, ProposalMessage } from "../types/consensus.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import {
+  type BlockHeader,
+  type Certificate,
+  PREVOTE,
+  type UnixMs,
+} from "@timecoin/protocol/types/chain";
+import type { Proposal, ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { Effect, Input } from "./api.ts";
 import { applyCertificate } from "./apply-certificate.ts";
 import { accuseLeader } from "./evidence.ts";
 import { isAwaited } from "./fetch-polka.ts";
 import { adoptWaitingPolka } from "./lock.ts";
-import { leaderOf } from "./proposer.ts";
 import { type ConsensusState, candidateOf, isKept, type RoundState, roundOf } from "./state.ts";
 import { isTimely } from "./timeouts.ts";
 

@@ -1,11 +1,11 @@
 // Groups of votes and back again.
 
+import { compareGroups } from "@timecoin/protocol/codec/round-certificate";
+import type { VoteType } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TEST_PARAMS } from "../../test/consensus-params.ts";
-import { compareGroups } from "../codec/round-certificate.ts";
-import type { VoteType } from "../types/chain.ts";
-import type { Vote } from "../types/consensus.ts";
 import type { HeightContext } from "./api.ts";
 import { entryByVotes, groupVotes, isQuorum, votesOf } from "./round-certificate.ts";
 import { type ConsensusState, initialState } from "./state.ts";

@@ -1,10 +1,10 @@
 // Builds the round certificate that this node broadcasts when it enters a round without a quorum for one value.
 // Bound: one vote per validator.
 
-import { equalBytes } from "../codec/bytes.ts";
-import { compareGroups } from "../codec/round-certificate.ts";
-import type { Height } from "../types/chain.ts";
-import type { RoundReason, Vote, VoteGroup } from "../types/consensus.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { compareGroups } from "@timecoin/protocol/codec/round-certificate";
+import type { Height } from "@timecoin/protocol/types/chain";
+import type { RoundReason, Vote, VoteGroup } from "@timecoin/protocol/types/consensus";
 import type { ConsensusState, RoundEntry } from "./state.ts";
 import { signersPower } from "./tally.ts";
 

@@ -2,9 +2,9 @@
 // left only with a justification that can be sent as one unit (state.entry): a certificate or a round certificate. So
 // a lagging node can always follow.
 
-import { faultyPower } from "../crypto/certificate.ts";
-import type { Round } from "../types/chain.ts";
-import type { Vote } from "../types/consensus.ts";
+import { faultyPower } from "@timecoin/protocol/crypto/certificate";
+import type { Round } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import type { Effect, HeldMessages } from "./api.ts";
 import { askForBlock } from "./commit.ts";
 import { polcOf } from "./lock.ts";

@@ -1,14 +1,14 @@
 // Edges of the rules that mutants showed to be untested (node/mutation): what holds only if one vote is a quorum of
 // its own, or if more than f validators contradict themselves.
 
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import type { Block, Certificate, VoteType } from "@timecoin/protocol/types/chain";
+import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import { describe, expect, it } from "vitest";
 import { checkInvariants } from "../../test/consensus-invariants.ts";
 import { TEST_PARAMS } from "../../test/consensus-params.ts";
-import type { Block, Certificate, VoteType } from "../types/chain.ts";
-import { PRECOMMIT, PREVOTE } from "../types/chain.ts";
-import type { Vote } from "../types/consensus.ts";
 import type { Effect, HeightContext, Input } from "./api.ts";
-import { leaderOf } from "./proposer.ts";
 import { type ConsensusState, initialState } from "./state.ts";
 import { step } from "./step.ts";
 import { addVote, newTally } from "./tally.ts";

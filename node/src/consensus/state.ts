@@ -2,11 +2,11 @@
 // keep an old copy, as step reuses its structures. Bounds: RETAINED_ROUNDS past and FUTURE_ROUNDS
 // coming rounds of votes, two blocks per round and that of its polka, and beyond those one vote per validator.
 
-import { equalBytes } from "../codec/bytes.ts";
-import { quorumPower, totalPowerOf } from "../crypto/certificate.ts";
-import type { Block, Certificate, Round } from "../types/chain.ts";
-import { PRECOMMIT, PREVOTE } from "../types/chain.ts";
-import type { ProposalMessage, RoundCertificate, Vote } from "../types/consensus.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
+import type { Block, Certificate, Round } from "@timecoin/protocol/types/chain";
+import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, RoundCertificate, Vote } from "@timecoin/protocol/types/consensus";
 import type { ConsensusParams, HeightContext, Step } from "./api.ts";
 import { newTally, slots, type Tally } from "./tally.ts";
 

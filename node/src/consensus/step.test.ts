@@ -1,14 +1,14 @@
 // What holds of step() as a whole: replay gives the same, inputs that do not belong are without effect,
 // bounds hold under floods, broken promises of the driver throw. Rule by rule: node/scenarios.
 
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import type { Block, Certificate, VoteType } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { checkInvariants } from "../../test/consensus-invariants.ts";
 import { TEST_PARAMS } from "../../test/consensus-params.ts";
-import type { Block, Certificate, VoteType } from "../types/chain.ts";
-import type { Vote } from "../types/consensus.ts";
 import type { Effect, HeightContext, Input, TimedInput } from "./api.ts";
-import { leaderOf } from "./proposer.ts";
 import { FUTURE_ROUNDS, initialState, RETAINED_ROUNDS } from "./state.ts";
 import { step } from "./step.ts";
 

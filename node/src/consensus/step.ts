@@ -3,7 +3,7 @@
 // relies on. step may modify the state that it is given, so the caller keeps only what it returns. README.md maps
 // each rule to its function and test.
 
-import { InvariantError, invariant } from "../types/errors.ts";
+import { InvariantError, invariant } from "@timecoin/protocol/types/errors";
 import type { Effect, HeightContext, Input, TimedInput } from "./api.ts";
 import { applyCertificate } from "./apply-certificate.ts";
 import { applyRoundCertificate } from "./apply-round-certificate.ts";

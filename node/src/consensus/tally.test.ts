@@ -1,10 +1,10 @@
 // Counting by power: properties over random votes against a plain recount.
 
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { quorumPower } from "@timecoin/protocol/crypto/certificate";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { equalBytes } from "../codec/bytes.ts";
-import { quorumPower } from "../crypto/certificate.ts";
-import type { Vote } from "../types/consensus.ts";
 import {
   addVote,
   certificateOf,

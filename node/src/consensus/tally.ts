@@ -3,10 +3,10 @@
 // one of its signers sent us a different vote (the hidden lock: docs/reference/protocol.md#certificates). Bound: one
 // vote and at most one value per validator.
 
-import { equalBytes } from "../codec/bytes.ts";
-import type { Certificate, ValidatorSet, VoteType } from "../types/chain.ts";
-import type { Vote } from "../types/consensus.ts";
-import { invariant } from "../types/errors.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import type { Certificate, ValidatorSet, VoteType } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
+import { invariant } from "@timecoin/protocol/types/errors";
 
 /** All votes for one value, nil included. */
 export interface ValueTally {

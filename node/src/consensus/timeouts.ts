@@ -1,7 +1,7 @@
 // How long each step waits: base × growth^round, capped. Timeouts touch liveness only, so nodes may
 // differ. Computed by repeated multiplication, so that a replay on another engine gives the same.
 
-import type { Round, UnixMs } from "../types/chain.ts";
+import type { Round, UnixMs } from "@timecoin/protocol/types/chain";
 import type { ConsensusParams, HeightContext } from "./api.ts";
 
 /** base × growth^round, at most `capMs`, in whole milliseconds. */

@@ -2,10 +2,10 @@
 // step and rounds only grow. A received vote is counted if its round is kept. Beyond those rounds, each validator's
 // highest vote is held for the jump rule.
 
-import { equalBytes } from "../codec/bytes.ts";
-import { PRECOMMIT, PREVOTE, type VoteType } from "../types/chain.ts";
-import type { Vote } from "../types/consensus.ts";
-import { invariant } from "../types/errors.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { PRECOMMIT, PREVOTE, type VoteType } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
+import { invariant } from "@timecoin/protocol/types/errors";
 import type { Effect } from "./api.ts";
 import { accuseVoter } from "./evidence.ts";
 import { adoptPolka } from "./lock.ts";

@@ -1,9 +1,9 @@
+import { ledgerWorld } from "@timecoin/protocol/test/ledger-fixtures";
+import type { Height } from "@timecoin/protocol/types/chain";
+import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import { describe, expect, it } from "vitest";
-import { ledgerWorld } from "../../test/ledger-fixtures.ts";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";
-import type { Height } from "../types/chain.ts";
-import type { SnapshotManifest } from "../types/snapshot.ts";
 import { ChainUpkeep, type ChainUpkeepOptions } from "./chain-upkeep.ts";
 
 type Made = Parameters<ChainUpkeepOptions["store"]["makeSnapshot"]>[1];

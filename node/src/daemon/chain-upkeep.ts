@@ -1,11 +1,11 @@
 // Background maintenance after commits: periodic snapshots for joining nodes, and pruning.
 
+import { ManifestSums } from "@timecoin/protocol/ledger/snapshot";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { LevelStore } from "../adapters/level-store/level-store.ts";
-import type { NodeConfig } from "../config.ts";
-import { ManifestSums } from "../ledger/snapshot.ts";
 import type { Clock, Log, Metrics } from "../ports.ts";
-import type { Height } from "../types/chain.ts";
-import { CodedError } from "../types/errors.ts";
 
 export interface ChainUpkeepOptions {
   readonly config: Pick<NodeConfig, "store">;

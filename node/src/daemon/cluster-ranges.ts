@@ -1,7 +1,7 @@
 // The address ranges exempt from per-address limits and bans. In a Kubernetes pod the node adds the
 // platform-specific ones, so that one configuration fits every cluster.
 
-import { parseIp, rangeOf, SIDECAR_ADDRESSES } from "../types/ip-range.ts";
+import { parseIp, rangeOf, SIDECAR_ADDRESSES } from "@timecoin/protocol/types/ip-range";
 
 /** Not routed on the internet. Some clusters take their pod addresses from it. */
 const RESERVED_RANGE = "240.0.0.0/4";

@@ -1,21 +1,21 @@
 // Builds one node's chain, mempool and driver on the given ports. The daemon passes the real
 // adapters; tests pass the in-memory ones.
 
-import type { NodeConfig } from "../config.ts";
-import { faultyPower, quorumPower, totalPowerOf } from "../crypto/certificate.ts";
-import { createVerifiedCache } from "../crypto/verify/verified-cache.ts";
-import { type VerifyFunction, verifySignature } from "../crypto/verify/verify.ts";
+import { faultyPower, quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
+import { createVerifiedCache } from "@timecoin/protocol/crypto/verify/verified-cache";
+import { type VerifyFunction, verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
+import type { Height } from "@timecoin/protocol/types/chain";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { ChainState } from "../driver/chain/chain-state.ts";
 import { Driver } from "../driver/driver.ts";
 import type { DriverOptions } from "../driver/driver-options.ts";
 import { waitingTransactions } from "../driver/peers/transactions/waiting-transactions.ts";
 import { SignHold } from "../driver/watches/sign-hold.ts";
-import { ledgerParamsOf } from "../genesis/ledger-start.ts";
-import { type Genesis, genesisHashOf } from "../genesis.ts";
 import { EvidencePool } from "../mempool/evidence-pool.ts";
 import { DEFAULT_MEMPOOL_LIMITS, Mempool } from "../mempool/mempool.ts";
 import type { LastingSigner, Verifier } from "../ports.ts";
-import type { Height } from "../types/chain.ts";
 import { guardTrust } from "./trust/trust-guard.ts";
 import { TwoKeys } from "./two-keys.ts";
 

@@ -2,16 +2,16 @@
 // itself, which opens only if a token file is configured. Apart from bans, changes last only until
 // the process exits.
 
+import { ok, type Result } from "@timecoin/protocol/types/errors";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { HttpListener } from "../adapters/http/http-server.ts";
 import type { NodeLog } from "../adapters/log.ts";
 import { parsePeerAddress } from "../adapters/ws-transport/addresses/peer-address.ts";
 import type { NodeIdentity } from "../adapters/ws-transport/handshake/node-identity.ts";
 import type { WsTransport } from "../adapters/ws-transport/ws-transport.ts";
-import type { NodeConfig } from "../config.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { AdminFacts, Reloaded } from "../ops/admin-facts.ts";
-import { ok, type Result } from "../types/errors.ts";
 import { openAdmin, type RpcOptions } from "./listeners.ts";
 import { ConfigReload } from "./reload.ts";
 

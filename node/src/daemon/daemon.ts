@@ -7,6 +7,11 @@
 // Stop: RPC (no new work) -> pending transactions -> driver (finishes a block being written) ->
 // peers -> operations listener -> write-ahead log, store, keys -> lock.
 
+import { verifyBackend, verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { assertVerifyRule } from "@timecoin/protocol/crypto/verify/verify-selftest";
+import type { Result } from "@timecoin/protocol/types/errors";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { lockDataDir } from "../adapters/data-dir-lock.ts";
 import {
   divergenceMarkerOf,
@@ -27,14 +32,9 @@ import {
   openNodeIdentity,
 } from "../adapters/ws-transport/handshake/node-identity.ts";
 import type { WsTransport } from "../adapters/ws-transport/ws-transport.ts";
-import type { NodeConfig } from "../config.ts";
-import { verifyBackend, verifySignature } from "../crypto/verify/verify.ts";
-import { assertVerifyRule } from "../crypto/verify/verify-selftest.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { Reloaded } from "../ops/admin-facts.ts";
-import type { NodeStatus } from "../ops/status-schema.ts";
 import type { Transport, Verifier } from "../ports.ts";
-import type { Result } from "../types/errors.ts";
 import { buildVersion } from "./build-version.ts";
 import { ChainUpkeep } from "./chain-upkeep.ts";
 import { buildNode, type ConsensusNode, type NodeOptions } from "./consensus-node.ts";

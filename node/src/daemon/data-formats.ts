@@ -3,13 +3,13 @@
 // write-ahead log and sign state check their own versions.
 
 import { join } from "node:path";
-import { readPlainFile } from "../adapters/bounded-read.ts";
 import {
   refuseOtherVersion,
   STORED_FORMATS,
   type StoredFormat,
   typeInJson,
-} from "../types/stored-formats.ts";
+} from "@timecoin/protocol/types/stored-formats";
+import { readPlainFile } from "@timecoin/runtime/bounded-read";
 import { formatOfWaiting, WAITING_FILE } from "./hand-over.ts";
 
 /** More than a full mempool as hex. */

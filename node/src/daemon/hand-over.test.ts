@@ -1,12 +1,12 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { decodeTransaction, encodeTransaction } from "@timecoin/protocol/codec/chain";
+import type { Transaction } from "@timecoin/protocol/types/chain";
+import { ok } from "@timecoin/protocol/types/errors";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
-import { decodeTransaction, encodeTransaction } from "../codec/chain.ts";
 import type { MempoolEntry } from "../mempool/rate-order.ts";
-import type { Transaction } from "../types/chain.ts";
-import { ok } from "../types/errors.ts";
 import { formatOfWaiting, type HandOverOptions, handOver, takeOver } from "./hand-over.ts";
 import { CommitListeners } from "./status/rpc-facts.ts";
 

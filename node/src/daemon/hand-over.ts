@@ -5,15 +5,15 @@
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { decodeTransaction, encodeTransaction } from "@timecoin/protocol/codec/chain";
+import type { HashHex, Transaction } from "@timecoin/protocol/types/chain";
+import { reasonOf } from "@timecoin/protocol/types/errors";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { replaceDurably, systemDisk } from "../adapters/disk.ts";
-import { decodeTransaction, encodeTransaction } from "../codec/chain.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { Mempool } from "../mempool/mempool.ts";
 import type { Clock, Log } from "../ports.ts";
 import type { NodeFacts } from "../rpc/node-facts.ts";
-import type { HashHex, Transaction } from "../types/chain.ts";
-import { reasonOf } from "../types/errors.ts";
-import { STORED_FORMATS } from "../types/stored-formats.ts";
 
 /** Longer than gossip takes to spread a transaction. */
 const HAND_OVER_MS = 3_000;

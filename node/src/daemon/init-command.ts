@@ -2,13 +2,13 @@
 // Whoever runs it asserts that the key has signed nothing under this genesis. The node must be
 // stopped.
 
+import type { Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { lockDataDir } from "../adapters/data-dir-lock.ts";
 import type { InitOutcome } from "../adapters/signer/init-sign-state.ts";
 import { readPublicKey } from "../adapters/signer/seed-file.ts";
 import { signStatePath } from "../adapters/signer/sign-state-file.ts";
-import type { NodeConfig } from "../config.ts";
-import type { Height } from "../types/chain.ts";
-import { CodedError } from "../types/errors.ts";
 import { finished, openChain } from "./open-chain.ts";
 import { initKey, nextKeyFileOf } from "./open-signer.ts";
 import { validatorWith } from "./own-keys.ts";

@@ -1,20 +1,20 @@
 // The daemon's HTTP listeners: operations, RPC, and the admin API over TLS. Each has its own port
 // and connection slots, so that the clients of one cannot exhaust another.
 
+import type { InvariantError } from "@timecoin/protocol/types/errors";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import type { NodeLog } from "../adapters/log.ts";
 import type { PromMetrics } from "../adapters/metrics.ts";
 import { systemClock, threadCpuMs } from "../adapters/system-clock.ts";
 import type { NodeIdentity } from "../adapters/ws-transport/handshake/node-identity.ts";
-import type { NodeConfig } from "../config.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { AdminFacts } from "../ops/admin-facts.ts";
 import type { BearerToken } from "../ops/bearer-token.ts";
 import { createOpsApp } from "../ops/ops-app.ts";
-import type { NodeStatus } from "../ops/status-schema.ts";
 import type { NodeFacts } from "../rpc/node-facts.ts";
 import { createRpcApp } from "../rpc/rpc-app.ts";
-import type { InvariantError } from "../types/errors.ts";
 import { measureSync } from "./status/sync-state.ts";
 
 interface Tools {

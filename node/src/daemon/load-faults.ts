@@ -3,13 +3,13 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import type { DiskState } from "@timecoin/chaos/plan/fault-spec";
+import { openSigningKey } from "@timecoin/protocol/crypto/keys";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { readSeedFile } from "../adapters/signer/seed-file.ts";
 import { signStatePath } from "../adapters/signer/sign-state-file.ts";
 import { systemClock } from "../adapters/system-clock.ts";
-import type { NodeConfig } from "../config.ts";
-import { openSigningKey } from "../crypto/keys.ts";
 import type { DataFiles } from "../faults/disk-harm.ts";
-import type { DiskState } from "../faults/fault-spec.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { Log, Metrics } from "../ports.ts";
 import { chainDirectory, type OpenChain, readGenesis, walPath } from "./open-chain.ts";

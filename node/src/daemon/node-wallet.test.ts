@@ -3,10 +3,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import { expect, it, onTestFinished } from "vitest";
 import { FakeNode, fakeHash, NODE, RICH, VALIDATOR } from "../../test/fake-node-facts.ts";
-import { formatSeed } from "../crypto/key-file.ts";
-import { type Member, NEVER } from "../types/validator-state.ts";
 import { type NodeWalletOptions, nodeWallet } from "./node-wallet.ts";
 
 /** A wallet without coins, on a chain whose members are made from the node's own. */

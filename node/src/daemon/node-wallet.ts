@@ -3,32 +3,32 @@
 // does. It sends one request at a time, and none that is already in the chain or the mempool. Key
 // files are read for each request.
 
-import { readSeedFile } from "../adapters/signer/seed-file.ts";
-import type { RpcClient } from "../cli/rpc-client.ts";
-import { type Asking, backOf, prepareTransfer } from "../cli/send-transfer.ts";
-import { requireKeyMaySign, requireQuorumWithout } from "../cli/validator-checks.ts";
+import { parseTime } from "@timecoin/protocol/codec/amount";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
+import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import { addressNetworkOf, type Genesis } from "@timecoin/protocol/genesis";
+import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
+import { CodedError, invariant, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
+import { keysOf } from "@timecoin/protocol/types/member-sets";
+import { bondOfTier } from "@timecoin/protocol/types/tiers";
+import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
+import type { RpcClient } from "@timecoin/sdk/rpc-client";
+import { type Asking, backOf, prepareTransfer } from "@timecoin/sdk/send-transfer";
+import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validator-checks";
 import {
   askToExit,
   askToRegister,
   askToVote,
   isKeyOf,
   signerOf,
-} from "../cli/validator-requests.ts";
-import { parseTime } from "../codec/amount.ts";
-import { equalBytes } from "../codec/bytes.ts";
-import { fromHex, toHex } from "../codec/hex.ts";
-import type { NodeConfig } from "../config.ts";
-import { addressOf, decodeAddress } from "../crypto/address.ts";
-import type { KeyPair } from "../crypto/pure-keys.ts";
-import { addressNetworkOf, type Genesis } from "../genesis.ts";
-import { requestIn } from "../ledger/member-proofs.ts";
+} from "@timecoin/sdk/validator-requests";
+import { readSeedFile } from "../adapters/signer/seed-file.ts";
 import type { Log } from "../ports.ts";
 import { methodNamed } from "../rpc/method-table.ts";
 import type { NodeFacts, NodeWallet, WalletAnswer, WalletRequest } from "../rpc/node-facts.ts";
-import { CodedError, invariant, orThrow, reasonOf } from "../types/errors.ts";
-import { keysOf } from "../types/member-sets.ts";
-import { bondOfTier } from "../types/tiers.ts";
-import { type Member, NEVER } from "../types/validator-state.ts";
 import { joinedWith } from "./own-keys.ts";
 
 export interface NodeWalletOptions {

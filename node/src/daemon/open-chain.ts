@@ -2,17 +2,17 @@
 // data directory of another genesis is refused.
 
 import { join } from "node:path";
-import { readPlainFile } from "../adapters/bounded-read.ts";
+import { verifyPossessionNative } from "@timecoin/protocol/crypto/keys";
+import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { decodeText } from "@timecoin/protocol/types/user-text";
+import { readPlainFile } from "@timecoin/runtime/bounded-read";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { type FileWalLog, openFileWal } from "../adapters/file-wal.ts";
 import type { LevelStore } from "../adapters/level-store/level-store.ts";
 import { openLevelStore } from "../adapters/level-store/open.ts";
-import type { NodeConfig } from "../config.ts";
-import { verifyPossessionNative } from "../crypto/keys.ts";
-import { genesisState } from "../genesis/ledger-start.ts";
-import { type Genesis, genesisHashOf, parseGenesis } from "../genesis.ts";
 import type { Log, Store } from "../ports.ts";
-import { CodedError, orThrow } from "../types/errors.ts";
-import { decodeText } from "../types/user-text.ts";
 
 const MAX_GENESIS_BYTES = 8 * 1024 * 1024;
 

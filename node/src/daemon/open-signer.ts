@@ -2,16 +2,16 @@
 // first look for the key's signatures in the chain data.
 
 import { rmSync } from "node:fs";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { openSigningKey } from "@timecoin/protocol/crypto/keys";
+import type { Height } from "@timecoin/protocol/types/chain";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { type FileSigner, openFileSigner } from "../adapters/signer/file-signer.ts";
 import { type InitOutcome, initSignState } from "../adapters/signer/init-sign-state.ts";
 import { guardNextKey } from "../adapters/signer/next-key.ts";
 import { readPublicKey, readSeedFile } from "../adapters/signer/seed-file.ts";
 import { asidePath, signStatePath } from "../adapters/signer/sign-state-file.ts";
-import { equalBytes } from "../codec/bytes.ts";
-import type { NodeConfig } from "../config.ts";
-import { openSigningKey } from "../crypto/keys.ts";
 import type { Log } from "../ports.ts";
-import type { Height } from "../types/chain.ts";
 import type { OpenChain } from "./open-chain.ts";
 import { joinedWith, memberOf, validatorWith } from "./own-keys.ts";
 import { seenSigning } from "./seen-signing.ts";

@@ -2,12 +2,12 @@
 
 import { lookup } from "node:dns";
 import { networkInterfaces } from "node:os";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { NodeLog } from "../adapters/log.ts";
 import { systemClock } from "../adapters/system-clock.ts";
 import { systemRandom } from "../adapters/system-random.ts";
 import type { NodeIdentity } from "../adapters/ws-transport/handshake/node-identity.ts";
 import { openWsTransport, type WsTransport } from "../adapters/ws-transport/ws-transport.ts";
-import type { NodeConfig } from "../config.ts";
 import type { ChainState } from "../driver/chain/chain-state.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { Metrics } from "../ports.ts";

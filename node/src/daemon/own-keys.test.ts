@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { generateKeyPair, type KeyPair, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
+import { NodeConfigSchema } from "@timecoin/sdk/node/config";
 import { afterAll, beforeEach, expect, it } from "vitest";
 import { fakeGenesis, NODE, RICH, VALIDATOR } from "../../test/fake-node-facts.ts";
-import { NodeConfigSchema } from "../config.ts";
-import { formatSeed } from "../crypto/key-file.ts";
-import { generateKeyPair, type KeyPair, nodeIdOf } from "../crypto/pure-keys.ts";
-import { genesisState } from "../genesis/ledger-start.ts";
 import { checkOwnKeys } from "./own-keys.ts";
 
 const OTHER = generateKeyPair(new Uint8Array(32).fill(9));

@@ -2,16 +2,16 @@
 // validator key and node key belong to the same member. A mismatch is refused before a port opens,
 // because it would otherwise show only as a validator that never signs.
 
-import { foreignAccess } from "../adapters/local-files.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import type { Genesis } from "@timecoin/protocol/genesis";
+import { CodedError, type ErrorCode } from "@timecoin/protocol/types/errors";
+import type { Member } from "@timecoin/protocol/types/validator-state";
+import { foreignAccess } from "@timecoin/runtime/local-files";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { readPublicKey } from "../adapters/signer/seed-file.ts";
-import { equalBytes } from "../codec/bytes.ts";
-import { toHex } from "../codec/hex.ts";
-import type { NodeConfig } from "../config.ts";
-import { nodeIdOf } from "../crypto/pure-keys.ts";
-import type { Genesis } from "../genesis.ts";
 import type { Log, Store } from "../ports.ts";
-import { CodedError, type ErrorCode } from "../types/errors.ts";
-import type { Member } from "../types/validator-state.ts";
 
 /** The genesis validator with this key. For one that joined later, see joinedWith. */
 export const memberOf = (genesis: Genesis, publicKey: Uint8Array) =>

@@ -2,10 +2,10 @@ import { execFileSync } from "node:child_process";
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import { type NodeConfig, type NodeConfigInput, NodeConfigSchema } from "@timecoin/sdk/node/config";
 import { afterAll, beforeEach, expect, it } from "vitest";
 import { createLog, type NodeLog } from "../adapters/log.ts";
-import { type NodeConfig, type NodeConfigInput, NodeConfigSchema } from "../config.ts";
-import { fail, ok, type Result } from "../types/errors.ts";
 import { ConfigReload } from "./reload.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "timecoin-reload-"));

@@ -2,14 +2,14 @@
 // and admin token take effect at once; every other change is reported and waits for the next start.
 // An invalid configuration is logged and changes nothing.
 
-import { readPlainFile } from "../adapters/bounded-read.ts";
+import { fail, ok, orThrow, type Result, reasonOf } from "@timecoin/protocol/types/errors";
+import { decodeText } from "@timecoin/protocol/types/user-text";
+import { readPlainFile } from "@timecoin/runtime/bounded-read";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { NodeLog } from "../adapters/log.ts";
 import { changedLeaves } from "../config/changed-leaves.ts";
-import type { NodeConfig } from "../config.ts";
 import type { Reloaded } from "../ops/admin-facts.ts";
 import { BearerToken } from "../ops/bearer-token.ts";
-import { fail, ok, orThrow, type Result, reasonOf } from "../types/errors.ts";
-import { decodeText } from "../types/user-text.ts";
 import { warnOfOpenFile } from "./own-keys.ts";
 
 const MAX_TOKEN_FILE_BYTES = 1024;

@@ -1,20 +1,19 @@
 // The commands of `timed`, and the process lifecycle of `timed run`. Signal handlers are installed
-// first, so a stop request during startup is honoured. Exit codes are in exit-codes.ts.
+// first, so a stop request during startup is honoured. Exit codes are in daemon-exit-codes.ts.
 
+import { CodedError, ok, orThrow, type Result } from "@timecoin/protocol/types/errors";
+import { repeatedSignal } from "@timecoin/runtime/repeated-signal";
+import { wholeNumber } from "@timecoin/runtime/whole-number";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
+import { DAEMON_EXITS, exitFor } from "@timecoin/sdk/node/daemon-exit-codes";
 import { type Command } from "commander";
 import { createLog, type NodeLog } from "../adapters/log.ts";
-import { repeatedSignal } from "../adapters/repeated-signal.ts";
 import { describeConfig } from "../config/describe.ts";
 import { addConfigFlags, configFlagsOf } from "../config/flags.ts";
 import { type ConfigRequest, loadConfig } from "../config/load.ts";
-import { wholeNumber } from "../config/whole-number.ts";
-import type { NodeConfig } from "../config.ts";
-import { onParentGone } from "../devnet/node-process.ts";
-import { CodedError, ok, orThrow, type Result } from "../types/errors.ts";
 import { addChainCommands } from "./backup/chain-command.ts";
 import { type Daemon, startDaemon } from "./daemon.ts";
 import { leaveLastWord } from "./ending/last-word.ts";
-import { DAEMON_EXITS, exitFor } from "./exit-codes.ts";
 import { addHaltCommands } from "./halt-command.ts";
 import { initValidator } from "./init-command.ts";
 
@@ -129,7 +128,8 @@ function waitForStopSignal(log: NodeLog): Promise<string> {
       }
       resolve("SIGINT");
     });
-    onParentGone(() => resolve("the devnet that started this node is gone"));
+    if (process.connected)
+      process.once("disconnect", () => resolve("the devnet that started this node is gone"));
   });
 }
 

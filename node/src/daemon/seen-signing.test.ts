@@ -1,11 +1,11 @@
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { openSigningKey } from "@timecoin/protocol/crypto/keys";
+import { doubleSigned } from "@timecoin/protocol/test/ledger-fixtures";
+import { PREVOTE } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../test/driver-network.ts";
-import { doubleSigned } from "../../test/ledger-fixtures.ts";
 import { MemoryWal } from "../../test/memory/memory-wal.ts";
-import { voteSignBytes } from "../codec/sign-bytes.ts";
-import { openSigningKey } from "../crypto/keys.ts";
 import { encodeWalRecord } from "../driver/core/wal-record.ts";
-import { PREVOTE } from "../types/chain.ts";
 import { seenSigning } from "./seen-signing.ts";
 
 /** Three of four validators at a height; the fourth was down from height 5 on. */

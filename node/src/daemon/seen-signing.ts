@@ -2,15 +2,15 @@
 // write-ahead log. The sign state must be at least as recent. If it is not, it was lost or is an
 // old copy, or the key is in use elsewhere.
 
-import { equalBytes } from "../codec/bytes.ts";
-import { proposalSignBytes, voteSignBytes } from "../codec/sign-bytes.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { validatorsAt } from "@timecoin/protocol/ledger/validator-state";
+import type { Certificate, Height } from "@timecoin/protocol/types/chain";
+import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import type { Input } from "../consensus/api.ts";
-import { verifySignature } from "../crypto/verify/verify.ts";
 import { decodeWalRecord } from "../driver/core/wal-record.ts";
-import { validatorsAt } from "../ledger/validator-state.ts";
 import type { Store, Wal } from "../ports.ts";
-import type { Certificate, Height } from "../types/chain.ts";
-import { CodedError, invariant } from "../types/errors.ts";
 
 export interface SeenSigningOptions {
   /** 32 bytes. */

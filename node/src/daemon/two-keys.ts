@@ -2,11 +2,11 @@
 // Each height's validator set determines which key signs. Each key has its own sign state, and
 // together they form one validator's history.
 
-import { equalBytes } from "../codec/bytes.ts";
-import { toHex } from "../codec/hex.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Height } from "@timecoin/protocol/types/chain";
 import type { ChainState } from "../driver/chain/chain-state.ts";
 import type { LastingSigner, Log, SignPlace, SignRequest, SignResult } from "../ports.ts";
-import type { Height } from "../types/chain.ts";
 
 export interface TwoKeysOptions {
   readonly first: LastingSigner;

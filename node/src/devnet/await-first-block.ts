@@ -2,8 +2,8 @@
 // a condition: the pause between two looks only keeps the machine free.
 
 import { setTimeout as pause } from "node:timers/promises";
-import { NodeStatusSchema } from "../ops/status-schema.ts";
-import { CodedError } from "../types/errors.ts";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { type NodePlan, opsUrlOf } from "./devnet-plan.ts";
 
 const LOOK_MS = 50;

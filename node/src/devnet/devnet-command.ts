@@ -1,11 +1,11 @@
 // `timed devnet` for commander: the options, this process's signals and output.
 
 import { randomBytes } from "node:crypto";
+import { millisecondsOption, msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
+import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
+import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { type Command, Option } from "commander";
-import { millisecondsOption, msOfSeconds, secondsOption } from "../config/duration-option.ts";
-import { wholeNumber } from "../config/whole-number.ts";
 import { runDevnet } from "./run-devnet.ts";
-import { stopOnSignals } from "./stop-on-signals.ts";
 
 interface CommandOptions {
   readonly validators: number;

@@ -4,16 +4,11 @@
 
 import { mkdirSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { stringify } from "yaml";
-import { readText, writeNewFile } from "../adapters/local-files.ts";
-import { initSignState } from "../adapters/signer/init-sign-state.ts";
-import { signStatePath } from "../adapters/signer/sign-state-file.ts";
-import { formatTime, parseTime } from "../codec/amount.ts";
-import { toHex } from "../codec/hex.ts";
-import type { NodeConfigInput } from "../config.ts";
-import { addressOf } from "../crypto/address.ts";
-import { formatSeed } from "../crypto/key-file.ts";
-import { generateKeyPair, nodeIdOf } from "../crypto/pure-keys.ts";
+import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { generateKeyPair, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import {
   formatGenesis,
   type GenesisFile,
@@ -21,11 +16,16 @@ import {
   genesisValidatorOf,
   parametersFor,
   parseGenesis,
-} from "../genesis.ts";
-import { CodedError, orThrow, reasonOf } from "../types/errors.ts";
-import { MAX_ALLOCATIONS } from "../types/limits.ts";
-import { STORED_FORMATS, whyOtherVersion } from "../types/stored-formats.ts";
-import { coinLadder } from "./coin-ladder.ts";
+} from "@timecoin/protocol/genesis";
+import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
+import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
+import { STORED_FORMATS, whyOtherVersion } from "@timecoin/protocol/types/stored-formats";
+import { readText, writeNewFile } from "@timecoin/runtime/local-files";
+import { coinLadder } from "@timecoin/sdk/coin-ladder";
+import type { NodeConfigInput } from "@timecoin/sdk/node/config";
+import { stringify } from "yaml";
+import { initSignState } from "../adapters/signer/init-sign-state.ts";
+import { signStatePath } from "../adapters/signer/sign-state-file.ts";
 import {
   type AccountPlan,
   adminPortOf,

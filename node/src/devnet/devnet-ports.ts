@@ -4,8 +4,8 @@
 // port of it from before the check until its end, so that two that start at once never share one.
 
 import { createServer, type Server } from "node:net";
+import { DEFAULT_PORTS } from "@timecoin/sdk/node/config";
 import { listenError } from "../adapters/http/listen-errors.ts";
-import { DEFAULT_PORTS } from "../config.ts";
 import { type AddressScheme, adminPortOf, type NodePlan, planNodes } from "./devnet-plan.ts";
 
 const DEFAULT_BASE_PORT = DEFAULT_PORTS.Devnet.p2p;

@@ -1,7 +1,7 @@
 // The report that a running devnet prints: nodes, funded accounts and next steps. It shows paths of key files, never
 // keys. Pure.
 
-import { formatForPeople } from "../cli/print.ts";
+import { formatForPeople } from "@timecoin/runtime/pure/print";
 import { type DevnetPlan, devnetPaths, opsUrlOf, rpcUrlOf } from "./devnet-plan.ts";
 
 export interface ReportOptions {

@@ -1,7 +1,7 @@
 // One node of a devnet as a child process: its output goes to its log file, its end is an event that
 // somebody always hears. Each child leads a process group of its own, so that Ctrl-C reaches the
 // devnet alone and it decides the order; a child whose devnet was killed sees its channel close
-// (onParentGone) and stops by itself.
+// and stops by itself.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
@@ -63,11 +63,6 @@ export function startNode({ name, logPath, args, env }: NodeProcessOptions): Nod
     isRunning: () => isRunning,
     kill: (signal) => void child.kill(signal),
   };
-}
-
-/** Calls `stop` when the devnet that started this process is gone; for the child's side. */
-export function onParentGone(stop: () => void): void {
-  if (process.connected) process.once("disconnect", stop);
 }
 
 const TAIL_BYTES = 16 * 1024;

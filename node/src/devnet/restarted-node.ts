@@ -2,7 +2,7 @@
 // continue. Backs off after quick exits, and gives up if a restart cannot help.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { DAEMON_EXITS } from "../daemon/exit-codes.ts";
+import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
 import { endOf, type NodeExit, type NodeProcess } from "./node-process.ts";
 
 /** An end that came sooner after the start counts as quick. */

@@ -5,8 +5,8 @@
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, extname, join, relative, resolve } from "node:path";
-import type { GenesisFile } from "../genesis.ts";
-import { CodedError } from "../types/errors.ts";
+import type { GenesisFile } from "@timecoin/protocol/genesis";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { awaitFirstBlock } from "./await-first-block.ts";
 import { readDevnet, writeDevnet } from "./devnet-files.ts";
 import { type DevnetPlan, devnetPaths, MAX_DEVNET_VALIDATORS } from "./devnet-plan.ts";

@@ -1,9 +1,12 @@
 // What a driver is given: its ports, the chain, and what the configuration and genesis say. Made by
 // daemon/consensus-node.ts.
 
-import type { Message } from "../codec/frames.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
+import type { BlockHeader, CertifiedBlock } from "@timecoin/protocol/types/chain";
+import type { Divergence } from "@timecoin/protocol/types/divergence";
+import type { ForkFound } from "@timecoin/protocol/types/fork";
 import type { ConsensusParams } from "../consensus/api.ts";
-import type { AppliedBlock } from "../ledger/apply-block.ts";
 import type { EvidencePool } from "../mempool/evidence-pool.ts";
 import type {
   Clock,
@@ -17,9 +20,6 @@ import type {
   Wal,
 } from "../ports.ts";
 import type { SyncOptions } from "../sync/planner.ts";
-import type { BlockHeader, CertifiedBlock } from "../types/chain.ts";
-import type { Divergence } from "../types/divergence.ts";
-import type { ForkFound } from "../types/fork.ts";
 import type { ChainState } from "./chain/chain-state.ts";
 import type { VoteRelayMode } from "./effects/vote-relay.ts";
 import type { DriverPool } from "./peers/transactions/tx-relay.ts";

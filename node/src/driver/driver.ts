@@ -6,12 +6,12 @@
 // A broken invariant or a disk error ends in onFatal: the process must stop; the WAL and the sign state
 // make the next start safe.
 
-import { toHex } from "../codec/hex.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { CertifiedBlock, Transaction } from "@timecoin/protocol/types/chain";
+import type { Result } from "@timecoin/protocol/types/errors";
 import type { HeightContext } from "../consensus/api.ts";
 import type { CoreView } from "../consensus/core-view.ts";
 import type { Peer, Timer } from "../ports.ts";
-import type { CertifiedBlock, Transaction } from "../types/chain.ts";
-import type { Result } from "../types/errors.ts";
 import type { DecidedBlock } from "./chain/block-run.ts";
 import { CommitMeter } from "./chain/measure-commit.ts";
 import type { CoreLoop } from "./core/core-loop.ts";

@@ -1,9 +1,9 @@
 // A large set does not answer its own slowness with more frames (docs/adr/0045). Production drivers on the
 // memory network.
 
+import type { CounterName } from "@timecoin/protocol/types/metrics";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../test/driver-network.ts";
-import type { CounterName } from "../types/metrics.ts";
 
 const VALIDATORS = 34;
 const QUORUM = 23;

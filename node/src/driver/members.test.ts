@@ -1,23 +1,28 @@
 // Validators join and leave a chain of whole nodes that goes on meanwhile (docs/adr/0032).
 
-import { describe, expect, it } from "vitest";
-import { DriverNetwork, type DriverNetworkOptions, nodeSeed } from "../../test/driver-network.ts";
-import type { TestNode } from "../../test/driver-node.ts";
-import { doubleSigned, walletOf } from "../../test/ledger-fixtures.ts";
-import { MemorySigner } from "../../test/memory/memory-signer.ts";
-import { txSignBytes, voteSignBytes } from "../codec/sign-bytes.ts";
-import { quorumPower } from "../crypto/certificate.ts";
-import { blockHashOf, txidOf } from "../crypto/ids.ts";
-import { openSigningKey, type SigningKey } from "../crypto/keys.ts";
+import { txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { quorumPower } from "@timecoin/protocol/crypto/certificate";
+import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
+import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
 import {
   exitPayload,
   readyPayload,
   registerPayload,
   rotatePayload,
-} from "../crypto/member-request.ts";
-import { nodeIdOf, publicKeyOf } from "../crypto/pure-keys.ts";
-import { type CertifiedBlock, type Height, type OutPoint, PRECOMMIT } from "../types/chain.ts";
-import { NEVER } from "../types/validator-state.ts";
+} from "@timecoin/protocol/crypto/member-request";
+import { nodeIdOf, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
+import { doubleSigned, walletOf } from "@timecoin/protocol/test/ledger-fixtures";
+import {
+  type CertifiedBlock,
+  type Height,
+  type OutPoint,
+  PRECOMMIT,
+} from "@timecoin/protocol/types/chain";
+import { NEVER } from "@timecoin/protocol/types/validator-state";
+import { describe, expect, it } from "vitest";
+import { DriverNetwork, type DriverNetworkOptions, nodeSeed } from "../../test/driver-network.ts";
+import type { TestNode } from "../../test/driver-node.ts";
+import { MemorySigner } from "../../test/memory/memory-signer.ts";
 
 const BOND = 1_000_000n;
 const FEE = 20_000n;

@@ -1,10 +1,10 @@
 // What a running network tells the metrics. The recorder is as strict as the registry, so every other
 // test of the driver also holds each written name and label to the table.
 
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import { invariant } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../test/driver-network.ts";
-import { leaderOf } from "../consensus/proposer.ts";
-import { invariant } from "../types/errors.ts";
 
 describe("the driver's metrics", () => {
   it("count who signed from the certificates that the blocks contain", () => {

@@ -1,13 +1,13 @@
 // Puts the parts of the driver together, in the order of the import rules. Each part is given by name what it
 // needs, and nothing else; what is made later it is given as a function. Called by the driver, once.
 
-import { decodeFrame } from "../codec/frames.ts";
+import { decodeFrame } from "@timecoin/protocol/codec/frames";
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import type { Divergence } from "@timecoin/protocol/types/divergence";
+import type { ForkFound } from "@timecoin/protocol/types/fork";
 import type { Input } from "../consensus/api.ts";
 import type { CoreView } from "../consensus/core-view.ts";
 import type { Clock } from "../ports.ts";
-import type { CertifiedBlock } from "../types/chain.ts";
-import type { Divergence } from "../types/divergence.ts";
-import type { ForkFound } from "../types/fork.ts";
 import { CoreLoop } from "./core/core-loop.ts";
 import { ConsensusTimers, type FiredTimeout } from "./core/timers.ts";
 import type { DriverOptions } from "./driver-options.ts";

@@ -1,9 +1,9 @@
+import { FAULT_KINDS, type FaultKind, FaultRequestSchema } from "@timecoin/chaos/plan/fault-spec";
 import { beforeEach, expect, it } from "vitest";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";
 import type { Log } from "../ports.ts";
 import { ActiveFaults, type Effects, MAX_FAULTS } from "./active-faults.ts";
-import { FAULT_KINDS, type FaultKind, FaultRequestSchema } from "./fault-spec.ts";
 import { Hits } from "./hits.ts";
 
 const silent = (): void => {};

@@ -2,8 +2,6 @@
 // and none outlives the process. After every change, the effect of the changed kind receives all
 // active faults of that kind.
 
-import type { Clock, Log, Metrics, Timer } from "../ports.ts";
-import { fail, ok, type Result } from "../types/errors.ts";
 import {
   FAULT_KINDS,
   type Fault,
@@ -12,7 +10,9 @@ import {
   kindOf,
   type ListedFault,
   type SpecOf,
-} from "./fault-spec.ts";
+} from "@timecoin/chaos/plan/fault-spec";
+import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import type { Clock, Log, Metrics, Timer } from "../ports.ts";
 import type { Hits } from "./hits.ts";
 
 export const MAX_FAULTS = 64;

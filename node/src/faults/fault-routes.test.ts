@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { orThrow } from "@timecoin/protocol/types/errors";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";
@@ -7,7 +8,6 @@ import { createAdminApp } from "../ops/admin-app.ts";
 import type { AdminFacts } from "../ops/admin-facts.ts";
 import { BearerToken } from "../ops/bearer-token.ts";
 import type { Log } from "../ports.ts";
-import { orThrow } from "../types/errors.ts";
 import { Faults } from "./open-faults.ts";
 
 const TOKEN = "t".repeat(32);

@@ -1,12 +1,16 @@
 // The admin API's fault routes (docs/reference/admin.md): start, stop and list faults, and measure
 // their effect. They are part of the admin application, so every request is authenticated.
 
+import {
+  type DiskState,
+  type EnteredRounds,
+  FaultRequestSchema,
+} from "@timecoin/chaos/plan/fault-spec";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import type { Express } from "express";
 import * as z from "zod";
 import { bodyOf } from "../ops/admin-body.ts";
-import { CodedError, orThrow } from "../types/errors.ts";
 import type { ActiveFaults } from "./active-faults.ts";
-import { type DiskState, type EnteredRounds, FaultRequestSchema } from "./fault-spec.ts";
 import type { MeasuredLink } from "./link-probe.ts";
 
 const FaultId = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/);

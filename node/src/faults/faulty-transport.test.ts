@@ -1,6 +1,7 @@
 // Network faults between real transports on loopback: that they take effect, and that they end.
 
 import { lookup } from "node:dns";
+import { decodeFrame, encodeFrame } from "@timecoin/protocol/codec/frames";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import {
   RecordedEvents,
@@ -10,7 +11,6 @@ import { conformanceWorld } from "../../test/memory/memory-world.ts";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";
 import { until, WsNodes, type WsTestNode } from "../../test/ws-nodes.ts";
 import { systemClock } from "../adapters/system-clock.ts";
-import { decodeFrame, encodeFrame } from "../codec/frames.ts";
 import type { Log, Peer, Transport } from "../ports.ts";
 import { FaultyTransport } from "./faulty-transport.ts";
 import { Hits } from "./hits.ts";

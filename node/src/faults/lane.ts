@@ -5,11 +5,11 @@
 // Bound: MAX_LANE_BYTES queued or in flight, or MAX_CUT_BYTES during a partition; beyond that put()
 // refuses.
 
+import { SENT_AGAIN_MS } from "@timecoin/chaos/plan/fault-spec";
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import { FRAME_OVERHEAD_BYTES, FrameQueue } from "../adapters/ws-transport/links/frame-queue.ts";
 import { isUrgent } from "../adapters/ws-transport/links/outbox.ts";
 import type { Clock, Timer } from "../ports.ts";
-import { TokenBucket } from "../types/token-bucket.ts";
-import { SENT_AGAIN_MS } from "./fault-spec.ts";
 import { CLEAR, type LinkAct, type LinkRules } from "./link-rules.ts";
 
 /** The same as a real link's queue for one peer. */

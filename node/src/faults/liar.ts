@@ -2,16 +2,16 @@
 // altered and signed again with its own key, bypassing the double-sign guard. An honest network
 // must detect this, so the validator may permanently lose its vote and part of its bond.
 
-import { equalBytes, isZero, ZERO_HASH } from "../codec/bytes.ts";
-import { decodeFrame, encodeFrame, type Message } from "../codec/frames.ts";
-import { toHex } from "../codec/hex.ts";
-import { proposalSignBytes, voteSignBytes } from "../codec/sign-bytes.ts";
-import { blockHashOf } from "../crypto/ids.ts";
-import type { SigningKey } from "../crypto/keys.ts";
+import type { SpecOf } from "@timecoin/chaos/plan/fault-spec";
+import { equalBytes, isZero, ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import type { SigningKey } from "@timecoin/protocol/crypto/keys";
+import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
+import { BoundedMap } from "@timecoin/runtime/pure/bounded-map";
 import type { Clock } from "../ports.ts";
-import { BoundedMap } from "../types/bounded-map.ts";
-import type { ProposalMessage, Vote } from "../types/consensus.ts";
-import type { SpecOf } from "./fault-spec.ts";
 import type { Hits } from "./hits.ts";
 
 type Behaviour = SpecOf<"byzantine">["behaviour"];

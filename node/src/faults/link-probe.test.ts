@@ -1,7 +1,7 @@
 import { setImmediate as turn } from "node:timers/promises";
+import { decodeFrame, encodeFrame } from "@timecoin/protocol/codec/frames";
 import { expect, it } from "vitest";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
-import { decodeFrame, encodeFrame } from "../codec/frames.ts";
 import { LinkProbe } from "./link-probe.ts";
 
 /** Measures so many links on virtual time, which goes on in steps of `stepMs`. */

@@ -2,9 +2,9 @@
 // other frames, and the peer replies as to any ping. This shows that a fault works, and that it has
 // ended.
 
-import { decodeFrame, encodeFrame, frameTypeOf } from "../codec/frames.ts";
+import { PING_WAIT_MS } from "@timecoin/chaos/plan/fault-spec";
+import { decodeFrame, encodeFrame, frameTypeOf } from "@timecoin/protocol/codec/frames";
 import type { Clock, Timer } from "../ports.ts";
-import { PING_WAIT_MS } from "./fault-spec.ts";
 
 export interface MeasuredLink {
   /** Node id of the peer. */

@@ -1,5 +1,5 @@
+import { FaultRequestSchema } from "@timecoin/chaos/plan/fault-spec";
 import { expect, it } from "vitest";
-import { FaultRequestSchema } from "./fault-spec.ts";
 import { CLEAR, isApart, type LinkFaults, rulesOf } from "./link-rules.ts";
 
 const [A, B] = ["aa".repeat(20), "bb".repeat(20)];

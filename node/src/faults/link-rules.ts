@@ -1,7 +1,7 @@
 // Combines a node's network faults into the rules for one direction of one link: delays add up, the
 // lowest bandwidth wins, and any partition cuts it.
 
-import type { SpecOf } from "./fault-spec.ts";
+import type { SpecOf } from "@timecoin/chaos/plan/fault-spec";
 
 export interface LinkFaults {
   readonly network: readonly SpecOf<"network">[];

@@ -1,14 +1,14 @@
 // Faults on one node of a whole network, on virtual time: their effect on it, and that the others
 // continue.
 
+import { FaultRequestSchema } from "@timecoin/chaos/plan/fault-spec";
+import { ejectedOf } from "@timecoin/protocol/ledger/validator-state";
+import { orThrow } from "@timecoin/protocol/types/errors";
 import { beforeEach, expect, it } from "vitest";
 import { DriverNetwork } from "../../test/driver-network.ts";
 import type { TestNode } from "../../test/driver-node.ts";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";
-import { ejectedOf } from "../ledger/validator-state.ts";
 import type { Log } from "../ports.ts";
-import { orThrow } from "../types/errors.ts";
-import { FaultRequestSchema } from "./fault-spec.ts";
 import { Faults } from "./open-faults.ts";
 
 const VICTIM = 2;

@@ -2,10 +2,10 @@
 // and a paused process.
 
 import type { LookupFunction } from "node:net";
+import type { SpecOf } from "@timecoin/chaos/plan/fault-spec";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import type { Clock, LastingSigner, Store, Timer, Wal } from "../ports.ts";
-import { CodedError } from "../types/errors.ts";
 import { around } from "./around.ts";
-import type { SpecOf } from "./fault-spec.ts";
 import type { Hits } from "./hits.ts";
 
 /** The ports that machine faults wrap. */

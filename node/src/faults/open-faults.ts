@@ -2,13 +2,13 @@
 // admin API is enabled, so no other node has this code in memory.
 
 import type { LookupFunction } from "node:net";
+import { type DiskState, type Fault, kindOf, type SpecOf } from "@timecoin/chaos/plan/fault-spec";
+import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Express } from "express";
-import type { SigningKey } from "../crypto/keys.ts";
 import type { Clock, Log, Metrics, Transport } from "../ports.ts";
 import { ActiveFaults, type Effects } from "./active-faults.ts";
 import { type DataFiles, orderHarm } from "./disk-harm.ts";
 import { addFaultRoutes } from "./fault-routes.ts";
-import { type DiskState, type Fault, kindOf, type SpecOf } from "./fault-spec.ts";
 import { FaultyTransport } from "./faulty-transport.ts";
 import { Hits } from "./hits.ts";
 import { Liar } from "./liar.ts";

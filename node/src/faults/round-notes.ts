@@ -1,9 +1,9 @@
 // Records when this node entered each round of the heights that needed more than one, so that an
 // experiment can measure view changes. It intercepts the driver's log, at any log level.
 
+import type { EnteredRounds } from "@timecoin/chaos/plan/fault-spec";
 import type { Clock, Log } from "../ports.ts";
 import { around } from "./around.ts";
-import type { EnteredRounds } from "./fault-spec.ts";
 
 const MAX_NOTES = 2_048;
 

@@ -2,8 +2,8 @@
 // hold memory until the fault ends.
 
 import { Worker } from "node:worker_threads";
+import type { SpecOf } from "@timecoin/chaos/plan/fault-spec";
 import type { Log } from "../ports.ts";
-import type { SpecOf } from "./fault-spec.ts";
 import type { Hits } from "./hits.ts";
 
 const FULL_PERCENT = 100;

@@ -2,11 +2,11 @@
 // not inputs: 24 ancestors can have hundreds of inputs, and one selection looks up the ancestors of thousands of
 // transactions. Walking the inputs takes 3.6 s for 400 of them.
 
-import { toHex } from "../codec/hex.ts";
-import { BLOCK_BYTES_FLOOR } from "../ledger/params.ts";
-import type { PricedTx } from "../ledger/validate-transaction.ts";
-import type { HashHex, Transaction } from "../types/chain.ts";
-import { invariant } from "../types/errors.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { BLOCK_BYTES_FLOOR } from "@timecoin/protocol/ledger/params";
+import type { PricedTx } from "@timecoin/protocol/ledger/validate-transaction";
+import type { HashHex, Transaction } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 import type { MempoolEntry } from "./rate-order.ts";
 
 type Weighed = Pick<PricedTx, "fee" | "sizeBytes">;

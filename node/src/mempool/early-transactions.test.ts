@@ -1,5 +1,5 @@
+import type { Transaction } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
-import type { Transaction } from "../types/chain.ts";
 import { EarlyTransactions } from "./early-transactions.ts";
 
 const childOf = (...parents: readonly number[]): Transaction => ({

@@ -3,8 +3,8 @@
 // Bounds: MAX_EARLY transactions and MAX_EARLY_BYTES in total, MAX_OF_PEER from one peer, each for WAIT_MS. When the
 // pool is full, the peer with the most entries loses its oldest.
 
-import { toHex } from "../codec/hex.ts";
-import type { HashHex, Transaction } from "../types/chain.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { HashHex, Transaction } from "@timecoin/protocol/types/chain";
 
 const MAX_EARLY = 500;
 const MAX_EARLY_BYTES = 2 * 1024 * 1024;

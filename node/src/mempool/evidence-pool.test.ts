@@ -1,13 +1,13 @@
-import { describe, expect, it } from "vitest";
+import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import {
   doubleSigned,
   ledgerWorld,
   sampleGenesis,
   VALIDATOR_KEYS,
   walletOf,
-} from "../../test/ledger-fixtures.ts";
-import type { SigningKey } from "../crypto/keys.ts";
-import type { ChainHead } from "../types/ledger.ts";
+} from "@timecoin/protocol/test/ledger-fixtures";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import { describe, expect, it } from "vitest";
 import { EvidencePool } from "./evidence-pool.ts";
 
 const MAX_AGE = 50;

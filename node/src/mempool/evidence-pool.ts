@@ -8,15 +8,15 @@
 //
 // Bound: one piece per member that is not convicted, so at most MAX_MEMBERS.
 
-import { equalBytes } from "../codec/bytes.ts";
-import { toHex } from "../codec/hex.ts";
-import { type EvidenceFault, verifyEvidence } from "../ledger/evidence.ts";
-import type { TxRules } from "../ledger/validate-transaction.ts";
-import type { HashHex } from "../types/chain.ts";
-import { fail, ok, type Result } from "../types/errors.ts";
-import type { Evidence } from "../types/evidence.ts";
-import type { ChainHead } from "../types/ledger.ts";
-import { keysOf } from "../types/member-sets.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { type EvidenceFault, verifyEvidence } from "@timecoin/protocol/ledger/evidence";
+import type { TxRules } from "@timecoin/protocol/ledger/validate-transaction";
+import type { HashHex } from "@timecoin/protocol/types/chain";
+import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import type { Evidence } from "@timecoin/protocol/types/evidence";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import { keysOf } from "@timecoin/protocol/types/member-sets";
 
 export class EvidencePool {
   readonly #rules: TxRules;

@@ -1,5 +1,8 @@
-import * as fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { buildBlock } from "@timecoin/protocol/ledger/build-block";
+import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
+import { type CheckedTransaction, identify } from "@timecoin/protocol/ledger/validate-transaction";
 import {
   checkedOf,
   ledgerWorld,
@@ -9,14 +12,11 @@ import {
   transfer,
   VALIDATORS,
   walletOf,
-} from "../../test/ledger-fixtures.ts";
-import { ZERO_HASH } from "../codec/bytes.ts";
-import { txidOf } from "../crypto/ids.ts";
-import { buildBlock } from "../ledger/build-block.ts";
-import { outPointKey } from "../ledger/utxo-view.ts";
-import { type CheckedTransaction, identify } from "../ledger/validate-transaction.ts";
-import type { OutPoint, Transaction } from "../types/chain.ts";
-import type { Utxo } from "../types/ledger.ts";
+} from "@timecoin/protocol/test/ledger-fixtures";
+import type { OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
+import * as fc from "fast-check";
+import { describe, expect, it } from "vitest";
 import { DEFAULT_MEMPOOL_LIMITS, Mempool } from "./mempool.ts";
 
 const world = ledgerWorld(sampleGenesis(60));

@@ -1,4 +1,7 @@
-import { describe, expect, it } from "vitest";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { txidOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
+import { identify } from "@timecoin/protocol/ledger/validate-transaction";
 import {
   ledgerWorld,
   outputOf,
@@ -6,13 +9,10 @@ import {
   sampleGenesis,
   transfer,
   walletOf,
-} from "../../test/ledger-fixtures.ts";
-import { toHex } from "../codec/hex.ts";
-import { txidOf, witnessIdOf } from "../crypto/ids.ts";
-import { outPointKey } from "../ledger/utxo-view.ts";
-import { identify } from "../ledger/validate-transaction.ts";
-import type { OutPoint, Transaction } from "../types/chain.ts";
-import type { Utxo } from "../types/ledger.ts";
+} from "@timecoin/protocol/test/ledger-fixtures";
+import type { OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
+import { describe, expect, it } from "vitest";
 import { DEFAULT_MEMPOOL_LIMITS, Mempool, type MempoolLimits } from "./mempool.ts";
 
 const world = ledgerWorld(sampleGenesis(60));

@@ -10,9 +10,9 @@
 // checkInvariants). Nothing is validated again after a commit: no rule of this version depends on the height, and
 // every transaction that conflicts with the block is removed.
 
-import { toHex } from "../codec/hex.ts";
-import { BLOCK_BYTES_FLOOR } from "../ledger/params.ts";
-import { outPointKey, outputOf, type UtxoView } from "../ledger/utxo-view.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { BLOCK_BYTES_FLOOR } from "@timecoin/protocol/ledger/params";
+import { outPointKey, outputOf, type UtxoView } from "@timecoin/protocol/ledger/utxo-view";
 import {
   type CheckedTransaction,
   checkSpend,
@@ -20,10 +20,10 @@ import {
   type IdentifiedTx,
   type TxErrorCode,
   type TxRules,
-} from "../ledger/validate-transaction.ts";
-import type { HashHex, Height, OutPoint, Transaction } from "../types/chain.ts";
-import { fail, invariant, ok, type Result } from "../types/errors.ts";
-import type { Utxo } from "../types/ledger.ts";
+} from "@timecoin/protocol/ledger/validate-transaction";
+import type { HashHex, Height, OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import { fail, invariant, ok, type Result } from "@timecoin/protocol/types/errors";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
 import {
   ancestorsFrom,
   checkFamily,

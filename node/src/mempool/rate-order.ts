@@ -2,9 +2,9 @@
 // It is a sorted array. With 20,000 entries an insertion moves at most 160 KB, which costs less than the
 // signature that comes with it.
 
-import type { CheckedTransaction } from "../ledger/validate-transaction.ts";
-import type { HashHex, Height } from "../types/chain.ts";
-import { invariant } from "../types/errors.ts";
+import type { CheckedTransaction } from "@timecoin/protocol/ledger/validate-transaction";
+import type { HashHex, Height } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 
 export interface MempoolEntry extends CheckedTransaction {
   /** The witness id in hex. */

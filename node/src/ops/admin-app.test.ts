@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
+import type { Ban, Bans } from "@timecoin/protocol/types/bans";
+import { fail, ok } from "@timecoin/protocol/types/errors";
+import type { LogLevel } from "@timecoin/protocol/types/log-level";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
-import type { Ban, Bans } from "../types/bans.ts";
-import { fail, ok } from "../types/errors.ts";
-import type { LogLevel } from "../types/log-level.ts";
 import { createAdminApp } from "./admin-app.ts";
 import type { AdminFacts } from "./admin-facts.ts";
 import { BearerToken } from "./bearer-token.ts";

@@ -3,11 +3,11 @@
 // over TLS on a separate listener.
 
 import type { RequestListener } from "node:http";
+import { CodedError, ERRORS, type ErrorCode, orThrow } from "@timecoin/protocol/types/errors";
+import { LOG_LEVELS } from "@timecoin/protocol/types/log-level";
 import express, { type Express, type Response } from "express";
 import * as z from "zod";
 import type { Log } from "../ports.ts";
-import { CodedError, ERRORS, type ErrorCode, orThrow } from "../types/errors.ts";
-import { LOG_LEVELS } from "../types/log-level.ts";
 import { bodyOf } from "./admin-body.ts";
 import type { AdminFacts } from "./admin-facts.ts";
 import type { BearerToken } from "./bearer-token.ts";

@@ -1,8 +1,8 @@
 // Validates the body of an admin request against a schema.
 
+import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import type { Request } from "express";
 import type { z } from "zod";
-import { CodedError, faultsOf } from "../types/errors.ts";
 
 /** @throws CodedError ADMIN_REQUEST if the body does not match. */
 export function bodyOf<T>(request: Request, schema: z.ZodType<T>): T {

@@ -1,8 +1,8 @@
 // What the admin API can read and change in a running node. The daemon implements it.
 
-import type { Bans } from "../types/bans.ts";
-import type { Result } from "../types/errors.ts";
-import type { LogLevel } from "../types/log-level.ts";
+import type { Bans } from "@timecoin/protocol/types/bans";
+import type { Result } from "@timecoin/protocol/types/errors";
+import type { LogLevel } from "@timecoin/protocol/types/log-level";
 
 export interface AdminPeer {
   readonly id: string;

@@ -2,7 +2,7 @@
 // content nor length. The token never appears in a log, an error or a response.
 
 import { createHash, timingSafeEqual } from "node:crypto";
-import { fail, ok, type Result } from "../types/errors.ts";
+import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 
 /** One line, so that it fits into a header. */
 const TOKEN = /^[\x21-\x7e]{32,512}$/;

@@ -1,10 +1,10 @@
 import type { RequestListener } from "node:http";
+import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
+import { fakeStatus } from "@timecoin/sdk/test/fake-status";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { fakeStatus } from "../../test/fake-status.ts";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { createMetrics, type PromMetrics } from "../adapters/metrics.ts";
 import { createOpsApp } from "./ops-app.ts";
-import { type NodeStatus, NodeStatusSchema } from "./status-schema.ts";
 
 let listener: HttpListener;
 let metrics: PromMetrics;

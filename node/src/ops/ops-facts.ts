@@ -1,8 +1,8 @@
 // What the operations endpoints read from the node. Every method must be cheap, because several
 // clients probe every few seconds.
 
-import type { UnixMs } from "../types/chain.ts";
-import type { NodeStatus } from "./status-schema.ts";
+import type { UnixMs } from "@timecoin/protocol/types/chain";
+import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 
 export interface OpsFacts {
   nowMs(): UnixMs;

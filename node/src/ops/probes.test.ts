@@ -1,8 +1,8 @@
+import { NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
+import { fakeStatus } from "@timecoin/sdk/test/fake-status";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { fakeStatus } from "../../test/fake-status.ts";
 import { caughtUp, freshWithinMs, ready, reserveOf, safeToStop } from "./probes.ts";
-import { NodeStatusSchema } from "./status-schema.ts";
 
 const keyOf = (n: number): string => n.toString(16).padStart(64, "0");
 

@@ -2,7 +2,7 @@
 // stay in its Service while others are down, or the network could never form again. Whether a stop
 // is safe depends on the voting power that signed recently.
 
-import type { NodeStatus } from "./status-schema.ts";
+import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 
 /** A probe's result, with a human-readable reason. */
 export interface Verdict {

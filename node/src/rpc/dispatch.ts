@@ -3,9 +3,9 @@
 // and their total response size is bounded. An error without an RPC code is logged and returned as
 // RPC_INTERNAL, so its message never leaves the node.
 
+import { CodedError, type ErrorCode, InvariantError } from "@timecoin/protocol/types/errors";
+import { closest } from "@timecoin/protocol/types/errors/closest";
 import type { Log, Metrics } from "../ports.ts";
-import { closest } from "../types/errors/closest.ts";
-import { CodedError, type ErrorCode, InvariantError } from "../types/errors.ts";
 import type { AnswerPart } from "./answer-room.ts";
 import { errorObject, type RpcErrorObject } from "./error-numbers.ts";
 import type { CallContext, RpcMethod } from "./method.ts";

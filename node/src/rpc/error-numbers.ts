@@ -2,7 +2,7 @@
 // node and Bitcoin wallets (-5 not found, -8 invalid, -11 timeout, -26 rejected). The catalogue's
 // stable code is sent in `data`.
 
-import { CodedError, ERRORS, type ErrorCode } from "../types/errors.ts";
+import { CodedError, ERRORS, type ErrorCode } from "@timecoin/protocol/types/errors";
 
 const NUMBERS: Readonly<Partial<Record<ErrorCode, number>>> = {
   RPC_PARSE: -32700,

@@ -2,9 +2,9 @@
 // by name, or by position in the order of the schema's keys; unknown and extra ones are rejected.
 // The reference page is generated from these definitions.
 
+import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
+import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
-import { CodedError, faultsOf } from "../types/errors.ts";
-import { plainHex } from "../types/user-text.ts";
 import type { NodeFacts } from "./node-facts.ts";
 
 /** What belongs to one call rather than to the node. */

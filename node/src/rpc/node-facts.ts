@@ -1,9 +1,8 @@
 // What the RPC reads from the node, and its one write: submitting a transaction. The store holds
 // only committed state, and the mempool holds pending transactions.
 
-import type { Genesis } from "../genesis.ts";
-import type { Peer, Store } from "../ports.ts";
-import type { Ban } from "../types/bans.ts";
+import type { Genesis } from "@timecoin/protocol/genesis";
+import type { Ban } from "@timecoin/protocol/types/bans";
 import type {
   HashHex,
   Height,
@@ -11,11 +10,12 @@ import type {
   Round,
   Transaction,
   ValidatorSet,
-} from "../types/chain.ts";
-import type { Result } from "../types/errors.ts";
-import type { ChainHead } from "../types/ledger.ts";
-import type { Tier } from "../types/tiers.ts";
-import type { Ejected } from "../types/validator-state.ts";
+} from "@timecoin/protocol/types/chain";
+import type { Result } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import type { Tier } from "@timecoin/protocol/types/tiers";
+import type { Ejected } from "@timecoin/protocol/types/validator-state";
+import type { Peer, Store } from "../ports.ts";
 
 /** The read-only part of the mempool. */
 interface PendingTransactions {

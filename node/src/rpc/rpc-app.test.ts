@@ -1,11 +1,11 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { gzipSync } from "node:zlib";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { InvariantError } from "@timecoin/protocol/types/errors";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { FakeNode, fakeHash } from "../../test/fake-node-facts.ts";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
-import { toHex } from "../codec/hex.ts";
-import { InvariantError } from "../types/errors.ts";
 import { createRpcApp } from "./rpc-app.ts";
 
 let node: FakeNode;

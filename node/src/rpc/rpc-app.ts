@@ -5,7 +5,7 @@
 // token.
 
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
-import { type ErrorCode, InvariantError } from "../types/errors.ts";
+import { type ErrorCode, InvariantError } from "@timecoin/protocol/types/errors";
 import { ANSWER_LIMITS, type AnswerLimits, AnswerRoom } from "./answer-room.ts";
 import { type DispatchOptions, dispatch, type RequestContext } from "./dispatch.ts";
 import { errorObject } from "./error-numbers.ts";

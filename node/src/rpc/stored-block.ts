@@ -1,7 +1,7 @@
 // Reads a block for an RPC call. A pruned or lost block is reported as such, not as "unknown". Lost
 // blocks are restored from peers (docs/adr/0020).
 
-import type { CertifiedBlock, Height } from "../types/chain.ts";
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { notFound } from "./error-numbers.ts";
 import type { NodeFacts } from "./node-facts.ts";
 

@@ -2,17 +2,22 @@
 // Bitcoin's RPC (txid, vout, confirmations). Hashes are lowercase hex. Amounts are strings, in
 // decimal TIME and in satoshi, never floating point.
 
+import { formatTime } from "@timecoin/protocol/codec/amount";
+import { blockSizeBytes, transactionSizeBytes } from "@timecoin/protocol/codec/chain";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { encodeAddress } from "@timecoin/protocol/crypto/address";
+import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { ejectedFrom } from "@timecoin/protocol/ledger/validator-state";
+import type {
+  CertifiedBlock,
+  Satoshi,
+  Transaction,
+  TxOutput,
+} from "@timecoin/protocol/types/chain";
+import type { Ejected } from "@timecoin/protocol/types/validator-state";
 import * as z from "zod";
-import { formatTime } from "../codec/amount.ts";
-import { blockSizeBytes, transactionSizeBytes } from "../codec/chain.ts";
-import { toHex } from "../codec/hex.ts";
-import { encodeAddress } from "../crypto/address.ts";
-import { blockHashOf, txidOf } from "../crypto/ids.ts";
-import { nodeIdOf } from "../crypto/pure-keys.ts";
-import { addressNetworkOf } from "../genesis.ts";
-import { ejectedFrom } from "../ledger/validator-state.ts";
-import type { CertifiedBlock, Satoshi, Transaction, TxOutput } from "../types/chain.ts";
-import type { Ejected } from "../types/validator-state.ts";
 import { mapInSlices } from "./in-slices.ts";
 import { amountFields, hash, height } from "./method.ts";
 import type { NodeFacts } from "./node-facts.ts";

@@ -9,7 +9,7 @@
 // Bounds: one open request for each peer, MAX_PARALLEL in all and one for the second peer; none further ahead
 // than MAX_AHEAD blocks, and none but the lowest while `isFull`. So the blocks that wait are bounded.
 
-import type { Height } from "../types/chain.ts";
+import type { Height } from "@timecoin/protocol/types/chain";
 
 export const MAX_PARALLEL = 6;
 export const MAX_AHEAD = 512;

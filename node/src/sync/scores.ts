@@ -4,7 +4,7 @@
 //
 // Bound: MAX_SCORES; the one that was touched longest ago makes room.
 
-import { BoundedMap } from "../types/bounded-map.ts";
+import { BoundedMap } from "@timecoin/runtime/pure/bounded-map";
 import type { SyncOptions } from "./planner.ts";
 
 const MAX_SCORES = 1_024;

@@ -1,10 +1,7 @@
 // What every implementation of the Store port must do; the database's and the memory store's tests
 // both run it. Chains are built by the ledger itself.
 
-import { beforeEach, describe, expect, it } from "vitest";
-import { equalBytes, ZERO_HASH } from "../../src/codec/bytes.ts";
-import type { Store } from "../../src/ports.ts";
-import type { Utxo } from "../../src/types/ledger.ts";
+import { equalBytes, ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import {
   GENESIS_HASH,
   ledgerWorld,
@@ -12,7 +9,10 @@ import {
   payAll,
   transfer,
   walletOf,
-} from "../ledger-fixtures.ts";
+} from "@timecoin/protocol/test/ledger-fixtures";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
+import { beforeEach, describe, expect, it } from "vitest";
+import type { Store } from "../../src/ports.ts";
 import { commit, initialise, nextCommit, utxosOf } from "../store-commits.ts";
 
 const world = ledgerWorld();

@@ -2,9 +2,9 @@
 // simulator's findings hold for the daemon because both pass this suite. A world brings its own way to
 // wait, so the twin runs on virtual time and the real one awaits conditions.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { sha256 } from "@timecoin/protocol/crypto/hash";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { toHex } from "../../src/codec/hex.ts";
-import { sha256 } from "../../src/crypto/hash.ts";
 import type { Peer, Transport } from "../../src/ports.ts";
 
 /** What one node's transport reported, in order. */

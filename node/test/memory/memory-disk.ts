@@ -3,9 +3,9 @@
 // counts its operations and dies before any one of them, so a test can visit every crash there is. What
 // was written and not synced may survive whole, in part or not at all; the test chooses.
 
+import { concatBytes } from "@timecoin/protocol/codec/bytes";
+import { invariant } from "@timecoin/protocol/types/errors";
 import type { Disk, FileNumber } from "../../src/adapters/disk.ts";
-import { concatBytes } from "../../src/codec/bytes.ts";
-import { invariant } from "../../src/types/errors.ts";
 
 /** What a crash leaves of what was not durable; "names": changed names, but not the contents. */
 export type CrashKeeps = "nothing" | "names" | "half" | "everything";

@@ -3,7 +3,7 @@
 // as a TCP connection is, unless the hook's delays are meant to reorder (reorder: true). Loss is of whole
 // frames; a cut link ends on both sides.
 
-import { invariant } from "../../src/types/errors.ts";
+import { invariant } from "@timecoin/protocol/types/errors";
 import type { MemoryTransport } from "./memory-transport.ts";
 
 /** Where things happen later: the virtual clock's timers. */

@@ -1,9 +1,9 @@
 // The Signer's twin in memory: the same guard, a durable last place that survives crash(), and a switch
 // that makes the disk fail. Signing itself is given, so the simulator may use a cheap signature.
 
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { guardSigning, type SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
 import type { LastingSigner, SignRequest, SignResult } from "../../src/ports.ts";
-import { CodedError } from "../../src/types/errors.ts";
 
 export interface MemorySignerOptions {
   readonly publicKey: Uint8Array;

@@ -2,19 +2,25 @@
 // outputs at each request, so the conformance suite holds the database's indices to them. A write becomes visible
 // only when `defer` runs it, as on a disk; crash() loses those that have not run.
 
-import { checkSuccession } from "../../src/adapters/level-store/succession.ts";
-import { compareBytes, equalBytes, uint64BigEndian } from "../../src/codec/bytes.ts";
-import { toHex } from "../../src/codec/hex.ts";
-import type { Store } from "../../src/ports.ts";
-import type { CertifiedBlock, HashHex, Height, OutPoint, Satoshi } from "../../src/types/chain.ts";
-import { invariant } from "../../src/types/errors.ts";
+import { compareBytes, equalBytes, uint64BigEndian } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type {
+  CertifiedBlock,
+  HashHex,
+  Height,
+  OutPoint,
+  Satoshi,
+} from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 import type {
   BlockCommit,
   ChainHead,
   StoredBlock,
   TxLocation,
   Utxo,
-} from "../../src/types/ledger.ts";
+} from "@timecoin/protocol/types/ledger";
+import { checkSuccession } from "../../src/adapters/level-store/succession.ts";
+import type { Store } from "../../src/ports.ts";
 
 /** Runs a write later; the simulator's own puts it on the virtual clock. */
 export type Defer = (run: () => void) => void;

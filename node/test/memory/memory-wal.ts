@@ -1,8 +1,8 @@
 // The Wal's twin in memory: the same promises, and a crash that keeps only what was synced. The simulator
 // keeps the MemoryWal across a node's restarts, as a disk would be.
 
+import type { Height } from "@timecoin/protocol/types/chain";
 import type { Wal } from "../../src/ports.ts";
-import type { Height } from "../../src/types/chain.ts";
 
 export class MemoryWal implements Wal {
   #durable: { height: Height; records: readonly Uint8Array[] } = { height: 0, records: [] };

@@ -1,7 +1,7 @@
 // Nodes that meet in a MemoryHub on virtual time: by number, with what their transports have reported.
 
+import { nodeIdOf, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
 import { expect } from "vitest";
-import { nodeIdOf, publicKeyOf } from "../../src/crypto/pure-keys.ts";
 import type { Transport } from "../../src/ports.ts";
 import {
   RecordedEvents,

@@ -2,9 +2,9 @@
  * TimeCoinChaos: one run of an experiment on a network (docs/adr/0041). Its spec is the node's schema of an experiment
  * file, and most of its status is what the runner reports.
  */
-import { ExperimentSpec, withPlainDurations } from "@timecoin/node/chaos-experiment";
-import { Changes, HeldDown, RunProgress, RunVerdict } from "@timecoin/node/chaos-runner";
-import { faultsOf } from "@timecoin/node/types/errors";
+import { ExperimentSpec, withPlainDurations } from "@timecoin/chaos/plan/experiment";
+import { Changes, HeldDown, RunProgress, RunVerdict } from "@timecoin/chaos/plan/runner-protocol";
+import { faultsOf } from "@timecoin/protocol/types/errors";
 import { z } from "zod";
 import { CHAOS_CONDITIONS } from "./chaos-conditions.ts";
 import { ConditionsSchema } from "./condition.ts";

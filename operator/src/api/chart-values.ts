@@ -2,7 +2,7 @@
  * The values of the two charts that have any. values.schema.json of each is generated from here, so helm refuses
  * an unknown or a wrong value before anything is sent; charts/*\/values.yaml has the defaults and their reasons.
  */
-import { DURATION_PATTERN } from "@timecoin/node/types/duration";
+import { DURATION_PATTERN } from "@timecoin/runtime/pure/duration";
 import { z } from "zod";
 import { MAX_NETWORK_NAME, NetworkSpecSchema } from "./network-spec.ts";
 import type { Schema } from "./structural-schema.ts";

@@ -1,6 +1,7 @@
 /** What a TimeCoinNetwork says of experiments: its owner's policy, its latency, and the permit of the one that runs. */
-import { Changes, HeldDown } from "@timecoin/node/chaos-runner";
-import { LatencyMap, Regions } from "@timecoin/node/regions";
+
+import { LatencyMap, Regions } from "@timecoin/chaos/plan/regions";
+import { Changes, HeldDown } from "@timecoin/chaos/plan/runner-protocol";
 import { z } from "zod";
 import { dateTime } from "./schema-parts.ts";
 

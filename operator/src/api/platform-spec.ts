@@ -2,7 +2,7 @@
  * What the cluster requires of a network's pods. The operator detects most of it, so every field is optional and has
  * no default.
  */
-import { parseIpRange } from "@timecoin/node/types/ip-range";
+import { parseIpRange } from "@timecoin/protocol/types/ip-range";
 import { z } from "zod";
 import type { LabelSelector } from "./affinity.ts";
 import { atomic, text } from "./schema-parts.ts";

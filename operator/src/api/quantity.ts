@@ -2,7 +2,7 @@
  * Kubernetes quantities, in every form that is not negative, and the durations of this API. Used by the schemas
  * and by desired/.
  */
-import { parseDuration } from "@timecoin/node/types/duration";
+import { parseDuration } from "@timecoin/runtime/pure/duration";
 
 /** resource.Quantity: a decimal with a decimal unit, a binary unit or an exponent, e.g. 2, 0.5Gi, 1e9. */
 export const QUANTITY_PATTERN =

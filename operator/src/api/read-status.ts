@@ -2,7 +2,7 @@
  * Reads a stored status, to which others may have written: another version of the operator, a restore, a person. A field
  * that cannot be read costs only that field. Conditions of other controllers are not looked at.
  */
-import { faultsOf } from "@timecoin/node/types/errors";
+import { faultsOf } from "@timecoin/protocol/types/errors";
 import { z } from "zod";
 
 const Fields = z.record(z.string(), z.unknown()).catch({});

@@ -6,7 +6,7 @@ import {
   DURATION_EXAMPLES,
   DURATION_PATTERN,
   MAX_DURATION_LENGTH,
-} from "@timecoin/node/types/duration";
+} from "@timecoin/runtime/pure/duration";
 import { z } from "zod";
 import { QUANTITY_PATTERN } from "./quantity.ts";
 

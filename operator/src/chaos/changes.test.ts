@@ -1,5 +1,5 @@
 // Rollouts, joins and leaves that the runner of an experiment asks for, beside the members that it holds down.
-import type { Changes } from "@timecoin/node/chaos-runner";
+import type { Changes } from "@timecoin/chaos/plan/runner-protocol";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { ExperimentBench, RUNNING } from "../../test/experiment-bench.ts";
 import { OperatorBench } from "../../test/operator-bench.ts";

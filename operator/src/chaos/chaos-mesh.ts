@@ -2,8 +2,13 @@
  * The NetworkChaos objects of a run whose faults say `via: ChaosMesh` (docs/adr/0066). The runner only chooses among
  * the faults of the spec and the members of the permit. For any other experiment nothing here calls the API server.
  */
-import { type ExperimentSpec, meshFaultsOf } from "@timecoin/node/chaos-experiment";
-import { MAX_TEXT, MESH_WAIT_MS, type MeshState, type MeshWish } from "@timecoin/node/chaos-runner";
+import { type ExperimentSpec, meshFaultsOf } from "@timecoin/chaos/plan/experiment";
+import {
+  MAX_TEXT,
+  MESH_WAIT_MS,
+  type MeshState,
+  type MeshWish,
+} from "@timecoin/chaos/plan/runner-protocol";
 import { z } from "zod";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import type { Verdict } from "../api/condition.ts";

@@ -1,7 +1,7 @@
 // Both controllers on the fake API server. The tests play the Job controller and the runner.
 import { randomBytes, randomUUID } from "node:crypto";
 import { gunzipSync } from "node:zlib";
-import type { RunnerAnswer, RunnerRequest, RunResult } from "@timecoin/node/chaos-runner";
+import type { RunnerAnswer, RunnerRequest, RunResult } from "@timecoin/chaos/plan/runner-protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { NAMESPACE } from "../../test/kube-harness.ts";
 import { OperatorBench } from "../../test/operator-bench.ts";

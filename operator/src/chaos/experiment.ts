@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import type { ExperimentSpec } from "@timecoin/node/chaos-experiment";
+import type { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
 import { CHAOS_KIND, type ChaosStatus, parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
 import { API_VERSION, type ParsedNetwork, parseNetwork } from "../api/network.ts";
 import { rfc3339 } from "../api/rfc3339.ts";

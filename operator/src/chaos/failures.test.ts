@@ -1,6 +1,6 @@
 // Experiments beside an API server that fails for one kind, and beside objects that cannot be read.
 import { randomUUID } from "node:crypto";
-import type { RunnerAnswer } from "@timecoin/node/chaos-runner";
+import type { RunnerAnswer } from "@timecoin/chaos/plan/runner-protocol";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { NAMESPACE } from "../../test/kube-harness.ts";
 import { OperatorBench } from "../../test/operator-bench.ts";

@@ -2,11 +2,12 @@
  * Keeps `spec.latency` in the validators (docs/adr/0042). It is a controller of its own, so that a member that does
  * not answer holds up no pass over its network.
  */
-import { type AdminCall, callAdmin } from "@timecoin/node/admin-client";
-import { RUNNER_FILES } from "@timecoin/node/chaos-runner";
-import { MAX_FAULT_MS } from "@timecoin/node/fault-spec";
-import { latencyRules } from "@timecoin/node/regions";
-import { reasonOf } from "@timecoin/node/types/errors";
+
+import { MAX_FAULT_MS } from "@timecoin/chaos/plan/fault-spec";
+import { latencyRules } from "@timecoin/chaos/plan/regions";
+import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
+import { reasonOf } from "@timecoin/protocol/types/errors";
+import { type AdminCall, callAdmin } from "@timecoin/sdk/admin-client";
 import { parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
 import { hasFaultInjection } from "../desired/chaos-secret.ts";
 import { intentHash } from "../desired/intent-hash.ts";

@@ -3,9 +3,10 @@
  * step. Until then the network is not at rest, so no experiment or rollout could begin. Called by latency.ts, whose
  * controller looks at the members' faults anyway.
  */
-import { callAdmin } from "@timecoin/node/admin-client";
-import { isOfExperiment, RUNNER_FILES } from "@timecoin/node/chaos-runner";
-import { reasonOf } from "@timecoin/node/types/errors";
+
+import { isOfExperiment, RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
+import { reasonOf } from "@timecoin/protocol/types/errors";
+import { callAdmin } from "@timecoin/sdk/admin-client";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { chaosSecretName } from "../desired/names.ts";
 import { adminPortOf } from "../desired/ports.ts";

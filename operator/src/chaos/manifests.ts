@@ -2,7 +2,7 @@
  * The runner's Job and NetworkPolicy. Both are deleted with the experiment. The pod does not carry the network's label:
  * Services and policies would take it for a member.
  */
-import { type Assignment, RUNNER_FILES, RUNNER_PORT } from "@timecoin/node/chaos-runner";
+import { type Assignment, RUNNER_FILES, RUNNER_PORT } from "@timecoin/chaos/plan/runner-protocol";
 import { CHAOS_KIND, type TimeCoinChaos } from "../api/chaos.ts";
 import type { JsonMap, Manifest, ManifestMeta } from "../api/manifest.ts";
 import { API_VERSION } from "../api/network.ts";

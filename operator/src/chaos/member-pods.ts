@@ -2,7 +2,7 @@
  * What the runner is told of the members' pods. It gets addresses and no names: the cluster's DNS keeps an old answer
  * for half a minute, and the verdict would count that as the member's time to come back.
  */
-import type { MemberPod, RunnerRequest } from "@timecoin/node/chaos-runner";
+import type { MemberPod, RunnerRequest } from "@timecoin/chaos/plan/runner-protocol";
 import { z } from "zod";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { MEMBER_LABEL } from "../desired/labels.ts";

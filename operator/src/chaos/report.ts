@@ -3,7 +3,7 @@
  * the report.
  */
 import { gzipSync } from "node:zlib";
-import type { RunResult } from "@timecoin/node/chaos-runner";
+import type { RunResult } from "@timecoin/chaos/plan/runner-protocol";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";

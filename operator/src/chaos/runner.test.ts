@@ -1,4 +1,4 @@
-import { MAX_ANSWER_BYTES } from "@timecoin/node/chaos-runner";
+import { MAX_ANSWER_BYTES } from "@timecoin/chaos/plan/runner-protocol";
 import { afterEach, expect, it, vi } from "vitest";
 import { askRunner } from "./runner.ts";
 

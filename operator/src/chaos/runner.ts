@@ -3,15 +3,15 @@
  * first asked, and that is after its start stands in the status. So no crash of the operator runs an experiment twice.
  */
 import { isIPv6 } from "node:net";
-import { timesOf } from "@timecoin/node/chaos-changes";
-import type { ExperimentSpec } from "@timecoin/node/chaos-experiment";
+import { timesOf } from "@timecoin/chaos/plan/changes";
+import type { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
 import {
   MAX_ANSWER_BYTES,
   RUNNER_PORT,
   RunnerAnswer,
   type RunnerRequest,
-} from "@timecoin/node/chaos-runner";
-import { boundedText } from "@timecoin/node/rpc-client";
+} from "@timecoin/chaos/plan/runner-protocol";
+import { boundedText } from "@timecoin/sdk/rpc-client";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { rfc3339 } from "../api/rfc3339.ts";

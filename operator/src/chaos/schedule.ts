@@ -2,8 +2,8 @@
  * One pass over a TimeCoinChaos object with a schedule (docs/adr/0058): create the run that is due, delete old ones,
  * and tell the last verdict. A run is named after its minute, so a pass that is repeated creates no second one.
  */
-import type { ExperimentSpec } from "@timecoin/node/chaos-experiment";
-import { parseCron, type Schedule } from "@timecoin/node/chaos-schedule";
+import type { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
+import { parseCron, type Schedule } from "@timecoin/chaos/plan/schedule";
 import { CHAOS_KIND, MAX_CHAOS_NAME, parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
 import { API_VERSION } from "../api/network.ts";
 import { rfc3339 } from "../api/rfc3339.ts";

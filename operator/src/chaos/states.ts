@@ -1,5 +1,5 @@
 /** The status of an experiment in each of its states. Only `finished` can give a verdict other than Inconclusive. */
-import type { RunResult } from "@timecoin/node/chaos-runner";
+import type { RunResult } from "@timecoin/chaos/plan/runner-protocol";
 import type { ChaosStatus, TimeCoinChaos } from "../api/chaos.ts";
 import type { CHAOS_CONDITIONS } from "../api/chaos-conditions.ts";
 import { type Condition, conditionOf, type Verdict } from "../api/condition.ts";

@@ -1,6 +1,7 @@
 /** The members of a network with their keys and regions, as their TimeCoinNodes show them. */
-import type { Assignment } from "@timecoin/node/chaos-runner";
-import { regionAt, regionsOf } from "@timecoin/node/regions";
+
+import { regionAt, regionsOf } from "@timecoin/chaos/plan/regions";
+import type { Assignment } from "@timecoin/chaos/plan/runner-protocol";
 import { regionOfGroup } from "../api/groups/group-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { parseNode } from "../api/node.ts";

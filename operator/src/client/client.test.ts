@@ -125,7 +125,13 @@ it("runs the example of its guide from the package, in another project, with typ
   writeFileSync(join(cwd, "example.ts"), example);
   writeFileSync(join(cwd, "package.json"), '{"type":"module"}');
   writeFileSync(env.KUBECONFIG, config.exportConfig());
-  const packed = await run(process.execPath, resolve("operator/pack.ts"), "client", "--out", cwd);
+  const packed = await run(
+    process.execPath,
+    resolve("scripts/packaging/pack.ts"),
+    "client",
+    "--out",
+    cwd,
+  );
   await run("npm", "install", "--offline", "--no-audit", "--prefix", cwd, packed);
   symlinkSync(resolve("node_modules/@kubernetes"), join(cwd, "node_modules/@kubernetes"));
   expect(await run(process.execPath, "example.ts")).toBe(

@@ -2,7 +2,7 @@
  * The Secret of a network that allows faults: the token of its members' admin API, and the key that pays for the loads
  * of experiments. The genesis funds that key, so the Secret stays where the members' keys do.
  */
-import { RUNNER_FILES } from "@timecoin/node/chaos-runner";
+import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
 import type { Manifest } from "../api/manifest.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";
 import { networkLabels } from "./labels.ts";

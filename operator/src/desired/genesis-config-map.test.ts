@@ -1,4 +1,4 @@
-import { formatTime, parseTime } from "@timecoin/node/amount";
+import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
 import { describe, expect, it } from "vitest";
 import { networkOf } from "../../test/facts-fixture.ts";
 import { genesisPlanOf } from "./genesis-config-map.ts";

@@ -5,11 +5,12 @@
  * A Testnet or Devnet has coins for its treasury, which pays when validators join and leave (docs/adr/0038).
  * The treasury's key admits new validators, unless the spec says otherwise (docs/adr/0064).
  */
-import { encodeAddress } from "@timecoin/node/address";
-import { formatTime, parseTime } from "@timecoin/node/amount";
-import { coinLadder } from "@timecoin/node/devnet/coin-ladder";
-import { type GenesisFile, type GenesisPlan, parametersFor } from "@timecoin/node/genesis";
-import { BONDS_OF_TIER } from "@timecoin/node/types/tiers";
+
+import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
+import { encodeAddress } from "@timecoin/protocol/crypto/address";
+import { type GenesisFile, type GenesisPlan, parametersFor } from "@timecoin/protocol/genesis";
+import { BONDS_OF_TIER } from "@timecoin/protocol/types/tiers";
+import { coinLadder } from "@timecoin/sdk/coin-ladder";
 import type { Manifest } from "../api/manifest.ts";
 import { durationMs } from "../api/quantity.ts";
 import { hasFaultInjection } from "./chaos-secret.ts";

@@ -4,8 +4,8 @@
  * the intent, because defaults and injected sidecars would look like drift for ever.
  * Empty and absent differ here, as they do for a selector. The builders leave out what is empty and means nothing.
  */
-import { toHex } from "@timecoin/node/codec/hex";
-import { sha256 } from "@timecoin/node/hash";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { sha256 } from "@timecoin/protocol/crypto/hash";
 import type { Manifest } from "../api/manifest.ts";
 import { INTENT_ANNOTATION } from "./labels.ts";
 

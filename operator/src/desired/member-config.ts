@@ -6,8 +6,8 @@
  * the external peers of the spec.
  */
 
-import { RUNNER_FILES } from "@timecoin/node/chaos-runner";
-import type { NodeConfigInput } from "@timecoin/node/config";
+import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
+import type { NodeConfigInput } from "@timecoin/sdk/node/config";
 import { stringify } from "yaml";
 import { durationMs } from "../api/quantity.ts";
 import { nextKeyNumberOf } from "../api/task/task-permit.ts";

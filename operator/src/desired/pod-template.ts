@@ -5,8 +5,8 @@
  * (docs/adr/0033). Probes ask the node about itself only; none of them fails because the chain lacks a quorum.
  */
 
-import { RUNNER_FILES } from "@timecoin/node/chaos-runner";
-import { FAST_VALIDATORS } from "@timecoin/node/genesis";
+import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
+import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { JsonMap } from "../api/manifest.ts";
 import { quantityBytes } from "../api/quantity.ts";

@@ -3,7 +3,7 @@
  * message text. A message holds the call, the status and the server's words, bounded; for Secrets the
  * server's words are left out, because a validation error may quote the value it refuses.
  */
-import { type ErrorEntry, entry } from "@timecoin/node/types/errors/error-entry";
+import { type ErrorEntry, entry } from "@timecoin/protocol/types/errors/error-entry";
 import type { JsonObject } from "./types.ts";
 
 interface KubeErrorEntry extends ErrorEntry {

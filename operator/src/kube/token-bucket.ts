@@ -4,7 +4,7 @@
  * debt is bounded by the longest wait a caller accepts. Used by the client (50/s, burst 1,000), the
  * work queue (10/s, burst 100) and the event recorder.
  */
-import { TokenBucket as Budget } from "@timecoin/node/types/token-bucket";
+import { TokenBucket as Budget } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock } from "./clock.ts";
 
 export interface TokenBucketOptions {

@@ -2,13 +2,13 @@
  * Decides which experiment holds the network's permit (docs/adr/0041). At most one does, and only a network at rest
  * grants it.
  */
-import { type Change, timesOf } from "@timecoin/node/chaos-changes";
+import { type Change, timesOf } from "@timecoin/chaos/plan/changes";
 import {
   type ExperimentSpec,
   ejectsTargets,
   harmsData,
   hitsFullNodes,
-} from "@timecoin/node/chaos-experiment";
+} from "@timecoin/chaos/plan/experiment";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import type { Verdict } from "../api/condition.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";

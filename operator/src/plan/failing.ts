@@ -3,7 +3,7 @@
  * a grace period.
  */
 
-import { FAST_VALIDATORS } from "@timecoin/node/genesis";
+import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import { isHeldByTask } from "../api/task/task-permit.ts";
 import { isAtRisk } from "./at-risk.ts";
 import {

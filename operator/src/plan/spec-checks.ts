@@ -3,7 +3,7 @@
  * (spec-trial.ts) shows what the API server would refuse. While a check fails for a new network nothing exists yet, so the
  * spec may be corrected in place (docs/adr/0029).
  */
-import { checkGenesisPlan } from "@timecoin/node/genesis";
+import { checkGenesisPlan } from "@timecoin/protocol/genesis";
 import type { Verdict } from "../api/condition.ts";
 import type { BuildContext } from "../desired/context.ts";
 import { genesisPlanOf } from "../desired/genesis-config-map.ts";

@@ -2,9 +2,9 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { REPORT_FILES, reportDirectory } from "@timecoin/node/chaos-file";
-import { EXIT_CODES, exitCodeOf, VERDICT_CODES } from "@timecoin/node/cli-exit-codes";
-import { CodedError, reasonOf } from "@timecoin/node/types/errors";
+import { REPORT_FILES, reportDirectory } from "@timecoin/chaos/experiment-file";
+import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import { EXIT_CODES, exitCodeOf, VERDICT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { PluginError } from "./errors.ts";

@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { RunResult } from "@timecoin/node/chaos-runner";
+import type { RunResult } from "@timecoin/chaos/plan/runner-protocol";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { FakeApiServer } from "../../test/fake-apiserver/server.ts";
 import { clientOf, NAMESPACE } from "../../test/kube-harness.ts";

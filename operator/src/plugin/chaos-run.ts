@@ -3,8 +3,8 @@
  * its UID. So the verdict of another run under the same name is never taken for its own.
  */
 import { setTimeout } from "node:timers/promises";
-import { type Experiment, readExperiment } from "@timecoin/node/chaos-file";
-import { type StopSignals, stopOnSignals } from "@timecoin/node/devnet/stop-on-signals";
+import { type Experiment, readExperiment } from "@timecoin/chaos/experiment-file";
+import { type StopSignals, stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { CHAOS_KIND, type ChaosStatus, parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
 import { API_VERSION } from "../api/network.ts";
 import { KINDS } from "../kube/kinds.ts";

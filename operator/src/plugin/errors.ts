@@ -1,5 +1,5 @@
 /** What `kubectl timecoin` fails with; docs/reference/errors.md is generated from it. */
-import { entry } from "@timecoin/node/types/errors/error-entry";
+import { entry } from "@timecoin/protocol/types/errors/error-entry";
 
 export const PLUGIN_ERRORS = {
   PLUGIN_KUBECTL: entry(

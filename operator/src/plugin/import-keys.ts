@@ -1,7 +1,7 @@
 /** `import`: makes the Secret of a validator from two key files. The keys reach kubectl on its standard input only. */
 import { readFileSync } from "node:fs";
-import { loadSeed } from "@timecoin/node/key-file";
-import { decodeText } from "@timecoin/node/types/user-text";
+import { loadSeed } from "@timecoin/protocol/crypto/key-file";
+import { decodeText } from "@timecoin/protocol/types/user-text";
 import { VALIDATOR_GROUP } from "../api/network-spec.ts";
 import { keysSecret } from "../desired/keys-secret.ts";
 import { validatorNamed } from "../desired/names.ts";

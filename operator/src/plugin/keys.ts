@@ -1,6 +1,6 @@
 /** `keys`: the public halves from the members' status. A Secret is read for an export only, and never printed. */
-import { fromHex, toHex } from "@timecoin/node/codec/hex";
-import { keyHashOf } from "@timecoin/node/keys";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "../desired/keys-secret.ts";
 import { keysName } from "../desired/names.ts";
 import type { KubeObject } from "../kube/types.ts";

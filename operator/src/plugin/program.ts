@@ -1,7 +1,7 @@
 /** The commands of `kubectl timecoin`, one row each. docs/reference/kubectl-timecoin.md is generated from them. */
 import { inspect } from "node:util";
-import { CodedError } from "@timecoin/node/types/errors";
-import { wholeNumber } from "@timecoin/node/whole-number";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { Command, CommanderError, Option } from "commander";
 import { MEMBER_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
 import { podName } from "../desired/names.ts";

@@ -1,6 +1,6 @@
 /** `top`: what each member uses and does, from its own metrics. It needs no metrics server. */
 import { setTimeout as delay } from "node:timers/promises";
-import { boundedText } from "@timecoin/node/rpc-client";
+import { boundedText } from "@timecoin/sdk/rpc-client";
 import pLimit from "p-limit";
 import { podName } from "../desired/names.ts";
 import { portsOf } from "../desired/ports.ts";

@@ -2,12 +2,13 @@
  * The network controller's part in experiments (docs/adr/0041): it maintains their Secret, and evicts the members that
  * the permit holds down. controllers/chaos runs the experiment itself.
  */
-import { addressOf } from "@timecoin/node/address";
-import { type HeldDown, RUNNER_FILES } from "@timecoin/node/chaos-runner";
-import { toHex } from "@timecoin/node/codec/hex";
-import { addressNetworkOf } from "@timecoin/node/genesis";
-import { formatSeed } from "@timecoin/node/key-file";
-import { publicKeyOf } from "@timecoin/node/keys";
+
+import { type HeldDown, RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
+import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import type { NetworkHead } from "../api/network.ts";
 import { chaosSecret, hasFaultInjection } from "../desired/chaos-secret.ts";
 import { chaosSecretName, workloadName } from "../desired/names.ts";

@@ -7,7 +7,7 @@
  * minutes without a failure.
  * - When Ready, Quorate or FaultTolerant of a large network stops being True, none of them turns True for a minute.
  */
-import { FAST_VALIDATORS } from "@timecoin/node/genesis";
+import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import type { Verdict } from "../api/condition.ts";
 import type { Reason } from "../api/conditions.ts";
 import type { Decision } from "../plan/plan.ts";

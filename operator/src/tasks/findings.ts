@@ -1,5 +1,5 @@
 /** What a task must know beside the facts of its network: of its backup's claim, and of the chain. Nothing is written. */
-import { ask } from "@timecoin/node/rpc-client";
+import { ask } from "@timecoin/sdk/rpc-client";
 import { z } from "zod";
 import type { TaskSpec, TimeCoinTask } from "../api/task/task.ts";
 import { BACKUP_LABEL, LAST_HASH_ANNOTATION } from "../desired/labels.ts";

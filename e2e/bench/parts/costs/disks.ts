@@ -2,15 +2,15 @@
 // under the given directory.
 
 import { join } from "node:path";
-import type { Costs } from "../../../../node/sim/timed/costs.ts";
-import { devnetChain } from "../../../../node/sim/timed/devnet.ts";
-import { historyOf } from "../../../../node/sim/world/history.ts";
-import { openFileWal } from "../../../../node/src/adapters/file-wal.ts";
-import { openLevelStore } from "../../../../node/src/adapters/level-store/open.ts";
-import { guardKey } from "../../../../node/src/adapters/signer/file-signer.ts";
-import { openSigningKey } from "../../../../node/src/crypto/keys.ts";
-import type { Store } from "../../../../node/src/ports.ts";
-import type { BlockCommit, Utxo } from "../../../../node/src/types/ledger.ts";
+import { openFileWal } from "@timecoin/node/internal/adapters/file-wal";
+import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
+import { guardKey } from "@timecoin/node/internal/adapters/signer/file-signer";
+import type { Store } from "@timecoin/node/internal/ports";
+import type { Costs } from "@timecoin/node/sim/timed/costs";
+import { devnetChain } from "@timecoin/node/sim/timed/devnet";
+import { historyOf } from "@timecoin/node/sim/world/history";
+import { openSigningKey } from "@timecoin/protocol/crypto/keys";
+import type { BlockCommit, Utxo } from "@timecoin/protocol/types/ledger";
 import { cpuAndWaitOf, rounded } from "./stopwatch.ts";
 
 const MANY = { count: 60, rounds: 5 };

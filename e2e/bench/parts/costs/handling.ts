@@ -2,13 +2,13 @@
 // at several sizes and with blocks of many transactions. The figures of a type become a line over its frames' bytes, or
 // over the number of peers where its frames have one size.
 
-import { assertOk } from "../../../../node/sim/command/run-report.ts";
-import { simulate } from "../../../../node/sim/modes/simulation.ts";
-import { type CostLine, type Costs, costOf, HANDLED } from "../../../../node/sim/timed/costs.ts";
-import { devnetRun } from "../../../../node/sim/timed/devnet.ts";
-import { createLog } from "../../../../node/src/adapters/log.ts";
-import { createMetrics } from "../../../../node/src/adapters/metrics.ts";
-import { decodeFrame } from "../../../../node/src/codec/frames.ts";
+import { createLog } from "@timecoin/node/internal/adapters/log";
+import { createMetrics } from "@timecoin/node/internal/adapters/metrics";
+import { assertOk } from "@timecoin/node/sim/command/run-report";
+import { simulate } from "@timecoin/node/sim/modes/simulation";
+import { type CostLine, type Costs, costOf, HANDLED } from "@timecoin/node/sim/timed/costs";
+import { devnetRun } from "@timecoin/node/sim/timed/devnet";
+import { decodeFrame } from "@timecoin/protocol/codec/frames";
 import { type Deed, Meter, type Sample } from "./meter.ts";
 import { rounded } from "./stopwatch.ts";
 

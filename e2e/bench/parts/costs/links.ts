@@ -3,14 +3,11 @@
 // frames, as a daemon does. `fork`ed with an address, this file is the second process.
 
 import { fork } from "node:child_process";
-import type { CostLine, Costs } from "../../../../node/sim/timed/costs.ts";
-import { systemClock } from "../../../../node/src/adapters/system-clock.ts";
-import { systemRandom } from "../../../../node/src/adapters/system-random.ts";
-import { openNodeIdentity } from "../../../../node/src/adapters/ws-transport/handshake/node-identity.ts";
-import {
-  openWsTransport,
-  type WsTransport,
-} from "../../../../node/src/adapters/ws-transport/ws-transport.ts";
+import { systemClock } from "@timecoin/node/internal/adapters/system-clock";
+import { systemRandom } from "@timecoin/node/internal/adapters/system-random";
+import { openNodeIdentity } from "@timecoin/node/peer-links/handshake/node-identity";
+import { openWsTransport, type WsTransport } from "@timecoin/node/peer-links/ws-transport";
+import type { CostLine, Costs } from "@timecoin/node/sim/timed/costs";
 import { rounded } from "./stopwatch.ts";
 
 const RECEIVERS = 8;

@@ -5,11 +5,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, cpus, tmpdir } from "node:os";
 import { join } from "node:path";
-import type { MeasuredCosts } from "../../../../node/sim/timed/costs.ts";
-import { createMetrics } from "../../../../node/src/adapters/metrics.ts";
-import { openSigningKey } from "../../../../node/src/crypto/keys.ts";
-import { createVerifiedCache } from "../../../../node/src/crypto/verify/verified-cache.ts";
-import { verifyBackend, verifySignature } from "../../../../node/src/crypto/verify/verify.ts";
+import { createMetrics } from "@timecoin/node/internal/adapters/metrics";
+import type { MeasuredCosts } from "@timecoin/node/sim/timed/costs";
+import { openSigningKey } from "@timecoin/protocol/crypto/keys";
+import { createVerifiedCache } from "@timecoin/protocol/crypto/verify/verified-cache";
+import { verifyBackend, verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { measureDisks } from "./disks.ts";
 import { measureHandling } from "./handling.ts";
 import { measureIdleDaemon } from "./idle-daemon.ts";

@@ -2,11 +2,11 @@
 // without the time that its ports take, which have rows of their own in the table of costs. Ports of a daemon that
 // count and log are given as a daemon has them.
 
-import { type TaskType, transactionsOf } from "../../../../node/sim/timed/costs.ts";
-import type { Message } from "../../../../node/src/codec/frames.ts";
-import type { NodePorts } from "../../../../node/src/daemon/consensus-node.ts";
-import { around } from "../../../../node/src/faults/around.ts";
-import type { LastingSigner, Log, Metrics, Transport } from "../../../../node/src/ports.ts";
+import type { NodePorts } from "@timecoin/node/internal/daemon/consensus-node";
+import { around } from "@timecoin/node/internal/faults/around";
+import type { LastingSigner, Log, Metrics, Transport } from "@timecoin/node/internal/ports";
+import { type TaskType, transactionsOf } from "@timecoin/node/sim/timed/costs";
+import type { Message } from "@timecoin/protocol/codec/frames";
 
 /** What a task did besides handling its input. */
 export type Deed = "nothing" | "vote" | "proposal" | "decide" | "several";

@@ -4,7 +4,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { setPriority } from "node:os";
-import { fromHex, toHex } from "@timecoin/node/codec/hex";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { endWithThisProcess } from "../../child-processes.ts";
 import { fromRoot } from "../../network/product-images.ts";
 import { ATTACKS, SYBIL_ATTACK } from "./attacks.ts";

@@ -4,7 +4,7 @@
 import { randomBytes, randomInt } from "node:crypto";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { encodeFrame } from "@timecoin/node/codec/frames";
+import { encodeFrame } from "@timecoin/protocol/codec/frames";
 import { halfOpen, link, newStranger, type StrangerLink } from "./stranger.ts";
 import {
   type Attack,

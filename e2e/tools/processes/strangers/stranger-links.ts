@@ -3,7 +3,7 @@
 
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { decodeFrame, frameTypeOf, type Message } from "@timecoin/node/codec/frames";
+import { decodeFrame, frameTypeOf, type Message } from "@timecoin/protocol/codec/frames";
 import { link, newStranger, type StrangerLink, type Target } from "./stranger.ts";
 
 /** What attackers know of the network. */

@@ -4,10 +4,10 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { genesisHashOf, parseGenesis } from "@timecoin/node/genesis";
-import { loadSeed } from "@timecoin/node/key-file";
-import { nodeIdOf } from "@timecoin/node/keys";
-import { isInRange, parseIp, parseIpRange } from "../../../../node/src/types/ip-range.ts";
+import { loadSeed } from "@timecoin/protocol/crypto/key-file";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { isInRange, parseIp, parseIpRange } from "@timecoin/protocol/types/ip-range";
 import { waitFor } from "../../wait-for.ts";
 import type { LocalNetwork, LocalNode } from "../local-network.ts";
 import { Payments } from "../payments.ts";

@@ -2,13 +2,13 @@
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { encodeFrame, type Message } from "@timecoin/node/codec/frames";
-import { toHex } from "@timecoin/node/codec/hex";
-import { txSignBytes } from "../../../../node/src/codec/sign-bytes.ts";
-import { txidOf, witnessIdOf } from "../../../../node/src/crypto/ids.ts";
-import { generateKeyPair, signWithSeed } from "../../../../node/src/crypto/pure-keys.ts";
-import type { Transaction } from "../../../../node/src/types/chain.ts";
-import { MAX_SYNC_BLOCKS, MAX_TX_IDS } from "../../../../node/src/types/limits.ts";
+import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { txidOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import { generateKeyPair, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
+import type { Transaction } from "@timecoin/protocol/types/chain";
+import { MAX_SYNC_BLOCKS, MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import type { StrangerLink } from "./stranger.ts";
 import { type Attack, linked, type Misdeed, type World } from "./stranger-links.ts";
 

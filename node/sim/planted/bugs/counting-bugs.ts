@@ -8,7 +8,7 @@ const oneShort = (name: string, kind: string): PlantedBug =>
   bug(
     name,
     edit(
-      "crypto/certificate.ts",
+      "packages/protocol/src/crypto/certificate.ts",
       "const needed = quorumPower(totalPowerOf(validators));",
       `const nil = certificate.blockHash.every((byte) => byte === 0);
   const needed = quorumPower(totalPowerOf(validators)) - (${kind} ? 1 : 0);`,
@@ -23,17 +23,25 @@ export const COUNTING_BUGS: readonly PlantedBug[] = [
   oneShort("a nil certificate needs q - 1", "nil"),
   bug(
     "a certificate of precommits needs q - 1",
-    edit("crypto/round-certificate.ts", "voted >= quorum,", "voted >= quorum - 1,"),
+    edit(
+      "packages/protocol/src/crypto/round-certificate.ts",
+      "voted >= quorum,",
+      "voted >= quorum - 1,",
+    ),
   ),
   bug(
     "no quorum is possible, one vote too early",
     edit("consensus/tally.ts", "tally.power < neededPower;", "tally.power <= neededPower;"),
-    edit("crypto/round-certificate.ts", "voted < quorum,", "voted <= quorum,"),
+    edit(
+      "packages/protocol/src/crypto/round-certificate.ts",
+      "voted < quorum,",
+      "voted <= quorum,",
+    ),
   ),
   bug(
     "f votes of higher rounds are proof",
     edit(
-      "crypto/round-certificate.ts",
+      "packages/protocol/src/crypto/round-certificate.ts",
       "voted > faultyPower(total),",
       "voted >= faultyPower(total),",
     ),
@@ -41,7 +49,7 @@ export const COUNTING_BUGS: readonly PlantedBug[] = [
   bug(
     "a commit certificate needs q + 1",
     edit(
-      "crypto/certificate.ts",
+      "packages/protocol/src/crypto/certificate.ts",
       "const needed = quorumPower(totalPowerOf(validators));",
       "const needed = quorumPower(totalPowerOf(validators)) + 1;",
     ),
@@ -49,7 +57,7 @@ export const COUNTING_BUGS: readonly PlantedBug[] = [
   bug(
     "a quorum is two thirds, rounded down",
     edit(
-      "crypto/certificate.ts",
+      "packages/protocol/src/crypto/certificate.ts",
       "Math.floor((2 * totalPower) / 3) + 1;",
       "Math.floor((2 * totalPower) / 3);",
     ),
@@ -57,7 +65,7 @@ export const COUNTING_BUGS: readonly PlantedBug[] = [
   bug(
     "a quorum is two thirds, not more",
     edit(
-      "crypto/certificate.ts",
+      "packages/protocol/src/crypto/certificate.ts",
       "Math.floor((2 * totalPower) / 3) + 1;",
       "totalPower - Math.floor(totalPower / 3);",
     ),
@@ -85,13 +93,13 @@ export const COUNTING_BUGS: readonly PlantedBug[] = [
   bug(
     "a signer of a round certificate counts in each group",
     edit(
-      "crypto/round-certificate.ts",
+      "packages/protocol/src/crypto/round-certificate.ts",
       '      if (isSeen[i] === true) return fail("CERTIFICATE_VOTES", `validator ${i} twice`);\n',
       "",
     ),
     // The codec refuses it, too.
     edit(
-      "codec/round-certificate.ts",
+      "packages/protocol/src/codec/round-certificate.ts",
       "      if (seen.has(validator)) throw malformed(`validator ${validator} twice`);\n",
       "",
     ),

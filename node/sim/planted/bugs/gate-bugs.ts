@@ -42,12 +42,16 @@ export const GATE_BUGS: readonly PlantedBug[] = [
   ),
   bug(
     "the signatures of certificates are not checked",
-    edit("crypto/certificate.ts", "!verify(signature, message, key)", "!message"),
+    edit(
+      "packages/protocol/src/crypto/certificate.ts",
+      "!verify(signature, message, key)",
+      "!message",
+    ),
   ),
   bug(
     "only the first q signatures of a certificate are checked",
     edit(
-      "crypto/certificate.ts",
+      "packages/protocol/src/crypto/certificate.ts",
       "    const key = validators[i]?.publicKey;\n",
       "    if (next > quorumPower(totalPowerOf(validators))) return bad;\n    const key = validators[i]?.publicKey;\n",
     ),

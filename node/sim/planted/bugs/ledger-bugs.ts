@@ -6,7 +6,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "the state root of a block is not compared",
     edit(
-      "ledger/apply-block.ts",
+      "packages/protocol/src/ledger/apply-block.ts",
       "  return equalBytes(header.stateRoot, effects.stateRoot)\n",
       "  return effects !== undefined\n",
     ),
@@ -14,7 +14,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "the parent of a block is not compared",
     edit(
-      "ledger/check-header.ts",
+      "packages/protocol/src/ledger/check-header.ts",
       "if (!equalBytes(header.parentHash, head.blockHash)) {",
       "if (header.parentHash.length === 0) {",
     ),
@@ -22,7 +22,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "a transaction that spends nothing is passed over in a block",
     edit(
-      "ledger/apply-block.ts",
+      "packages/protocol/src/ledger/apply-block.ts",
       "    if (!priced.ok) return transactionFault(i, priced);\n    const { request }",
       "    if (!priced.ok) continue;\n    const { request }",
     ),
@@ -35,17 +35,17 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
       "      if (rival === this) {\n        return fail(",
     ),
     edit(
-      "ledger/block-state.ts",
+      "packages/protocol/src/ledger/block-state.ts",
       "return this.#spent.has(key) ? undefined : this.#view.utxo(outPoint);",
       "return this.#view.utxo(outPoint);",
     ),
     edit(
-      "ledger/block-state.ts",
+      "packages/protocol/src/ledger/block-state.ts",
       '      invariant(!this.#spent.has(key), "a checked transaction spends unspent outputs");\n',
       "",
     ),
     edit(
-      "ledger/block-state.ts",
+      "packages/protocol/src/ledger/block-state.ts",
       '    invariant(feePot + supply + bonds + burned === before + minted, "a block conserves coins");\n',
       "",
     ),
@@ -53,7 +53,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "a spent coin stays in the store",
     edit(
-      "ledger/apply-block.ts",
+      "packages/protocol/src/ledger/apply-block.ts",
       "    created,\n    spent,\n    fees,",
       "    created,\n    spent: [],\n    fees,",
     ),
@@ -61,12 +61,12 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "fees are paid to nobody",
     edit(
-      "ledger/block-state.ts",
+      "packages/protocol/src/ledger/block-state.ts",
       "const feePot = parent.feePot - fromPot + this.#fees;",
       "const feePot = parent.feePot - fromPot;",
     ),
     edit(
-      "ledger/block-state.ts",
+      "packages/protocol/src/ledger/block-state.ts",
       '    invariant(feePot + supply + bonds + burned === before + minted, "a block conserves coins");\n',
       "",
     ),
@@ -74,7 +74,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "a slot is paid for with every block",
     edit(
-      "ledger/rewards.ts",
+      "packages/protocol/src/ledger/rewards.ts",
       "slotOf(timestampMs, params) > slotOf(head.timestampMs, params)",
       "true",
     ),
@@ -82,19 +82,23 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "fees are paid out and kept",
     edit(
-      "ledger/rewards.ts",
+      "packages/protocol/src/ledger/rewards.ts",
       "return { payouts, minted, fromPot: head.feePot };",
       "return { payouts, minted: minted + head.feePot, fromPot: 0n };",
     ),
   ),
   bug(
     "who has not signed earns, too",
-    edit("ledger/rewards.ts", "lastCommit.signers[index] === true", "index >= 0"),
+    edit(
+      "packages/protocol/src/ledger/rewards.ts",
+      "lastCommit.signers[index] === true",
+      "index >= 0",
+    ),
   ),
   bug(
     "the fee pot is not under the state root",
     edit(
-      "ledger/state-root.ts",
+      "packages/protocol/src/ledger/state-root.ts",
       "    feePot,\n    supply,\n    validatorState,\n  });",
       "    feePot: 0n,\n    supply,\n    validatorState,\n  });",
     ),
@@ -102,7 +106,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "no fee is due",
     edit(
-      "ledger/validate-transaction.ts",
+      "packages/protocol/src/ledger/validate-transaction.ts",
       "  if (fee < leastFee)\n",
       "  if (fee < 0n * leastFee)\n",
     ),
@@ -110,7 +114,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "a transaction's signatures are not checked",
     edit(
-      "ledger/validate-transaction.ts",
+      "packages/protocol/src/ledger/validate-transaction.ts",
       "    if (!verify(signature, signBytes, publicKey)) {",
       "    if (signBytes.length === 0) {",
     ),
@@ -118,7 +122,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "a transaction is spent from by any key",
     edit(
-      "ledger/validate-transaction.ts",
+      "packages/protocol/src/ledger/validate-transaction.ts",
       "if (owner === undefined || !equalBytes(keyHash, owner)) {",
       "if (owner === undefined) {",
     ),
@@ -126,7 +130,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "evidence convicts the innocent",
     edit(
-      "ledger/evidence.ts",
+      "packages/protocol/src/ledger/evidence.ts",
       "    if (!verify(statement.signature, signBytes, evidence.publicKey)) {",
       "    if (signBytes.length === 0) {",
     ),
@@ -134,7 +138,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "evidence convicts at any age",
     edit(
-      "ledger/evidence.ts",
+      "packages/protocol/src/ledger/evidence.ts",
       "if (height - evidence.height > params.maxEvidenceAgeBlocks) {",
       "if (height < 0) {",
     ),
@@ -143,7 +147,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "the convicted leave the set a height early",
     edit(
-      "ledger/validator-state.ts",
+      "packages/protocol/src/ledger/validator-state.ts",
       "    validators: state.nextValidators,\n    nextValidators,",
       "    validators: nextValidators,\n    nextValidators,",
     ),
@@ -151,14 +155,14 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "the convicted lead on",
     edit(
-      "ledger/validator-state.ts",
+      "packages/protocol/src/ledger/validator-state.ts",
       "  for (const key of keysOf(members.filter(({ convictedAt }) => convictedAt > 0))) out.add(key);\n",
       "",
     ),
   ),
   bug(
     "the convicted are not remembered",
-    edit("ledger/block-members.ts", "      convictedAt: this.#height,\n", ""),
+    edit("packages/protocol/src/ledger/block-members.ts", "      convictedAt: this.#height,\n", ""),
   ),
   bug(
     "a parent's certificate is judged by the next set",
@@ -171,7 +175,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "an earlier set is taken for the present one",
     edit(
-      "ledger/validator-state.ts",
+      "packages/protocol/src/ledger/validator-state.ts",
       "const present = [lastValidators, validators, nextValidators][height - last];",
       "const present = [validators, validators, nextValidators][height - last];",
     ),
@@ -187,19 +191,23 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "the epoch's seed is of the first block",
     edit(
-      "ledger/validator-state.ts",
+      "packages/protocol/src/ledger/validator-state.ts",
       "nextEpochSeed: parentHash }",
       "nextEpochSeed: state.epochSeed }",
     ),
   ),
   bug(
     "an epoch begins a height late",
-    edit("ledger/epochs.ts", "height % EPOCH_BLOCKS === 1;", "height % EPOCH_BLOCKS === 2;"),
+    edit(
+      "packages/protocol/src/ledger/epochs.ts",
+      "height % EPOCH_BLOCKS === 1;",
+      "height % EPOCH_BLOCKS === 2;",
+    ),
   ),
   bug(
     "more than f leaders are passed over",
     edit(
-      "ledger/failed-slots.ts",
+      "packages/protocol/src/ledger/failed-slots.ts",
       "if (power === undefined || power > room) continue;",
       "if (power === undefined) continue;",
     ),
@@ -207,7 +215,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "a leader that led well stays passed over",
     edit(
-      "ledger/failed-slots.ts",
+      "packages/protocol/src/ledger/failed-slots.ts",
       "  if (leader !== undefined) slots.delete(toHex(leader));\n",
       "",
     ),
@@ -215,7 +223,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "the last leader that failed does not count",
     edit(
-      "ledger/failed-slots.ts",
+      "packages/protocol/src/ledger/failed-slots.ts",
       "for (let at = first; at < round; at++) {",
       "for (let at = first; at < round - 1; at++) {",
     ),
@@ -223,7 +231,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "slots fail for the leaders of another height",
     edit(
-      "ledger/failed-slots.ts",
+      "packages/protocol/src/ledger/failed-slots.ts",
       "leaderOf({ height, leaderOrder: lastLeaders }, at)",
       "leaderOf({ height: height + 1, leaderOrder: lastLeaders }, at)",
     ),
@@ -231,7 +239,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
   bug(
     "the leader order does not turn with the height",
     edit(
-      "consensus/proposer.ts",
+      "packages/protocol/src/ledger/proposer.ts",
       "order[(context.height + round) % order.length]",
       "order[round % order.length]",
     ),

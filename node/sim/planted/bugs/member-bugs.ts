@@ -7,7 +7,7 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
   bug(
     "a join acts a height early",
     edit(
-      "ledger/block-members.ts",
+      "packages/protocol/src/ledger/block-members.ts",
       "this.#replace(member, { from: this.#height + 2 });",
       "this.#replace(member, { from: this.#height + 1 });",
     ),
@@ -15,7 +15,7 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
   bug(
     "who leaves votes a height longer",
     edit(
-      "ledger/block-members.ts",
+      "packages/protocol/src/ledger/block-members.ts",
       "this.#replace(member, { until: this.#height + 2 });",
       "this.#replace(member, { until: this.#height + 3 });",
     ),
@@ -51,7 +51,7 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
   bug(
     "leaders are ordered by the set of the height before",
     edit(
-      "ledger/validator-state.ts",
+      "packages/protocol/src/ledger/validator-state.ts",
       "leaderOrder(validators, seed, sha256);",
       "leaderOrder(state.lastValidators, seed, sha256).filter((at) => at < validators.length);",
     ),
@@ -59,19 +59,23 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
   bug(
     "evidence convicts only who is in the next set",
     edit(
-      "ledger/evidence.ts",
+      "packages/protocol/src/ledger/evidence.ts",
       "isMemberAt(member, evidence.height)",
       "isMemberAt(member, height + 1)",
     ),
   ),
   bug(
     "a replaced key convicts nobody",
-    edit("ledger/evidence.ts", "keyAt(member, evidence.height)", "member.validator.publicKey"),
+    edit(
+      "packages/protocol/src/ledger/evidence.ts",
+      "keyAt(member, evidence.height)",
+      "member.validator.publicKey",
+    ),
   ),
   bug(
     "a replaced key signs a height longer",
     edit(
-      "ledger/block-members.ts",
+      "packages/protocol/src/ledger/block-members.ts",
       "former: { publicKey, until: this.#height + 2 }",
       "former: { publicKey, until: this.#height + 3 }",
     ),
@@ -102,12 +106,16 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
   ),
   bug(
     "every tier earns the same",
-    edit("ledger/rewards.ts", "BONDS_OF_TIER[tierOfBond(bond, validatorBond)]", "1"),
+    edit(
+      "packages/protocol/src/ledger/rewards.ts",
+      "BONDS_OF_TIER[tierOfBond(bond, validatorBond)]",
+      "1",
+    ),
   ),
   bug(
     "a tier multiplies the vote",
     edit(
-      "ledger/block-members.ts",
+      "packages/protocol/src/ledger/block-members.ts",
       "validator: { publicKey, nodeKey, power: 1 }",
       "validator: { publicKey, nodeKey, power: Number(bondOfTier(tier, 1n)) }",
     ),

@@ -4,7 +4,7 @@
 // that sends nothing, trickles a body or never reads cannot keep others out.
 
 import type { Socket } from "node:net";
-import { SIDECAR_ADDRESSES } from "../../types/ip-range.ts";
+import { SIDECAR_ADDRESSES } from "@timecoin/protocol/types/ip-range";
 
 export interface SlotLimits {
   readonly maxConnections: number;

@@ -7,10 +7,10 @@ import { createServer as createTlsServer } from "node:https";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { SecureContextOptions } from "node:tls";
+import { createServer } from "@timecoin/runtime/node-http";
 import { hostRule } from "./http-host.ts";
 import { HttpPlaces } from "./http-places.ts";
 import { listenError } from "./listen-errors.ts";
-import { createServer } from "./node-http.ts";
 import { OneRequestATurn } from "./one-request-a-turn.ts";
 
 export interface HttpOptions {

@@ -3,7 +3,7 @@
 
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { basename } from "node:path";
-import { CodedError } from "../../types/errors.ts";
+import { CodedError } from "@timecoin/protocol/types/errors";
 
 const MAX_PROCESSES_SEARCHED = 20_000;
 const LISTENING = "0A";

@@ -3,13 +3,13 @@
 // recovered, and damage to it throws STORE_CORRUPT. Older blocks and indexes can be, so their loss
 // is only reported.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { decodeCertifiedBlock } from "../../codec/chain.ts";
-import { blockHashOf } from "../../crypto/ids.ts";
-import { LtHash } from "../../crypto/lthash.ts";
-import { utxoElement } from "../../ledger/state-root.ts";
-import type { Height } from "../../types/chain.ts";
-import { CodedError } from "../../types/errors.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { decodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { LtHash } from "@timecoin/protocol/crypto/lthash";
+import { utxoElement } from "@timecoin/protocol/ledger/state-root";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { storeError } from "./errors.ts";
 import { type LevelDatabase } from "./reads.ts";
 import {

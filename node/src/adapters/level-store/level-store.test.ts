@@ -3,19 +3,19 @@ import { once } from "node:events";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ClassicLevel } from "classic-level";
-import { afterEach, describe, expect, it } from "vitest";
-import { storeConformance } from "../../../test/conformance/store-conformance.ts";
 import {
   GENESIS_HASH,
   ledgerWorld,
   outputOf,
   payAll,
   walletOf,
-} from "../../../test/ledger-fixtures.ts";
+} from "@timecoin/protocol/test/ledger-fixtures";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
+import { ClassicLevel } from "classic-level";
+import { afterEach, describe, expect, it } from "vitest";
+import { storeConformance } from "../../../test/conformance/store-conformance.ts";
 import { close, commit, initialise, nextCommit } from "../../../test/store-commits.ts";
-import { CodedError } from "../../types/errors.ts";
-import type { Utxo } from "../../types/ledger.ts";
 import { storeError } from "./errors.ts";
 import { type LevelStore } from "./level-store.ts";
 import { type OpenStoreOptions, openLevelStore } from "./open.ts";

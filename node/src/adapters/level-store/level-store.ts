@@ -7,13 +7,19 @@
 //   from peers (docs/adr/0020).
 // - Reads see the state before a commit until its `done` is called, and the new state from then on.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { storedBlockOf } from "../../crypto/ids.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
+import type { CertifiedBlock, Height, OutPoint, Satoshi } from "@timecoin/protocol/types/chain";
+import { CodedError, invariant } from "@timecoin/protocol/types/errors";
+import type {
+  BlockCommit,
+  ChainHead,
+  StoredBlock,
+  TxLocation,
+  Utxo,
+} from "@timecoin/protocol/types/ledger";
+import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import type { SnapshotSums, Snapshots, Store } from "../../ports.ts";
-import type { CertifiedBlock, Height, OutPoint, Satoshi } from "../../types/chain.ts";
-import { CodedError, invariant } from "../../types/errors.ts";
-import type { BlockCommit, ChainHead, StoredBlock, TxLocation, Utxo } from "../../types/ledger.ts";
-import type { SnapshotManifest } from "../../types/snapshot.ts";
 import { writeBatch } from "./batch.ts";
 import { storeError } from "./errors.ts";
 import { dropLowest } from "./prune.ts";

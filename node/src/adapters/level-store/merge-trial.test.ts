@@ -3,11 +3,11 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 import { ClassicLevel } from "classic-level";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { close, commit, initialise, nextCommit } from "../../../test/store-commits.ts";
-import type { Height } from "../../types/chain.ts";
-import { invariant } from "../../types/errors.ts";
 import { endedWithinMerge, mergeEndsProcess } from "./merge-trial.ts";
 import { openLevelStore } from "./open.ts";
 import { KEYS } from "./records.ts";

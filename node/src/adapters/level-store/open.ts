@@ -3,11 +3,11 @@
 // rebuilt without the lost parts (docs/adr/0020).
 
 import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
-import { equalBytes } from "../../codec/bytes.ts";
-import { toHex } from "../../codec/hex.ts";
-import { validatorStateFromWire } from "../../codec/validator-state.ts";
-import type { Height } from "../../types/chain.ts";
-import { CodedError } from "../../types/errors.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { validatorStateFromWire } from "@timecoin/protocol/codec/validator-state";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import {
   type Audit,
   areListsWhole,

@@ -1,7 +1,7 @@
 // Prunes the oldest blocks and their index entries, in small batches.
 
-import { storedBlockOf } from "../../crypto/ids.ts";
-import type { Height } from "../../types/chain.ts";
+import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
+import type { Height } from "@timecoin/protocol/types/chain";
 import { type LevelDatabase, readBlock } from "./reads.ts";
 import { KEYS } from "./records.ts";
 import { blockDeletes, putBase, type Write } from "./writes.ts";

@@ -1,10 +1,10 @@
 // Opens the chain database and reads single records. A damaged record is an error; an unreadable
 // block is not.
 
+import { decodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import type { CodedError } from "@timecoin/protocol/types/errors";
 import { ClassicLevel } from "classic-level";
-import { decodeCertifiedBlock } from "../../codec/chain.ts";
-import type { CertifiedBlock, Height } from "../../types/chain.ts";
-import type { CodedError } from "../../types/errors.ts";
 import { storeError } from "./errors.ts";
 import { KEYS, type Schema, unseal } from "./records.ts";
 import type { StoreView } from "./view.ts";

@@ -5,8 +5,8 @@
 
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
-import { storedBlockOf } from "../../crypto/ids.ts";
-import type { Height, Satoshi } from "../../types/chain.ts";
+import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
+import type { Height, Satoshi } from "@timecoin/protocol/types/chain";
 import { systemDisk } from "../disk.ts";
 import { eachBatch } from "./audit.ts";
 import { writeBatch } from "./batch.ts";

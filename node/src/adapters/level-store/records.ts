@@ -21,8 +21,8 @@
 
 import { crc32 } from "node:zlib";
 import { ByteVectorType, ContainerType } from "@chainsafe/ssz";
-import { concatBytes, uint64BigEndian } from "../../codec/bytes.ts";
-import { toHex } from "../../codec/hex.ts";
+import { concatBytes, uint64BigEndian } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import {
   bytes20,
   bytes32,
@@ -30,12 +30,12 @@ import {
   uint64,
   uint64Big,
   ValidatorStateSchema,
-} from "../../codec/schemas.ts";
-import { LTHASH_BYTES } from "../../crypto/lthash.ts";
-import type { Encoder } from "../../crypto/pooled-bytes.ts";
-import type { OutPoint } from "../../types/chain.ts";
-import { CodedError } from "../../types/errors.ts";
-import type { ChainHead, Utxo } from "../../types/ledger.ts";
+} from "@timecoin/protocol/codec/schemas";
+import { LTHASH_BYTES } from "@timecoin/protocol/crypto/lthash";
+import type { Encoder } from "@timecoin/protocol/crypto/pooled-bytes";
+import type { OutPoint } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 
 export const FORMAT_VERSION = 5;
 

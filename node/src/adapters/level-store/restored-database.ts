@@ -3,9 +3,9 @@
 // invalid directory, which the next attempt removes. The caller has already verified the contents.
 
 import { existsSync, mkdirSync, rmSync } from "node:fs";
-import type { Height } from "../../types/chain.ts";
-import { invariant } from "../../types/errors.ts";
-import type { ChainHead, StoredBlock, Utxo } from "../../types/ledger.ts";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
+import type { ChainHead, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
 import { storeError } from "./errors.ts";
 import { type LevelDatabase, openDatabase } from "./reads.ts";
 import { BatchWriter, moveTo, writeBalances } from "./rebuild.ts";

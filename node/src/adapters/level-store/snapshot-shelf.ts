@@ -4,11 +4,11 @@
 //
 // Bounds: KEPT snapshots, one in progress, and MAX_READS concurrent chunk reads.
 
+import type { Height, OutPoint } from "@timecoin/protocol/types/chain";
+import { orThrow } from "@timecoin/protocol/types/errors";
+import { MAX_CHUNK_OUTPUTS, OUTPUT_RECORD_BYTES } from "@timecoin/protocol/types/limits";
+import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import type { SnapshotSums, Snapshots } from "../../ports.ts";
-import type { Height, OutPoint } from "../../types/chain.ts";
-import { orThrow } from "../../types/errors.ts";
-import { MAX_CHUNK_OUTPUTS, OUTPUT_RECORD_BYTES } from "../../types/limits.ts";
-import type { SnapshotManifest } from "../../types/snapshot.ts";
 import { type LevelDatabase } from "./reads.ts";
 import { KEYS, outPointOfKey, UTXO_RANGE, UtxoRecord, unseal } from "./records.ts";
 import { inSlices } from "./slices.ts";

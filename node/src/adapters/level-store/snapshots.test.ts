@@ -1,15 +1,20 @@
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { decodeOutputs } from "@timecoin/protocol/codec/output-records";
+import { ManifestSums, refuseChunk } from "@timecoin/protocol/ledger/snapshot";
+import {
+  GENESIS_HASH,
+  ledgerWorld,
+  outputOf,
+  payAll,
+} from "@timecoin/protocol/test/ledger-fixtures";
+import type { Height } from "@timecoin/protocol/types/chain";
+import type { ChainHead, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
+import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import { ClassicLevel } from "classic-level";
 import { afterEach, describe, expect, it } from "vitest";
-import { GENESIS_HASH, ledgerWorld, outputOf, payAll } from "../../../test/ledger-fixtures.ts";
 import { close, commit, initialise, nextCommit, utxosOf } from "../../../test/store-commits.ts";
-import { decodeOutputs } from "../../codec/output-records.ts";
-import { ManifestSums, refuseChunk } from "../../ledger/snapshot.ts";
-import type { Height } from "../../types/chain.ts";
-import type { ChainHead, StoredBlock, Utxo } from "../../types/ledger.ts";
-import type { SnapshotManifest } from "../../types/snapshot.ts";
 import { type LevelStore } from "./level-store.ts";
 import { openLevelStore } from "./open.ts";
 import { KEYS } from "./records.ts";

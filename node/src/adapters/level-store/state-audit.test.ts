@@ -3,11 +3,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ledgerWorld, walletOf } from "@timecoin/protocol/test/ledger-fixtures";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
 import { ClassicLevel } from "classic-level";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { ledgerWorld, walletOf } from "../../../test/ledger-fixtures.ts";
 import { close, commit, initialise, nextCommit } from "../../../test/store-commits.ts";
-import type { Utxo } from "../../types/ledger.ts";
 import type { LevelStore } from "./level-store.ts";
 import { openLevelStore } from "./open.ts";
 import { KEYS } from "./records.ts";

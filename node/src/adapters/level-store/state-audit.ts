@@ -3,7 +3,7 @@
 // opens. Until then the node may misjudge a transaction, in which case it disagrees with the quorum
 // and halts (docs/adr/0024).
 
-import type { CodedError } from "../../types/errors.ts";
+import type { CodedError } from "@timecoin/protocol/types/errors";
 import { areListsWhole, checkUtxos } from "./audit.ts";
 import { storeError } from "./errors.ts";
 import type { LevelDatabase } from "./reads.ts";

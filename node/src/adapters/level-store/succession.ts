@@ -1,9 +1,9 @@
 // The precondition of every store's commit: its blocks follow the head and each other, and the
 // parts of each describe the same block. A violation is a bug.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { invariant } from "../../types/errors.ts";
-import type { BlockCommit, ChainHead } from "../../types/ledger.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { invariant } from "@timecoin/protocol/types/errors";
+import type { BlockCommit, ChainHead } from "@timecoin/protocol/types/ledger";
 
 /** The head after `blocks`. @throws InvariantError unless they follow `head`. */
 export function checkSuccession(

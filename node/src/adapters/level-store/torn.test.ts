@@ -5,10 +5,10 @@
 import { cpSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ledgerWorld, payAll } from "@timecoin/protocol/test/ledger-fixtures";
+import { invariant } from "@timecoin/protocol/types/errors";
 import { afterEach, describe, expect, it } from "vitest";
-import { ledgerWorld, payAll } from "../../../test/ledger-fixtures.ts";
 import { close, commit, initialise, nextCommit } from "../../../test/store-commits.ts";
-import { invariant } from "../../types/errors.ts";
 import { openLevelStore } from "./open.ts";
 
 const directories: string[] = [];

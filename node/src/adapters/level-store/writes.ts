@@ -1,12 +1,12 @@
 // Computes the records that a commit changes, as one LevelDB batch. An output that is created and
 // spent within the batch is never written. A missing required record throws STORE_CORRUPT.
 
-import { encodeCertifiedBlock } from "../../codec/chain.ts";
-import { toHex } from "../../codec/hex.ts";
-import { validatorStateToWire } from "../../codec/validator-state.ts";
-import { pooledEncoding } from "../../crypto/pooled-bytes.ts";
-import type { Height, OutPoint } from "../../types/chain.ts";
-import type { BlockCommit, StoredBlock, Utxo } from "../../types/ledger.ts";
+import { encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { validatorStateToWire } from "@timecoin/protocol/codec/validator-state";
+import { pooledEncoding } from "@timecoin/protocol/crypto/pooled-bytes";
+import type { Height, OutPoint } from "@timecoin/protocol/types/chain";
+import type { BlockCommit, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
 import {
   BalanceRecord,
   corrupt,

@@ -1,17 +1,17 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { openSigningKey } from "@timecoin/protocol/crypto/keys";
+import { publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
+import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { ALL_CRASHES, DiskCrash, MemoryDisk } from "../../../test/memory/memory-disk.ts";
 import { MemorySigner } from "../../../test/memory/memory-signer.ts";
-import { toHex } from "../../codec/hex.ts";
-import { formatSeed } from "../../crypto/key-file.ts";
-import { openSigningKey } from "../../crypto/keys.ts";
-import { publicKeyOf } from "../../crypto/pure-keys.ts";
-import { verifySignature } from "../../crypto/verify/verify.ts";
 import type { LastingSigner, SignRequest, SignStep } from "../../ports.ts";
-import { CodedError } from "../../types/errors.ts";
 import { type FileSignerOptions, guardKey, openFileSigner } from "./file-signer.ts";
 
 const seed = (): Uint8Array => new Uint8Array(32).fill(7);

@@ -9,11 +9,11 @@
 // - If the directory holds the state of another key that never signed, nothing here was lost, and
 //   the key starts with a lost state without needing a floor.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { openSigningKey, type SigningKey } from "../../crypto/keys.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import type { LastingSigner, SignPlace, SignRequest, SignResult } from "../../ports.ts";
-import type { Height } from "../../types/chain.ts";
-import { CodedError, invariant } from "../../types/errors.ts";
 import { type Disk, systemDisk } from "../disk.ts";
 import { readSeedFile } from "./seed-file.ts";
 import { guardSigning, type SignedPlace } from "./sign-guard.ts";

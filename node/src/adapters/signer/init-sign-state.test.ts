@@ -1,11 +1,11 @@
 // Creating a sign state: never over an existing one, never beside evidence of a signature, and new
 // to the signer that opens it.
 
+import { openSigningKey } from "@timecoin/protocol/crypto/keys";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
 import { MemoryDisk } from "../../../test/memory/memory-disk.ts";
-import { openSigningKey } from "../../crypto/keys.ts";
 import type { SignRequest } from "../../ports.ts";
-import { CodedError } from "../../types/errors.ts";
 import { guardKey } from "./file-signer.ts";
 import { type InitOptions, initSignState } from "./init-sign-state.ts";
 

@@ -2,8 +2,8 @@
 // directory are set up (docs/adr/0015). The caller vouches only for that: an existing state is
 // never replaced, and a signature of the key in the chain data is never ignored.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import type { Height } from "../../types/chain.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import type { Height } from "@timecoin/protocol/types/chain";
 import { type Disk, systemDisk } from "../disk.ts";
 import {
   asidePath,

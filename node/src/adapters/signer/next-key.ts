@@ -1,7 +1,7 @@
 // The sign state of a validator's next key (docs/adr/0061). It is stored at the key's set-aside
 // path, so startup adopts it once the next key becomes the only one.
 
-import type { SigningKey } from "../../crypto/keys.ts";
+import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { LastingSigner } from "../../ports.ts";
 import { systemDisk } from "../disk.ts";
 import { type FileSigner, guardKey, type SignStateOptions } from "./file-signer.ts";

@@ -1,10 +1,10 @@
 // Reads a validator or node key file. No error message includes the file's contents.
 
-import { loadSeed } from "../../crypto/key-file.ts";
-import { publicKeyOfNative } from "../../crypto/keys.ts";
-import type { KeyPair } from "../../crypto/pure-keys.ts";
-import { CodedError } from "../../types/errors.ts";
-import { decodeText } from "../../types/user-text.ts";
+import { loadSeed } from "@timecoin/protocol/crypto/key-file";
+import { publicKeyOfNative } from "@timecoin/protocol/crypto/keys";
+import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { decodeText } from "@timecoin/protocol/types/user-text";
 import { type Disk, errorCodeOf, systemDisk } from "../disk.ts";
 
 /**

@@ -1,7 +1,7 @@
 // The double-sign guard's rule: what may be signed after the last signature. The file signer and
 // its in-memory twin share it, so the simulator tests the rule that the daemon runs.
 
-import { equalBytes } from "../../codec/bytes.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { SignRequest, SignResult } from "../../ports.ts";
 
 /** The last signature that this key released, or may have released. */

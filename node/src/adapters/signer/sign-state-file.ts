@@ -4,11 +4,15 @@
 // owner, is written in full: synced, renamed over the old one, and its directory synced.
 
 import { join } from "node:path";
-import { concatBytes, equalBytes } from "../../codec/bytes.ts";
-import { toHex } from "../../codec/hex.ts";
-import type { Height } from "../../types/chain.ts";
-import { CodedError, reasonOf } from "../../types/errors.ts";
-import { refuseOtherVersion, STORED_FORMATS, typeInJson } from "../../types/stored-formats.ts";
+import { concatBytes, equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import {
+  refuseOtherVersion,
+  STORED_FORMATS,
+  typeInJson,
+} from "@timecoin/protocol/types/stored-formats";
 import { type Disk, replaceDurably } from "../disk.ts";
 import { decodeSignState, encodeSignState, MAX_STATE_BYTES, type SignState } from "./sign-state.ts";
 

@@ -2,11 +2,11 @@
 // of its other fields. A file that does not decode exactly is damaged, never "empty".
 
 import { crc32 } from "node:zlib";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { fail, invariant, ok, type Result } from "@timecoin/protocol/types/errors";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import * as z from "zod";
-import { fromHex, toHex } from "../../codec/hex.ts";
 import type { SignStep } from "../../ports.ts";
-import { fail, invariant, ok, type Result } from "../../types/errors.ts";
-import { STORED_FORMATS } from "../../types/stored-formats.ts";
 import type { SignedPlace } from "./sign-guard.ts";
 
 /**

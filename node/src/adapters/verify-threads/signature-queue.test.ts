@@ -1,10 +1,10 @@
 // The queue on one thread: a second queue over the same memory plays the worker, so the order of
 // steps is deterministic.
 
+import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { selfTestCases, speccheckCases, zip215Cases } from "@timecoin/protocol/test/crypto/cases";
+import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
 import { describe, expect, it } from "vitest";
-import { walletOf } from "../../../test/ledger-fixtures.ts";
-import { selfTestCases, speccheckCases, zip215Cases } from "../../crypto/testing/cases.ts";
-import { verifySignature } from "../../crypto/verify/verify.ts";
 import { SignatureQueue, type Signed, SLOTS } from "./signature-queue.ts";
 
 function signedOf(i: number): Signed {

@@ -5,9 +5,12 @@
 //   meanwhile.
 // - The main thread never waits. A hung thread blocks one slot and nothing else.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from "../../crypto/verify/ed25519-encoding.ts";
-import { type VerifyFunction, verifySignature } from "../../crypto/verify/verify.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import {
+  PUBLIC_KEY_BYTES,
+  SIGNATURE_BYTES,
+} from "@timecoin/protocol/crypto/verify/ed25519-encoding";
+import { type VerifyFunction, verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 
 /** More than the signatures of a full block. When the ring is full, the oldest are overwritten. */
 export const SLOTS = 8_192;

@@ -2,8 +2,8 @@
 // then works until it is terminated. Its workerData is the queue's memory.
 
 import { workerData } from "node:worker_threads";
-import { verifySignature } from "../../crypto/verify/verify.ts";
-import { assertVerifyRule } from "../../crypto/verify/verify-selftest.ts";
+import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { assertVerifyRule } from "@timecoin/protocol/crypto/verify/verify-selftest";
 import { SignatureQueue } from "./signature-queue.ts";
 
 assertVerifyRule(verifySignature, "libsodium in a worker thread");

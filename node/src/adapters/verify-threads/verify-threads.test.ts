@@ -3,7 +3,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { applyBlock } from "@timecoin/protocol/ledger/apply-block";
+import { buildBlock } from "@timecoin/protocol/ledger/build-block";
+import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
+import { identify } from "@timecoin/protocol/ledger/validate-transaction";
 import {
   checkedOf,
   GENESIS_HASH,
@@ -11,14 +14,11 @@ import {
   payAll,
   sampleGenesis,
   VALIDATORS,
-} from "../../../test/ledger-fixtures.ts";
+} from "@timecoin/protocol/test/ledger-fixtures";
+import type { OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
-import { applyBlock } from "../../ledger/apply-block.ts";
-import { buildBlock } from "../../ledger/build-block.ts";
-import { outPointKey } from "../../ledger/utxo-view.ts";
-import { identify } from "../../ledger/validate-transaction.ts";
-import type { OutPoint, Transaction } from "../../types/chain.ts";
 import {
   IDLE_MS,
   MANY_SIGNATURES,

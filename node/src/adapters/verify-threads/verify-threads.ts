@@ -5,10 +5,10 @@
 
 import { extname, join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { txSignBytes } from "../../codec/sign-bytes.ts";
-import { verifySignature } from "../../crypto/verify/verify.ts";
+import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { reasonOf } from "@timecoin/protocol/types/errors";
 import type { Clock, Log, Metrics, Timer, Verifier } from "../../ports.ts";
-import { reasonOf } from "../../types/errors.ts";
 import { SignatureQueue } from "./signature-queue.ts";
 
 /** This many signatures take a tenth of a second. Workers start if they arrive within START_MS. */

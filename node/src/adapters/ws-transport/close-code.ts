@@ -1,7 +1,7 @@
 // Why a link ended: the catalogue codes that are sent as WebSocket close codes. A peer's free text
 // is never read, so it cannot forge log lines. The numbers are part of the protocol: append only.
 
-import type { ErrorCode } from "../../types/errors.ts";
+import type { ErrorCode } from "@timecoin/protocol/types/errors";
 
 const WIRE_CODES = {
   PEER_GENESIS_MISMATCH: 4001,

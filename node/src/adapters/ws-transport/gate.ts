@@ -2,7 +2,7 @@
 // the party that caused it, and returns what should happen to the link.
 
 import { join } from "node:path";
-import type { Bans } from "../../types/bans.ts";
+import type { Bans } from "@timecoin/protocol/types/bans";
 import { ProtectedPeers } from "./admission/protected-peers.ts";
 import type { LinkEnd } from "./close-code.ts";
 import type { InboundRefusal } from "./handshake/listener.ts";

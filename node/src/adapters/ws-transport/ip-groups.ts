@@ -2,7 +2,13 @@
 // each address is its own network and group: one operator's nodes share a network there, and a
 // per-network limit would cut off its own members.
 
-import { type IpRange, isInRange, parseIp, parseIpRange, rangeOf } from "../../types/ip-range.ts";
+import {
+  type IpRange,
+  isInRange,
+  parseIp,
+  parseIpRange,
+  rangeOf,
+} from "@timecoin/protocol/types/ip-range";
 
 /** Prefix lengths for IPv4 and IPv6. A single host usually controls a whole /64. */
 const ADDRESS_BITS = [32, 64] as const;

@@ -1,7 +1,7 @@
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
-import { TokenBucket } from "../../types/token-bucket.ts";
 import { DEFAULT_PEER_LIMITS, peerLimits } from "./limits.ts";
 import { settleDuplicate } from "./links/settle-duplicate.ts";
 import { RefusalLog } from "./refusal-log.ts";

@@ -1,7 +1,7 @@
 // Every limit of the peer layer, with its default, so that nothing a peer sends can grow without
 // bound. Loopback devnets and pods raise maxPerIp and maxPendingPerIp; tests shorten the times.
 
-import { MAX_FRAME_BYTES } from "../../types/limits.ts";
+import { MAX_FRAME_BYTES } from "@timecoin/protocol/types/limits";
 
 export const DEFAULT_PEER_LIMITS = {
   /** Inbound links from untrusted peers; protected peers have separate slots. */

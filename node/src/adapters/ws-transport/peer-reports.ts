@@ -1,8 +1,8 @@
 // Logs and counts every link that opens or closes and every failed attempt, with the catalogue's
 // code. Lines that untrusted peers can cause are throttled.
 
+import type { Ban } from "@timecoin/protocol/types/bans";
 import type { Clock, Log, Metrics, Peer } from "../../ports.ts";
-import type { Ban } from "../../types/bans.ts";
 import type { AddressEntry } from "./addresses/address-entry.ts";
 import type { PeerAddress } from "./addresses/peer-address.ts";
 import type { LinkEnd } from "./close-code.ts";

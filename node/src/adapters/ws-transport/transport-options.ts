@@ -1,8 +1,8 @@
 // The transport's options, and their validation before a port opens.
 
 import type { LookupFunction } from "node:net";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import type { Clock, Log, Metrics, PeerRole, Random } from "../../ports.ts";
-import { CodedError, orThrow } from "../../types/errors.ts";
 import { type PeerAddress, parseHostPort, parsePeerAddress } from "./addresses/peer-address.ts";
 import type { NodeIdentity } from "./handshake/node-identity.ts";
 import type { PeerLimits } from "./limits.ts";

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect as connectTcp, createServer as createTcpServer } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
+import { MAX_FRAME_BYTES } from "@timecoin/protocol/types/limits";
 import { afterEach, describe, expect, it } from "vitest";
 import { transportConformance } from "../../../test/conformance/transport-conformance.ts";
 import {
@@ -13,7 +14,6 @@ import {
   rawWebSocket,
 } from "../../../test/raw-peer.ts";
 import { identityOf, logged, until, WsNodes, type WsTestNode } from "../../../test/ws-nodes.ts";
-import { MAX_FRAME_BYTES } from "../../types/limits.ts";
 import { encodeHello, type Hello, PROTOCOL_VERSION } from "./handshake/hello.ts";
 
 /**

@@ -3,9 +3,9 @@
 // in an event, a log line and a metric, never in an exception. An exception from the driver's own
 // handler is not caught.
 
+import type { Bans } from "@timecoin/protocol/types/bans";
+import { fail } from "@timecoin/protocol/types/errors";
 import type { Peer, Timer, Transport, TransportEvents } from "../../ports.ts";
-import type { Bans } from "../../types/bans.ts";
-import { fail } from "../../types/errors.ts";
 import { DialNames } from "./addresses/dial-names.ts";
 import { Dialler } from "./addresses/dialler.ts";
 import { KnownAddresses } from "./addresses/known-addresses.ts";

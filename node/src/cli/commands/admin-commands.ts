@@ -1,8 +1,8 @@
 // The commands that change a running node, through its admin API: log level, peers, bans, drain, reload.
 
+import { LOG_LEVELS } from "@timecoin/protocol/types/log-level";
+import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
 import type { Command } from "commander";
-import { msOfSeconds, secondsOption } from "../../config/duration-option.ts";
-import { LOG_LEVELS } from "../../types/log-level.ts";
 import type { CliIo } from "../cli-io.ts";
 import { addAdminCommand } from "./admin-options.ts";
 import { oneOf } from "./command-tools.ts";

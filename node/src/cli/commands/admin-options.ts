@@ -1,8 +1,8 @@
 // The options that select a node's admin API and its token.
 
+import { invariant } from "@timecoin/protocol/types/errors";
+import { type AdminCall, type AdminTarget, callAdmin } from "@timecoin/sdk/admin-client";
 import type { Command } from "commander";
-import { invariant } from "../../types/errors.ts";
-import { type AdminCall, type AdminTarget, callAdmin } from "../admin-client.ts";
 import type { CliIo } from "../cli-io.ts";
 import { show } from "./command-tools.ts";
 

@@ -1,13 +1,13 @@
 // `time-cli chaos run`: an experiment with a verdict. The exit code is the verdict, so that a pipeline needs no more
-// than the command. What it does is in node/src/chaos, and is loaded when it is called.
+// than the command. What it does is in packages/chaos/src, and is loaded when it is called.
 
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { formatForPeople } from "@timecoin/runtime/pure/print";
+import { wholeNumber } from "@timecoin/runtime/whole-number";
+import { VERDICT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
 import type { Command } from "commander";
-import { wholeNumber } from "../../config/whole-number.ts";
-import { CodedError } from "../../types/errors.ts";
 import type { CliIo } from "../cli-io.ts";
 import { CommandEnd } from "../command-end.ts";
-import { VERDICT_CODES } from "../exit-codes.ts";
-import { formatForPeople } from "../print.ts";
 import { show } from "./command-tools.ts";
 
 const MAX_DEVNET_VALIDATORS = 100;
@@ -20,7 +20,7 @@ interface RunOptions {
 }
 
 async function run(io: CliIo, file: string, command: Command): Promise<void> {
-  const { runChaos } = await import("../../chaos/run-command.ts");
+  const { runChaos } = await import("../../devnet/chaos/run-command.ts");
   const { validators, seed, out } = command.opts<RunOptions>();
   const say = (line: string): void => io.err(`==> ${line}\n`);
   const options = { ...io, file, validators, seed, out, say };
@@ -74,7 +74,7 @@ export function addChaosCommands(program: Command, io: CliIo): void {
     .description("what the operator starts for a TimeCoinChaos object; not for use by hand")
     .argument("<folder>", "the files that the operator mounts")
     .action(async (folder: string) => {
-      const { ClusterRunner } = await import("../../chaos/cluster/run-in-cluster.ts");
+      const { ClusterRunner } = await import("@timecoin/chaos/cluster/run-in-cluster");
       await new ClusterRunner(folder, (line) => io.err(`==> ${line}\n`)).serve();
     });
 }

@@ -1,13 +1,13 @@
 // Shared by the commands of time-cli: output, the RPC client, and argument parsers.
 
+import { parseTime } from "@timecoin/protocol/codec/amount";
+import type { Satoshi } from "@timecoin/protocol/types/chain";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { formatForPeople } from "@timecoin/runtime/pure/print";
+import { refuseCredentials } from "@timecoin/sdk/refuse-credentials";
+import { createRpcClient, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { type Command, InvalidArgumentError } from "commander";
-import { parseTime } from "../../codec/amount.ts";
-import type { Satoshi } from "../../types/chain.ts";
-import { CodedError, orThrow } from "../../types/errors.ts";
 import type { CliIo, GlobalOptions } from "../cli-io.ts";
-import { formatForPeople } from "../print.ts";
-import { refuseCredentials } from "../refuse-credentials.ts";
-import { createRpcClient, type RpcClient } from "../rpc-client.ts";
 
 /** RPC timeout; longer than the 15 s of one waiting call. */
 const CALL_TIMEOUT_MS = 30_000;

@@ -1,9 +1,9 @@
 // The commands that inject faults into a running node and measure them. They need `faultInjection` in the genesis.
 
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
+import { settingInMs } from "@timecoin/runtime/pure/duration";
 import type { Command } from "commander";
-import { msOfSeconds, secondsOption } from "../../config/duration-option.ts";
-import { settingInMs } from "../../types/duration.ts";
-import { CodedError } from "../../types/errors.ts";
 import type { CliIo } from "../cli-io.ts";
 import { addAdminCommand } from "./admin-options.ts";
 

@@ -1,20 +1,20 @@
 // `time-cli genesis …`: a member's entry, the genesis.json of a network, its hash and its contents.
 
-import { type Command, Option } from "commander";
-import { readKeyFile, writeNewFile } from "../../adapters/local-files.ts";
-import { formatTime } from "../../codec/amount.ts";
-import { fromHex, toHex } from "../../codec/hex.ts";
-import { addressOf, encodeAddress } from "../../crypto/address.ts";
-import { nodeIdOf } from "../../crypto/pure-keys.ts";
+import { formatTime } from "@timecoin/protocol/codec/amount";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { addressOf, encodeAddress } from "@timecoin/protocol/crypto/address";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import {
   addressNetworkOf,
   type Genesis,
   genesisHashOf,
   genesisValidatorOf,
   parseGenesis,
-} from "../../genesis.ts";
-import { CodedError, faultsOf, orThrow } from "../../types/errors.ts";
-import { TIERS, type Tier } from "../../types/tiers.ts";
+} from "@timecoin/protocol/genesis";
+import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
+import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
+import { readKeyFile, writeNewFile } from "@timecoin/runtime/local-files";
+import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import {
   createGenesis,

@@ -1,13 +1,13 @@
 // `time-cli keys …` and `time-cli address`: make, show and check key files. A seed is never printed.
 
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { generateKeyPair, isTorsionFree, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { plainHex } from "@timecoin/protocol/types/user-text";
+import { foreignAccess, readKeyFile, writeNewFile } from "@timecoin/runtime/local-files";
 import type { Command } from "commander";
-import { foreignAccess, readKeyFile, writeNewFile } from "../../adapters/local-files.ts";
-import { fromHex, toHex } from "../../codec/hex.ts";
-import { addressOf } from "../../crypto/address.ts";
-import { formatSeed } from "../../crypto/key-file.ts";
-import { generateKeyPair, isTorsionFree, nodeIdOf } from "../../crypto/pure-keys.ts";
-import { CodedError } from "../../types/errors.ts";
-import { plainHex } from "../../types/user-text.ts";
 import type { CliIo } from "../cli-io.ts";
 import { oneOf, show } from "./command-tools.ts";
 

@@ -1,9 +1,9 @@
-// `time-cli load`: payments at an even rate, and how they fared. What it does is in node/src/chaos, and is loaded when
+// `time-cli load`: payments at an even rate, and how they fared. What it does is in packages/chaos/src, and is loaded when
 // it is called.
 
+import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
+import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { type Command, Option } from "commander";
-import { msOfSeconds, secondsOption } from "../../config/duration-option.ts";
-import { wholeNumber } from "../../config/whole-number.ts";
 import type { CliIo } from "../cli-io.ts";
 import { amountOf, checkRpcUrl, clientOf, show } from "./command-tools.ts";
 
@@ -28,7 +28,7 @@ interface LoadOptions {
 async function load(io: CliIo, options: LoadOptions, command: Command): Promise<void> {
   const { url } = clientOf(io, command);
   for (const other of options.also) checkRpcUrl(other, "--also");
-  const { runLoad, stopOnSignals } = await import("../../chaos/load-command.ts");
+  const { runLoad, stopOnSignals } = await import("@timecoin/chaos/load-command");
   const signals = stopOnSignals();
   try {
     const { shown, failure } = await runLoad({

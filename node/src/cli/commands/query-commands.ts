@@ -1,14 +1,14 @@
 // The commands that call one RPC method and print its result, one row each. A command is named like its method, with
 // dashes, as in the original CLI.
 
+import { plainHex } from "@timecoin/protocol/types/user-text";
+import { millisecondsOption } from "@timecoin/runtime/duration-option";
+import { wholeNumber } from "@timecoin/runtime/whole-number";
+import { callAdmin } from "@timecoin/sdk/admin-client";
+import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { type Command, InvalidArgumentError } from "commander";
 import * as z from "zod";
-import { millisecondsOption } from "../../config/duration-option.ts";
-import { wholeNumber } from "../../config/whole-number.ts";
-import { plainHex } from "../../types/user-text.ts";
-import { callAdmin } from "../admin-client.ts";
 import type { CliIo } from "../cli-io.ts";
-import { ask, type RpcClient } from "../rpc-client.ts";
 import { addAdminOptions, adminTargetOf } from "./admin-options.ts";
 import { clientOf, isJson, show } from "./command-tools.ts";
 

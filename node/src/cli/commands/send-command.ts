@@ -2,16 +2,20 @@
 // accepts the payment. After that no failure is reported: the payment is final (exit 0) or may still become final (exit
 // 7). A user who repeated a payment reported as failed would pay twice.
 
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
+import { readKeyFile } from "@timecoin/runtime/local-files";
+import { formatForPeople, printable } from "@timecoin/runtime/pure/print";
+import { RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
+import {
+  type PreparedTransfer,
+  prepareTransfer,
+  type SendRequest,
+} from "@timecoin/sdk/send-transfer";
 import type { Command } from "commander";
-import { readKeyFile } from "../../adapters/local-files.ts";
-import { msOfSeconds, secondsOption } from "../../config/duration-option.ts";
-import { CodedError } from "../../types/errors.ts";
 import type { CliIo } from "../cli-io.ts";
 import { followTransfer } from "../follow-transfer.ts";
 import { readGenesisFile } from "../genesis-source.ts";
-import { formatForPeople, printable } from "../print.ts";
-import { RemoteError, type RpcClient } from "../rpc-client.ts";
-import { type PreparedTransfer, prepareTransfer, type SendRequest } from "../send-transfer.ts";
 import { amountOf, clientOf, isJson, show } from "./command-tools.ts";
 
 export interface SendOptions {

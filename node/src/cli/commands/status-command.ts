@@ -1,10 +1,10 @@
 // `time-cli status`: a short summary of a node and its chain, as the node reports it.
 
+import { printable } from "@timecoin/runtime/pure/print";
+import { ask } from "@timecoin/sdk/rpc-client";
 import type { Command } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
-import { printable } from "../print.ts";
-import { ask } from "../rpc-client.ts";
 import { clientOf, show } from "./command-tools.ts";
 
 const ChainInfo = z.object({ chainId: z.string(), blocks: z.int(), caughtUp: z.boolean() });

@@ -1,10 +1,10 @@
 // `time-cli trusted-block`: the node's newest block as --trust takes it. Whoever runs it vouches for that node.
 
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { ask } from "@timecoin/sdk/rpc-client";
 import { type Command } from "commander";
 import * as z from "zod";
-import { CodedError } from "../../types/errors.ts";
 import type { CliIo } from "../cli-io.ts";
-import { ask } from "../rpc-client.ts";
 import { clientOf, show } from "./command-tools.ts";
 
 const ChainInfo = z.object({ blocks: z.int(), bestblockhash: z.string() });

@@ -2,25 +2,31 @@
 // three requests is a transaction that another key pays for; the validator's keys only sign, and stay in this
 // process.
 
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
+import { admissionOf, rotatePayload } from "@timecoin/protocol/crypto/member-request";
+import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
+import { addressNetworkOf, genesisHashOf } from "@timecoin/protocol/genesis";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
+import { plainHex } from "@timecoin/protocol/types/user-text";
+import { readKeyFile } from "@timecoin/runtime/local-files";
+import { printable } from "@timecoin/runtime/pure/print";
+import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { type Asking, backOf } from "@timecoin/sdk/send-transfer";
+import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validator-checks";
+import {
+  askToExit,
+  askToRegister,
+  askToVote,
+  isKeyOf,
+  signerOf,
+} from "@timecoin/sdk/validator-requests";
 import { type Command, Option } from "commander";
 import * as z from "zod";
-import { readKeyFile } from "../../adapters/local-files.ts";
-import { equalBytes } from "../../codec/bytes.ts";
-import { fromHex, toHex } from "../../codec/hex.ts";
-import { addressOf, decodeAddress } from "../../crypto/address.ts";
-import { admissionOf, rotatePayload } from "../../crypto/member-request.ts";
-import { keyHashOf } from "../../crypto/pure-keys.ts";
-import { addressNetworkOf, genesisHashOf } from "../../genesis.ts";
-import { CodedError, orThrow } from "../../types/errors.ts";
-import { TIERS, type Tier } from "../../types/tiers.ts";
-import { plainHex } from "../../types/user-text.ts";
 import type { CliIo } from "../cli-io.ts";
 import { readGenesisFile } from "../genesis-source.ts";
-import { printable } from "../print.ts";
-import { ask, type RpcClient } from "../rpc-client.ts";
-import { type Asking, backOf } from "../send-transfer.ts";
-import { requireKeyMaySign, requireQuorumWithout } from "../validator-checks.ts";
-import { askToExit, askToRegister, askToVote, isKeyOf, signerOf } from "../validator-requests.ts";
 import { clientOf, show } from "./command-tools.ts";
 import { addPayOptions, pay, type SendOptions } from "./send-command.ts";
 import { OWNER_IS_VALIDATOR_KEY, warn } from "./warn.ts";

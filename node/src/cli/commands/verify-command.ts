@@ -1,22 +1,26 @@
 // `time-cli verify`: proves a block, or that a transaction is final, without a word of the node that is asked. What
 // is trusted is the genesis file and, where given, one block (docs/reference/protocol.md#light-clients).
 
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { blockHashOf, txidOf, validatorsHashOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import { merkleRoot } from "@timecoin/protocol/crypto/merkle";
+import { verifyPure } from "@timecoin/protocol/crypto/pure-keys";
+import { type Genesis, genesisHashOf, validatorSetOf } from "@timecoin/protocol/genesis";
+import {
+  latestHeaderTime,
+  type TrustedHeader,
+  trustPeriodOf,
+} from "@timecoin/protocol/ledger/light-client";
+import type { BlockHeader, Height, UnixMs } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { plainHex } from "@timecoin/protocol/types/user-text";
+import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import type { Command } from "commander";
 import * as z from "zod";
-import { equalBytes } from "../../codec/bytes.ts";
-import { toHex } from "../../codec/hex.ts";
-import { blockHashOf, txidOf, validatorsHashOf, witnessIdOf } from "../../crypto/ids.ts";
-import { merkleRoot } from "../../crypto/merkle.ts";
-import { verifyPure } from "../../crypto/pure-keys.ts";
-import { type Genesis, genesisHashOf, validatorSetOf } from "../../genesis.ts";
-import { latestHeaderTime, type TrustedHeader, trustPeriodOf } from "../../ledger/light-client.ts";
-import type { BlockHeader, Height, UnixMs } from "../../types/chain.ts";
-import { CodedError } from "../../types/errors.ts";
-import { plainHex } from "../../types/user-text.ts";
 import type { CliIo } from "../cli-io.ts";
 import { blockAt, followChain, followParents, lightBlockAt } from "../follow-chain.ts";
 import { readGenesisFile } from "../genesis-source.ts";
-import { ask, type RpcClient } from "../rpc-client.ts";
 import { clientOf, show } from "./command-tools.ts";
 
 interface VerifyOptions {

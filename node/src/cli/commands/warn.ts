@@ -1,8 +1,8 @@
 // Warnings of commands that go on: on standard error, so that standard output stays the result.
 
+import { printable } from "@timecoin/runtime/pure/print";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
-import { printable } from "../print.ts";
 import { isJson } from "./command-tools.ts";
 
 export function warn(io: CliIo, command: Command, message: string): void {

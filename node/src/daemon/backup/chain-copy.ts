@@ -19,6 +19,12 @@ import {
   symlinkSync,
 } from "node:fs";
 import { join, resolve } from "node:path";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { genesisHashOf } from "@timecoin/protocol/genesis";
+import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
+import { writeNewFile } from "@timecoin/runtime/local-files";
 import { lockDataDir, requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { systemDisk } from "../../adapters/disk.ts";
 import { refuseWhereHalted } from "../../adapters/halt-marker.ts";
@@ -29,14 +35,8 @@ import {
   restoringName,
   takeRestoredPlace,
 } from "../../adapters/level-store/restored-database.ts";
-import { writeNewFile } from "../../adapters/local-files.ts";
 import { signStatePath, writeSignState } from "../../adapters/signer/sign-state-file.ts";
-import { fromHex, toHex } from "../../codec/hex.ts";
-import { genesisHashOf } from "../../genesis.ts";
 import type { Store } from "../../ports.ts";
-import { CodedError, reasonOf } from "../../types/errors.ts";
-import type { ChainHead } from "../../types/ledger.ts";
-import { STORED_FORMATS } from "../../types/stored-formats.ts";
 import { BACKUP_MANIFEST, checkBackupFormat, checkDataFormats } from "../data-formats.ts";
 import { chainDirectory, finished, readGenesis } from "../open-chain.ts";
 import { forgetTrust } from "../trust/pending-trust.ts";

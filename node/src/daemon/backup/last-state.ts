@@ -1,13 +1,13 @@
 // Exports the balances after a stopped node's last block as the allocations of a new genesis, for a
 // chain that can never decide again (docs/adr/0051).
 
+import { formatTime } from "@timecoin/protocol/codec/amount";
+import { encodeAddress } from "@timecoin/protocol/crypto/address";
+import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import { requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { eachBatch } from "../../adapters/level-store/audit.ts";
 import { openDatabase } from "../../adapters/level-store/reads.ts";
 import { UTXO_RANGE, UtxoRecord, unseal } from "../../adapters/level-store/records.ts";
-import { formatTime } from "../../codec/amount.ts";
-import { encodeAddress } from "../../crypto/address.ts";
-import { addressNetworkOf } from "../../genesis.ts";
 import { chainDirectory, readGenesis } from "../open-chain.ts";
 import { audited, type ChainCopyOptions, whileDown, wordsOf } from "./chain-copy.ts";
 

@@ -1,15 +1,15 @@
 // Chains of in-memory nodes, and tampered backups of them.
 
+import { txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { blockHashOf, txidOf, validatorsHashOf } from "@timecoin/protocol/crypto/ids";
+import { openSigningKey } from "@timecoin/protocol/crypto/keys";
+import { rotatePayload } from "@timecoin/protocol/crypto/member-request";
+import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { beforeAll, describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
-import { walletOf } from "../../../test/ledger-fixtures.ts";
-import { txSignBytes, voteSignBytes } from "../../codec/sign-bytes.ts";
-import { blockHashOf, txidOf, validatorsHashOf } from "../../crypto/ids.ts";
-import { openSigningKey } from "../../crypto/keys.ts";
-import { rotatePayload } from "../../crypto/member-request.ts";
-import type { CertifiedBlock, Height } from "../../types/chain.ts";
-import { invariant } from "../../types/errors.ts";
-import type { ChainHead } from "../../types/ledger.ts";
 import { proveChain } from "./prove-chain.ts";
 
 // Its only validator changes its key, so no key of the genesis signs the later blocks.

@@ -3,26 +3,26 @@
 // header covers the state. The store's audit must already have checked the outputs against the
 // head.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { blockHashOf, validatorsHashOf } from "../../crypto/ids.ts";
-import { LtHash } from "../../crypto/lthash.ts";
-import { verifySignature as verify } from "../../crypto/verify/verify.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { blockHashOf, validatorsHashOf } from "@timecoin/protocol/crypto/ids";
+import { LtHash } from "@timecoin/protocol/crypto/lthash";
+import { verifySignature as verify } from "@timecoin/protocol/crypto/verify/verify";
+import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
+import { BlockMembers } from "@timecoin/protocol/ledger/block-members";
+import { convict } from "@timecoin/protocol/ledger/evidence";
+import { judgeLightBlock, type TrustedHeader } from "@timecoin/protocol/ledger/light-client";
+import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
+import type { LedgerParams } from "@timecoin/protocol/ledger/params";
+import { rewardsOf } from "@timecoin/protocol/ledger/rewards";
+import { stateRootOf } from "@timecoin/protocol/ledger/state-root";
+import { validatorStateAfter, validatorsAt } from "@timecoin/protocol/ledger/validator-state";
+import type { Block, CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { refuseCommit } from "../../driver/chain/block-run.ts";
 import { bodyMatchesHeader } from "../../driver/chain/verify-message.ts";
-import { genesisState, ledgerParamsOf } from "../../genesis/ledger-start.ts";
-import { type Genesis, genesisHashOf } from "../../genesis.ts";
-import { BlockMembers } from "../../ledger/block-members.ts";
-import { convict } from "../../ledger/evidence.ts";
-import { judgeLightBlock, type TrustedHeader } from "../../ledger/light-client.ts";
-import { requestIn } from "../../ledger/member-proofs.ts";
-import type { LedgerParams } from "../../ledger/params.ts";
-import { rewardsOf } from "../../ledger/rewards.ts";
-import { stateRootOf } from "../../ledger/state-root.ts";
-import { validatorStateAfter, validatorsAt } from "../../ledger/validator-state.ts";
 import type { Store } from "../../ports.ts";
-import type { Block, CertifiedBlock, Height } from "../../types/chain.ts";
-import { CodedError, orThrow } from "../../types/errors.ts";
-import type { ChainHead } from "../../types/ledger.ts";
 
 type Blocks = Pick<Store, "base" | "block">;
 

@@ -2,7 +2,7 @@
 // kubelet copies it into the pod's status, where the operator reads it.
 
 import { writeFileSync } from "node:fs";
-import type { ErrorCode } from "../../types/errors.ts";
+import type { ErrorCode } from "@timecoin/protocol/types/errors";
 
 /** Never throws, and never creates the file: outside a pod it does not exist. */
 export function leaveLastWord(code: ErrorCode | "NODE_FATAL", file = "/dev/termination-log"): void {

@@ -1,11 +1,11 @@
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { ejectedOf } from "@timecoin/protocol/ledger/validator-state";
+import { doubleSigned } from "@timecoin/protocol/test/ledger-fixtures";
+import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { doubleSigned } from "../../../test/ledger-fixtures.ts";
-import { toHex } from "../../codec/hex.ts";
-import { nodeIdOf } from "../../crypto/pure-keys.ts";
-import { ejectedOf } from "../../ledger/validator-state.ts";
-import { type NodeStatus, NodeStatusSchema } from "../../ops/status-schema.ts";
 import { nodeStatus } from "./node-status.ts";
 import { RecentSigners } from "./recent-signers.ts";
 import { SyncState } from "./sync-state.ts";

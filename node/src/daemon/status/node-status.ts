@@ -1,16 +1,16 @@
 // Builds the /status response from the driver, the chain and the peers.
 
-import { toHex } from "../../codec/hex.ts";
-import { quorumPower, totalPowerOf } from "../../crypto/certificate.ts";
-import { listDigest, membersDigest } from "../../crypto/members-digest.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
+import { listDigest, membersDigest } from "@timecoin/protocol/crypto/members-digest";
+import type { Genesis } from "@timecoin/protocol/genesis";
+import { ejectedOf } from "@timecoin/protocol/ledger/validator-state";
+import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
+import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
 import type { Driver } from "../../driver/driver.ts";
-import type { Genesis } from "../../genesis.ts";
-import { ejectedOf } from "../../ledger/validator-state.ts";
-import type { NodeStatus } from "../../ops/status-schema.ts";
 import type { LastingSigner } from "../../ports.ts";
 import { ejectedView } from "../../rpc/views.ts";
-import { type Member, NEVER } from "../../types/validator-state.ts";
 import type { RecentSigners } from "./recent-signers.ts";
 import type { SyncState } from "./sync-state.ts";
 import { whyNoVote } from "./why-no-vote.ts";

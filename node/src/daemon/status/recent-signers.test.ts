@@ -1,7 +1,7 @@
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { BLOCK, CERTIFICATE } from "@timecoin/protocol/test/sample-messages";
+import type { Certificate, CertifiedBlock } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
-import { BLOCK, CERTIFICATE } from "../../../test/sample-messages.ts";
-import { toHex } from "../../codec/hex.ts";
-import type { Certificate, CertifiedBlock } from "../../types/chain.ts";
 import { RecentSigners } from "./recent-signers.ts";
 
 const validators = [0, 1, 2, 3].map((i) => ({

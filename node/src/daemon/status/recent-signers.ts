@@ -2,10 +2,10 @@
 // stop. Filled from the store at startup, then block by block. A block's own certificate is the
 // first quorum seen; the next block's lastCommit also includes late signers.
 
-import { toHex } from "../../codec/hex.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Certificate, CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
 import type { Store } from "../../ports.ts";
-import type { Certificate, CertifiedBlock, Height } from "../../types/chain.ts";
 
 /** How many heights count as recent. Each has at most two certificates. */
 const RECENT = 3;

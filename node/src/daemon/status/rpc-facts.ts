@@ -1,15 +1,15 @@
 // Connects the RPC to the node: reads go to the store, mempool and driver, and transactions to the
 // driver.
 
+import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import { ejectedOf } from "@timecoin/protocol/ledger/validator-state";
+import type { Height } from "@timecoin/protocol/types/chain";
 import { systemClock } from "../../adapters/system-clock.ts";
-import { leaderOf } from "../../consensus/proposer.ts";
-import { quorumPower, totalPowerOf } from "../../crypto/certificate.ts";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
 import type { Driver } from "../../driver/driver.ts";
-import { ejectedOf } from "../../ledger/validator-state.ts";
 import type { LastingSigner } from "../../ports.ts";
 import type { ConsensusFacts, NodeFacts } from "../../rpc/node-facts.ts";
-import type { Height } from "../../types/chain.ts";
 
 type About = "version" | "nodeId" | "genesis" | "genesisHash" | "nextKey";
 

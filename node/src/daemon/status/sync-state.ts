@@ -6,11 +6,11 @@
 // block is recent, since a quorum signed its time. With an old head it follows the majority of its
 // linked validators. A validator with that few links relies on a recent head only once it may sign.
 
-import { faultyPower, totalPowerOf } from "../../crypto/certificate.ts";
+import { faultyPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
+import type { Height, ValidatorSet } from "@timecoin/protocol/types/chain";
+import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { PeerState } from "../../driver/peers/peer-book.ts";
-import type { NodeStatus } from "../../ops/status-schema.ts";
 import type { Metrics } from "../../ports.ts";
-import type { Height, ValidatorSet } from "../../types/chain.ts";
 
 /** How many blocks behind the target still count as caught up: one may be in flight. */
 const SLACK = 1;

@@ -1,6 +1,6 @@
+import { ledgerWorld } from "@timecoin/protocol/test/ledger-fixtures";
+import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import { expect, it } from "vitest";
-import { ledgerWorld } from "../../../test/ledger-fixtures.ts";
-import { type Member, NEVER } from "../../types/validator-state.ts";
 import { whyNoVote } from "./why-no-vote.ts";
 
 it("explains why a key has no vote", () => {

@@ -1,7 +1,7 @@
 // Explains, for /status, why a validator key has no vote at the current height.
 
-import type { Height } from "../../types/chain.ts";
-import { type Member, NEVER } from "../../types/validator-state.ts";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 
 /** `member`: the chain's record of the key; `next`: the current height. */
 export function whyNoVote(member: Member | undefined, next: Height): string {

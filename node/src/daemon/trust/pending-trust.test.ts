@@ -3,9 +3,9 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import { DriverNetwork, TEST_CONFIG } from "../../../test/driver-network.ts";
-import type { NodeConfig } from "../../config.ts";
 import { openTrust } from "./pending-trust.ts";
 
 const network = new DriverNetwork({ validators: 1 });

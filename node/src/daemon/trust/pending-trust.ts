@@ -3,14 +3,14 @@
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import * as z from "zod";
 import { replaceDurably, systemDisk } from "../../adapters/disk.ts";
-import { toHex } from "../../codec/hex.ts";
-import type { NodeConfig } from "../../config.ts";
 import type { TrustedBlock } from "../../driver/state-sync/trusted-links.ts";
 import type { Log, Store } from "../../ports.ts";
-import { CodedError, reasonOf } from "../../types/errors.ts";
-import { STORED_FORMATS } from "../../types/stored-formats.ts";
 import { checkTrust, parseTrust } from "./trusted-block.ts";
 
 const Pending = z.object({

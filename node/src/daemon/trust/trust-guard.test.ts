@@ -2,15 +2,15 @@
 // they begin the chain again with their old keys. On that fork nobody has ever left.
 
 import { readFileSync } from "node:fs";
+import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { exitPayload } from "@timecoin/protocol/crypto/member-request";
+import { trustPeriodOf } from "@timecoin/protocol/ledger/light-client";
+import { sampleGenesis, walletOf } from "@timecoin/protocol/test/ledger-fixtures";
+import type { Height } from "@timecoin/protocol/types/chain";
 import { beforeAll, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { sampleGenesis, walletOf } from "../../../test/ledger-fixtures.ts";
-import { txSignBytes } from "../../codec/sign-bytes.ts";
-import { txidOf } from "../../crypto/ids.ts";
-import { exitPayload } from "../../crypto/member-request.ts";
-import { trustPeriodOf } from "../../ledger/light-client.ts";
-import type { Height } from "../../types/chain.ts";
 
 /** With a block each 50 ms at the fastest, a block is trusted for 2 s. An idle chain makes one each 200 ms. */
 const EVIDENCE_AGE = 60;

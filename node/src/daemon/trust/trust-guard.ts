@@ -3,13 +3,13 @@
 // for the trust period. The fork need not show that they left, so no block reveals the risk. Only
 // the age of the trust anchor does: the genesis, or sync.trust.
 
-import type { NodeConfig } from "../../config.ts";
+import type { Genesis } from "@timecoin/protocol/genesis";
+import { trustPeriodOf } from "@timecoin/protocol/ledger/light-client";
+import type { BlockHeader, UnixMs } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
-import type { Genesis } from "../../genesis.ts";
-import { trustPeriodOf } from "../../ledger/light-client.ts";
 import type { LastingSigner, Log } from "../../ports.ts";
-import type { BlockHeader, UnixMs } from "../../types/chain.ts";
-import { CodedError } from "../../types/errors.ts";
 import { parseTrust, requireTrusted } from "./trusted-block.ts";
 
 export interface TrustGuardOptions {

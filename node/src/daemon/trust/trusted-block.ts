@@ -1,12 +1,12 @@
 // Parses the trusted block (sync.trust), and checks it against the chain.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { fromHex, toHex } from "../../codec/hex.ts";
-import { blockHashOf } from "../../crypto/ids.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import type { BlockHeader } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import type { TrustedBlock } from "../../driver/state-sync/trusted-links.ts";
 import type { Store } from "../../ports.ts";
-import type { BlockHeader } from "../../types/chain.ts";
-import { CodedError } from "../../types/errors.ts";
 
 /** `text`: HEIGHT:HASH, as the configuration's schema checks it. */
 export function parseTrust(text: string): TrustedBlock {

@@ -1,13 +1,13 @@
 // Several certified blocks in one write: the same chain and state as one by one, and nothing that does not
 // follow. The blocks are those of a network that a node was cut off from.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { toHex } from "../../codec/hex.ts";
-import { blockHashOf } from "../../crypto/ids.ts";
-import type { CertifiedBlock } from "../../types/chain.ts";
-import { invariant } from "../../types/errors.ts";
 
 const HEIGHT = 20;
 

@@ -3,22 +3,22 @@
 // ledger on top of the one before. So a run is what the same blocks would be if they came one by one. Used
 // for catch-up only; nothing in between is ever entered, voted on or signed.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { blockHashOf } from "../../crypto/ids.ts";
-import { type AppliedBlock, applyBlock } from "../../ledger/apply-block.ts";
-import { OverlayView } from "../../ledger/overlay-view.ts";
-import type { UtxoView } from "../../ledger/utxo-view.ts";
-import type { TxRules } from "../../ledger/validate-transaction.ts";
-import { validatorsAt } from "../../ledger/validator-state.ts";
-import type { Clock, Metrics } from "../../ports.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { type AppliedBlock, applyBlock } from "@timecoin/protocol/ledger/apply-block";
+import { OverlayView } from "@timecoin/protocol/ledger/overlay-view";
+import type { UtxoView } from "@timecoin/protocol/ledger/utxo-view";
+import type { TxRules } from "@timecoin/protocol/ledger/validate-transaction";
+import { validatorsAt } from "@timecoin/protocol/ledger/validator-state";
 import {
   type Certificate,
   type CertifiedBlock,
   type Height,
   PRECOMMIT,
   type ValidatorSet,
-} from "../../types/chain.ts";
-import type { ChainHead } from "../../types/ledger.ts";
+} from "@timecoin/protocol/types/chain";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import type { Clock, Metrics } from "../../ports.ts";
 import { type Refusal, refuseCertificate, type VerifyContext } from "./verify-message.ts";
 
 /** A block that is final, and what it changes. */

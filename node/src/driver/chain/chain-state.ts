@@ -2,17 +2,14 @@
 // that moves it. A judged block's changes are kept until its height is decided, so that a decision costs
 // no second execution. Bound: at most MAX_JUDGED blocks of the height in progress.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { toHex } from "../../codec/hex.ts";
-import type { HeightContext } from "../../consensus/api.ts";
-import { leaderOf } from "../../consensus/proposer.ts";
-import type { VerifyFunction } from "../../crypto/verify/verify.ts";
-import { type AppliedBlock, applyBlock } from "../../ledger/apply-block.ts";
-import { type BlockDraft, buildBlock } from "../../ledger/build-block.ts";
-import type { TxRules } from "../../ledger/validate-transaction.ts";
-import { ejectedOf, leadersOf, validatorsAt } from "../../ledger/validator-state.ts";
-import type { Clock, Metrics, Store } from "../../ports.ts";
-import { BoundedMap } from "../../types/bounded-map.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { VerifyFunction } from "@timecoin/protocol/crypto/verify/verify";
+import { type AppliedBlock, applyBlock } from "@timecoin/protocol/ledger/apply-block";
+import { type BlockDraft, buildBlock } from "@timecoin/protocol/ledger/build-block";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import type { TxRules } from "@timecoin/protocol/ledger/validate-transaction";
+import { ejectedOf, leadersOf, validatorsAt } from "@timecoin/protocol/ledger/validator-state";
 import type {
   Block,
   Certificate,
@@ -22,12 +19,15 @@ import type {
   Round,
   UnixMs,
   ValidatorSet,
-} from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
-import { CodedError, invariant } from "../../types/errors.ts";
-import type { BlockCommit, ChainHead } from "../../types/ledger.ts";
-import { keyAt } from "../../types/member-sets.ts";
-import type { Ejected } from "../../types/validator-state.ts";
+} from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
+import { CodedError, invariant } from "@timecoin/protocol/types/errors";
+import type { BlockCommit, ChainHead } from "@timecoin/protocol/types/ledger";
+import { keyAt } from "@timecoin/protocol/types/member-sets";
+import type { Ejected } from "@timecoin/protocol/types/validator-state";
+import { BoundedMap } from "@timecoin/runtime/pure/bounded-map";
+import type { HeightContext } from "../../consensus/api.ts";
+import type { Clock, Metrics, Store } from "../../ports.ts";
 import { BlockRun, type DecidedBlock, refuseParents } from "./block-run.ts";
 import { LatePrecommits } from "./late-precommits.ts";
 import { VerifiedVotes } from "./verified-votes.ts";

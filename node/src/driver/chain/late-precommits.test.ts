@@ -1,6 +1,6 @@
+import { type Certificate, PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import { describe, expect, it } from "vitest";
-import { type Certificate, PRECOMMIT, PREVOTE } from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
 import { LatePrecommits } from "./late-precommits.ts";
 
 const blockHash = new Uint8Array(32).fill(7);

@@ -5,9 +5,9 @@
 //
 // Bound: one vote per validator for the height in progress and for the one before it.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { type Certificate, type Height, PRECOMMIT } from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { type Certificate, type Height, PRECOMMIT } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 
 export class LatePrecommits {
   readonly #byHeight = new Map<Height, Map<number, Vote>>();

@@ -2,10 +2,10 @@
 // read from the certificate that the block contains: that one is the same on every node, and its
 // proposer had the time to gather late votes, which the quorum that a node saw first lacks.
 
-import { blockSizeBytes } from "../../codec/chain.ts";
-import { totalPowerOf } from "../../crypto/certificate.ts";
+import { blockSizeBytes } from "@timecoin/protocol/codec/chain";
+import { totalPowerOf } from "@timecoin/protocol/crypto/certificate";
+import type { Block, Certificate } from "@timecoin/protocol/types/chain";
 import type { Clock, Metrics } from "../../ports.ts";
-import type { Block, Certificate } from "../../types/chain.ts";
 import type { ChainState } from "./chain-state.ts";
 
 export interface CommitMeterOptions {

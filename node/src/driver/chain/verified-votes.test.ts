@@ -1,14 +1,14 @@
 // A signature that was verified is not verified again, and no other one is taken for it.
 
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { GENESIS_HASH, VALIDATOR_KEYS, VALIDATORS } from "@timecoin/protocol/test/ledger-fixtures";
+import { type Certificate, PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { GENESIS_HASH, VALIDATOR_KEYS, VALIDATORS } from "../../../test/ledger-fixtures.ts";
-import { voteSignBytes } from "../../codec/sign-bytes.ts";
 import { groupVotes } from "../../consensus/round-certificate.ts";
 import { certificateOf } from "../../consensus/tally.ts";
-import { verifySignature } from "../../crypto/verify/verify.ts";
-import { type Certificate, PRECOMMIT, PREVOTE } from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
 import { VerifiedVotes } from "./verified-votes.ts";
 import { refuseCertificate, refuseRoundCertificate, refuseVote } from "./verify-message.ts";
 

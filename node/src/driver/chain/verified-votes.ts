@@ -6,9 +6,9 @@
 // height. An entry is made by a valid signature only, so a validator can push out nobody's entries but its
 // own. Owned by ChainState, used by verify-message.ts.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { BoundedMap } from "../../types/bounded-map.ts";
-import type { Certificate, Height } from "../../types/chain.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import type { Certificate, Height } from "@timecoin/protocol/types/chain";
+import { BoundedMap } from "@timecoin/runtime/pure/bounded-map";
 
 const MAX_EACH = 64;
 

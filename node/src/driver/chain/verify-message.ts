@@ -2,19 +2,19 @@
 // the height before it is used; every signature is verified, once (verified-votes.ts). What passes is
 // attributed to a validator.
 
-import { equalBytes, ZERO_HASH } from "../../codec/bytes.ts";
-import { proposalSignBytes, voteSignBytes } from "../../codec/sign-bytes.ts";
+import { equalBytes, ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import {
   type CertificateContext,
   type SignedVotes,
   verifyCertificate,
-} from "../../crypto/certificate.ts";
-import { blockHashOf, certificateHashOf, witnessIdOf } from "../../crypto/ids.ts";
-import { merkleRoot } from "../../crypto/merkle.ts";
-import { verifyRoundCertificate } from "../../crypto/round-certificate.ts";
-import { evidenceRootOf } from "../../ledger/evidence.ts";
-import { type Block, type Certificate, PREVOTE } from "../../types/chain.ts";
-import type { ProposalMessage, RoundCertificate, Vote } from "../../types/consensus.ts";
+} from "@timecoin/protocol/crypto/certificate";
+import { blockHashOf, certificateHashOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import { merkleRoot } from "@timecoin/protocol/crypto/merkle";
+import { verifyRoundCertificate } from "@timecoin/protocol/crypto/round-certificate";
+import { evidenceRootOf } from "@timecoin/protocol/ledger/evidence";
+import { type Block, type Certificate, PREVOTE } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, RoundCertificate, Vote } from "@timecoin/protocol/types/consensus";
 import type { VerifiedVotes } from "./verified-votes.ts";
 
 export interface VerifyContext extends Omit<CertificateContext, "isVerified"> {

@@ -9,12 +9,12 @@
 // block is being written; MAX_QUEUED is a broken invariant, not back-pressure, since the gate in front
 // admits only messages of the current height.
 
+import { invariant } from "@timecoin/protocol/types/errors";
 import type { ConsensusParams, Effect, Input, TimedInput } from "../../consensus/api.ts";
 import { CoreView } from "../../consensus/core-view.ts";
 import { type ConsensusState, initialState } from "../../consensus/state.ts";
 import { type StepResult, step } from "../../consensus/step.ts";
 import type { Clock, Log, Metrics, Wal } from "../../ports.ts";
-import { invariant } from "../../types/errors.ts";
 import { HeightLog } from "./height-log.ts";
 import { takeApart, VoteBudget } from "./wal-news.ts";
 

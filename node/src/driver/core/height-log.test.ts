@@ -1,15 +1,15 @@
 // What the log of a height holds and what it leaves out; and that nothing is signed that it does not cover.
 
+import { encodeBlock } from "@timecoin/protocol/codec/chain";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { BLOCK, CERTIFICATE, PROPOSAL, VOTE } from "@timecoin/protocol/test/sample-messages";
+import type { Block } from "@timecoin/protocol/types/chain";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MemoryWal } from "../../../test/memory/memory-wal.ts";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
-import { BLOCK, CERTIFICATE, PROPOSAL, VOTE } from "../../../test/sample-messages.ts";
-import { encodeBlock } from "../../codec/chain.ts";
 import type { Effect, Input, TimedInput } from "../../consensus/api.ts";
-import { blockHashOf } from "../../crypto/ids.ts";
-import type { Block } from "../../types/chain.ts";
 import { CoreLoop } from "./core-loop.ts";
 import { HeightLog } from "./height-log.ts";
 

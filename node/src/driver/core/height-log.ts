@@ -7,10 +7,10 @@
 // It has signed nothing that the log does not cover, so it forgets no lock; after a restart it is where the
 // log ends, and full again with the next input that does not fit. The next height is logged as ever.
 
-import { toHex } from "../../codec/hex.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Block, HashHex } from "@timecoin/protocol/types/chain";
 import type { Input, TimedInput } from "../../consensus/api.ts";
 import type { Log, Wal } from "../../ports.ts";
-import type { Block, HashHex } from "../../types/chain.ts";
 import { decodeWalRecord, encodeWalRecord } from "./wal-record.ts";
 
 /**

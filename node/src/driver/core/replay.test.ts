@@ -1,7 +1,7 @@
+import { BLOCK, CERTIFICATE, PROPOSAL, VOTE } from "@timecoin/protocol/test/sample-messages";
+import { PREVOTE } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
-import { BLOCK, CERTIFICATE, PROPOSAL, VOTE } from "../../../test/sample-messages.ts";
 import type { Effect, Input } from "../../consensus/api.ts";
-import { PREVOTE } from "../../types/chain.ts";
 import { Outstanding } from "./replay.ts";
 
 const SELF = 3;

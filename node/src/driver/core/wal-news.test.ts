@@ -1,3 +1,4 @@
+import { PREVOTE } from "@timecoin/protocol/types/chain";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { anyInput, begun, HEIGHT } from "../../../test/consensus-inputs.ts";
@@ -6,7 +7,6 @@ import { CoreView } from "../../consensus/core-view.ts";
 import { votesOf } from "../../consensus/round-certificate.ts";
 import type { ConsensusState } from "../../consensus/state.ts";
 import { step } from "../../consensus/step.ts";
-import { PREVOTE } from "../../types/chain.ts";
 import { takeApart, VoteBudget } from "./wal-news.ts";
 
 describe("takeApart", () => {

@@ -6,10 +6,10 @@
 // Bound: MAX_VOTES votes of a validator, and VOTES_PER_ROUND more for each round that has begun here; an
 // honest one casts two per round.
 
+import type { Round } from "@timecoin/protocol/types/chain";
 import type { Input } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import { votesOf } from "../../consensus/round-certificate.ts";
-import type { Round } from "../../types/chain.ts";
 
 const MAX_VOTES = 512;
 const VOTES_PER_ROUND = 8;

@@ -1,15 +1,15 @@
-import * as fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import {
   BLOCK,
   CERTIFICATE,
   PROPOSAL,
   ROUND_CERTIFICATE,
   VOTE,
-} from "../../../test/sample-messages.ts";
+} from "@timecoin/protocol/test/sample-messages";
+import type { Block } from "@timecoin/protocol/types/chain";
+import * as fc from "fast-check";
+import { describe, expect, it } from "vitest";
 import type { Input, TimedInput } from "../../consensus/api.ts";
-import { blockHashOf } from "../../crypto/ids.ts";
-import type { Block } from "../../types/chain.ts";
 import { decodeWalRecord, encodeWalRecord } from "./wal-record.ts";
 
 const safe = fc.maxSafeNat();

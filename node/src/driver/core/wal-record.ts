@@ -8,13 +8,13 @@ import {
   decodeCertifiedBlock,
   encodeBlock,
   encodeCertifiedBlock,
-} from "../../codec/chain.ts";
-import { decodeFrame, encodeFrame, type Message } from "../../codec/frames.ts";
-import { toHex } from "../../codec/hex.ts";
+} from "@timecoin/protocol/codec/chain";
+import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import type { Block, HashHex } from "@timecoin/protocol/types/chain";
+import { InvariantError } from "@timecoin/protocol/types/errors";
 import type { Input, Step, TimedInput } from "../../consensus/api.ts";
-import { blockHashOf } from "../../crypto/ids.ts";
-import type { Block, HashHex } from "../../types/chain.ts";
-import { InvariantError } from "../../types/errors.ts";
 
 const KIND = {
   message: 1,

@@ -1,9 +1,9 @@
+import type { BlocksRequest, Message } from "@timecoin/protocol/codec/frames";
+import { type CertifiedBlock, PREVOTE } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
-import type { BlocksRequest, Message } from "../../codec/frames.ts";
 import type { Input } from "../../consensus/api.ts";
-import { type CertifiedBlock, PREVOTE } from "../../types/chain.ts";
 import { BlockSync } from "../peers/blocks/block-sync.ts";
 import { PeerBook } from "../peers/peer-book.ts";
 import { SignHold } from "../watches/sign-hold.ts";

@@ -2,12 +2,12 @@
 // A synced block is verified in full (its commit certificate against the set of its height, its own
 // rules by the ledger) before the core sees it; the core alone decides.
 
-import { toHex } from "../../codec/hex.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import type { Divergence } from "@timecoin/protocol/types/divergence";
 import type { Input } from "../../consensus/api.ts";
-import { blockHashOf } from "../../crypto/ids.ts";
 import type { Peer } from "../../ports.ts";
-import type { CertifiedBlock, Height } from "../../types/chain.ts";
-import type { Divergence } from "../../types/divergence.ts";
 import { type DecidedBlock, refuseCommit } from "../chain/block-run.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Refusal } from "../chain/verify-message.ts";

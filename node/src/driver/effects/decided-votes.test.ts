@@ -1,3 +1,11 @@
+import {
+  type Block,
+  type Certificate,
+  type CertifiedBlock,
+  PRECOMMIT,
+  PREVOTE,
+} from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Effect } from "../../consensus/api.ts";
@@ -5,14 +13,6 @@ import type { CountedVotes } from "../../consensus/core-view.ts";
 import { accuseVoter } from "../../consensus/evidence.ts";
 import type { RoundState } from "../../consensus/state.ts";
 import { addVote, newTally } from "../../consensus/tally.ts";
-import {
-  type Block,
-  type Certificate,
-  type CertifiedBlock,
-  PRECOMMIT,
-  PREVOTE,
-} from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
 import { DecidedVotes } from "./decided-votes.ts";
 
 const COUNT = 4;

@@ -8,17 +8,17 @@
 // RETAINED_ROUNDS + FUTURE_ROUNDS + 2) and in the round of the certificate: 2n per round. One report for
 // each place.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import type { CountedVotes } from "../../consensus/core-view.ts";
-import { slots, voteIn } from "../../consensus/tally.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import {
   type Certificate,
   type CertifiedBlock,
   type Height,
   type Round,
   type VoteType,
-} from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
+} from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
+import type { CountedVotes } from "../../consensus/core-view.ts";
+import { slots, voteIn } from "../../consensus/tally.ts";
 
 /** Two votes of one validator for one place and different blocks. */
 export interface DoubleVote {

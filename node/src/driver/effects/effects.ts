@@ -1,10 +1,10 @@
 // Performs what the core asks for. An own message is sent first and then fed back to the core as the
 // input that everybody else sees; the signer has made it durable before it comes here.
 
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { Effect, Input } from "../../consensus/api.ts";
 import type { Clock, Log, Metrics } from "../../ports.ts";
-import type { CertifiedBlock } from "../../types/chain.ts";
-import type { ProposalMessage } from "../../types/consensus.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { ConsensusTimers } from "../core/timers.ts";
 import { allToAllMs } from "../peers/all-to-all.ts";

@@ -1,15 +1,15 @@
 // A validator that contradicts itself, from its two votes to the network without it: whole nodes on the
 // network in memory. The culprit's node is down; a loose peer holds its keys.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import { ejectedOf } from "@timecoin/protocol/ledger/validator-state";
+import { doubleSigned, walletOf } from "@timecoin/protocol/test/ledger-fixtures";
+import { PREVOTE } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type LoosePeer } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { doubleSigned, walletOf } from "../../../test/ledger-fixtures.ts";
-import { toHex } from "../../codec/hex.ts";
-import { leaderOf } from "../../consensus/proposer.ts";
-import { ejectedOf } from "../../ledger/validator-state.ts";
-import { PREVOTE } from "../../types/chain.ts";
-import { invariant } from "../../types/errors.ts";
 
 const CULPRIT = 3;
 

@@ -3,16 +3,16 @@
 // and offered to the next block that this node builds. An ejected validator stops being a peer. A node never accuses
 // its own key: it leaves that to the others.
 
-import { newEvidence } from "../../codec/evidence.ts";
-import { toHex } from "../../codec/hex.ts";
+import { newEvidence } from "@timecoin/protocol/codec/evidence";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { type CertifiedBlock, type Height, PREVOTE } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
+import { invariant } from "@timecoin/protocol/types/errors";
+import type { Evidence, SignedStatement } from "@timecoin/protocol/types/evidence";
 import type { Effect } from "../../consensus/api.ts";
 import type { CountedVotes } from "../../consensus/core-view.ts";
 import type { EvidencePool } from "../../mempool/evidence-pool.ts";
 import type { Log, Metrics, Peer, Transport } from "../../ports.ts";
-import { type CertifiedBlock, type Height, PREVOTE } from "../../types/chain.ts";
-import type { ProposalMessage, Vote } from "../../types/consensus.ts";
-import { invariant } from "../../types/errors.ts";
-import type { Evidence, SignedStatement } from "../../types/evidence.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Refusal } from "../chain/verify-message.ts";
 import type { Outbound } from "../peers/outbound.ts";

@@ -2,6 +2,11 @@
 // the network in memory. The culprit's node is down, unless a test says otherwise; a loose peer holds its
 // keys, and shows what it signs to node 0 alone.
 
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { ejectedOf } from "@timecoin/protocol/ledger/validator-state";
+import { doubleSigned } from "@timecoin/protocol/test/ledger-fixtures";
+import { PRECOMMIT, PREVOTE, type VoteType } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
 import {
   DriverNetwork,
@@ -9,11 +14,6 @@ import {
   type LoosePeer,
 } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { doubleSigned } from "../../../test/ledger-fixtures.ts";
-import { fromHex, toHex } from "../../codec/hex.ts";
-import { ejectedOf } from "../../ledger/validator-state.ts";
-import { PRECOMMIT, PREVOTE, type VoteType } from "../../types/chain.ts";
-import { invariant } from "../../types/errors.ts";
 
 const CULPRIT = 3;
 const NIL = new Uint8Array(32);

@@ -1,15 +1,15 @@
 // A block that is known by its polka only, through whole nodes: asked for, had, locked on in time. And the
 // bounds of asking and answering.
 
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import { PREVOTE } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
-import type { Message } from "../../codec/frames.ts";
 import { CoreView } from "../../consensus/core-view.ts";
-import { leaderOf } from "../../consensus/proposer.ts";
 import { initialState, roundOf } from "../../consensus/state.ts";
-import { blockHashOf } from "../../crypto/ids.ts";
-import { PREVOTE } from "../../types/chain.ts";
-import { invariant } from "../../types/errors.ts";
 import { AnswerQuota } from "../peers/blocks/answer-quota.ts";
 import { PeerBook } from "../peers/peer-book.ts";
 import { ProposalFetch } from "./proposal-fetch.ts";

@@ -6,11 +6,11 @@
 // Bounds: one request at a time is open, for one block; answers within a validator's budget
 // (answer-quota.ts), none to others. Called by the effects and the peer messages.
 
-import { equalBytes, ZERO_HASH } from "../../codec/bytes.ts";
+import { equalBytes, ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import type { Height } from "@timecoin/protocol/types/chain";
 import type { Effect } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Metrics, Peer } from "../../ports.ts";
-import type { Height } from "../../types/chain.ts";
 import type { AnswerQuota } from "../peers/blocks/answer-quota.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";

@@ -1,5 +1,5 @@
+import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
-import { PRECOMMIT, PREVOTE } from "../../types/chain.ts";
 import type { SignVote } from "../core/sign-place.ts";
 import { SignQueue } from "./sign-queue.ts";
 

@@ -3,11 +3,11 @@
 // that receivers use, so that nobody sends what others would refuse. SignHold was asked before
 // (sign-queue.ts).
 
-import { ZERO_HASH } from "../../codec/bytes.ts";
-import { proposalSignBytes, voteSignBytes } from "../../codec/sign-bytes.ts";
+import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
+import { invariant } from "@timecoin/protocol/types/errors";
 import type { Log, Metrics, Signer, SignPlace } from "../../ports.ts";
-import type { ProposalMessage, Vote } from "../../types/consensus.ts";
-import { invariant } from "../../types/errors.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { refuseProposal, refuseVote } from "../chain/verify-message.ts";
 import { type SignProposal, type SignVote, signPlaceOf } from "../core/sign-place.ts";

@@ -1,9 +1,9 @@
 // A validator shows evidence against itself, to take the one slot that the pool has for it, and votes twice.
 
+import { doubleSigned } from "@timecoin/protocol/test/ledger-fixtures";
+import { type Height, PREVOTE } from "@timecoin/protocol/types/chain";
 import { expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
-import { doubleSigned } from "../../../test/ledger-fixtures.ts";
-import { type Height, PREVOTE } from "../../types/chain.ts";
 
 const AGE = 12;
 

@@ -1,16 +1,16 @@
 // Votes by way of the leader, through whole nodes: with honest leaders, and with one that proposes and
 // then says nothing, or only half.
 
+import { decodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import { type Block, PREVOTE, type VoteType } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
+import { invariant } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type LoosePeer } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { decodeFrame, type Message } from "../../codec/frames.ts";
-import { leaderOf } from "../../consensus/proposer.ts";
 import { certificateOf, isNil } from "../../consensus/tally.ts";
-import { blockHashOf } from "../../crypto/ids.ts";
-import { type Block, PREVOTE, type VoteType } from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
-import { invariant } from "../../types/errors.ts";
 
 type Mode = "mesh" | "leader" | "auto";
 

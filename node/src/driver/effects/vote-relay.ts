@@ -15,15 +15,15 @@
 // While votes are relayed, a node that received the commit certificate does not pass it on: that would be n² messages
 // again. A validator that the leader left out learns our height from our status and fetches the block.
 
+import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import { type Certificate, type Height, PREVOTE } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import type { HeightContext } from "../../consensus/api.ts";
 import { isCommit } from "../../consensus/conflict.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
-import { leaderOf } from "../../consensus/proposer.ts";
 import { isNil } from "../../consensus/tally.ts";
-import { quorumPower, totalPowerOf } from "../../crypto/certificate.ts";
 import type { Clock, Metrics, Timer } from "../../ports.ts";
-import { type Certificate, type Height, PREVOTE } from "../../types/chain.ts";
-import type { ProposalMessage, Vote } from "../../types/consensus.ts";
 import { allToAllMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";

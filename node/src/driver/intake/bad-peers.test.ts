@@ -1,14 +1,14 @@
 // Peers that break the protocol: they lose their link or are ignored, and the network loses nothing.
 
+import { newEvidence } from "@timecoin/protocol/codec/evidence";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { sha256 } from "@timecoin/protocol/crypto/hash";
+import { type CertifiedBlock, PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type LoosePeer } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { newEvidence } from "../../codec/evidence.ts";
-import type { Message } from "../../codec/frames.ts";
 import { groupVotes } from "../../consensus/round-certificate.ts";
-import { sha256 } from "../../crypto/hash.ts";
-import { type CertifiedBlock, PRECOMMIT, PREVOTE } from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
 
 const ZEROS = new Uint8Array(32);
 

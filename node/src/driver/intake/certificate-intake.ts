@@ -1,10 +1,10 @@
 // Certificates from peers: of a quorum for one value, or of why a round may be entered. A certificate that proves what
 // is known already is dropped before its signatures are verified.
 
+import type { Certificate } from "@timecoin/protocol/types/chain";
+import type { RoundCertificate } from "@timecoin/protocol/types/consensus";
 import type { Input } from "../../consensus/api.ts";
 import type { Metrics, Peer } from "../../ports.ts";
-import type { Certificate } from "../../types/chain.ts";
-import type { RoundCertificate } from "../../types/consensus.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { refuseCertificate, refuseRoundCertificate } from "../chain/verify-message.ts";
 import type { VoteRelay } from "../effects/vote-relay.ts";

@@ -1,6 +1,12 @@
 // Compact proposals through whole nodes: with all, some and none of the transactions in the pools, with
 // senders that die or lie, and with bodies that nobody shows.
 
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import { type Block, PRECOMMIT, type Transaction } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
 import {
   DriverNetwork,
@@ -8,13 +14,7 @@ import {
   type LoosePeer,
 } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import type { Message } from "../../codec/frames.ts";
-import { toHex } from "../../codec/hex.ts";
-import { leaderOf } from "../../consensus/proposer.ts";
 import { isNil } from "../../consensus/tally.ts";
-import { witnessIdOf } from "../../crypto/ids.ts";
-import { type Block, PRECOMMIT, type Transaction } from "../../types/chain.ts";
-import { invariant } from "../../types/errors.ts";
 
 const PROPOSAL = 0x10;
 const VOTE = 0x11;

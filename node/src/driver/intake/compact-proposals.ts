@@ -12,15 +12,15 @@
 // - MAX_ASKS requests per proposal, and MAX_BLOCK_BYTES of transactions per block.
 // - An answer counts once, and only from the peer that was asked, with the id of the request. It may be late.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { transactionSizeBytes } from "../../codec/chain.ts";
-import { toHex } from "../../codec/hex.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import type { Round, Transaction } from "@timecoin/protocol/types/chain";
+import type { Proposal, ProposalMessage } from "@timecoin/protocol/types/consensus";
+import { MAX_BLOCK_BYTES } from "@timecoin/protocol/types/limits";
 import type { CoreView } from "../../consensus/core-view.ts";
-import { witnessIdOf } from "../../crypto/ids.ts";
 import type { Clock, Metrics, Peer, Timer } from "../../ports.ts";
-import type { Round, Transaction } from "../../types/chain.ts";
-import type { Proposal, ProposalMessage } from "../../types/consensus.ts";
-import { MAX_BLOCK_BYTES } from "../../types/limits.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { Punish } from "../peers/penalties.ts";

@@ -1,15 +1,15 @@
 // Floods of what one validator may sign: what they make the other nodes verify, execute, say and wait for.
 
+import { certificateHashOf } from "@timecoin/protocol/crypto/ids";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import { type Block, PRECOMMIT, PREVOTE, type Round } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
+import { invariant } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type LoosePeer } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { leaderOf } from "../../consensus/proposer.ts";
 import { groupVotes } from "../../consensus/round-certificate.ts";
 import { certificateOf } from "../../consensus/tally.ts";
-import { certificateHashOf } from "../../crypto/ids.ts";
-import { type Block, PRECOMMIT, PREVOTE, type Round } from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
-import { invariant } from "../../types/errors.ts";
 
 const ZEROS = new Uint8Array(32);
 const FLOODER = 3;

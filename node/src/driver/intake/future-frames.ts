@@ -9,7 +9,7 @@
 // So a validator can take from the others only a place for a proposal, and the leader sends that proposal again. Called
 // by the inbound gate, with frames from validators' links only.
 
-import type { Height } from "../../types/chain.ts";
+import type { Height } from "@timecoin/protocol/types/chain";
 
 export const MAX_AHEAD = 10;
 const MAX_FRAMES = 8;

@@ -8,12 +8,12 @@
 // heights only three things matter: votes of the last decided height, signs of a different block, and the delay of a
 // proposal. A peer that sends anything older learns our height from our status.
 
-import type { Message } from "../../codec/frames.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import type { Certificate, Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { Evidence } from "@timecoin/protocol/types/evidence";
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock, Metrics, Peer } from "../../ports.ts";
-import type { Certificate, Height } from "../../types/chain.ts";
-import { CodedError } from "../../types/errors.ts";
-import type { Evidence } from "../../types/evidence.ts";
-import { TokenBucket } from "../../types/token-bucket.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { EvidenceExchange } from "../effects/evidence-exchange.ts";
 import type { VoteRelay } from "../effects/vote-relay.ts";

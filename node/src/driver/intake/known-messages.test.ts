@@ -1,5 +1,7 @@
 // What is dropped as known is nothing that the core would have used; what has been taken is known.
 
+import { PREVOTE } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { anyInput, begun, HEIGHT, NIL, SELF, signature } from "../../../test/consensus-inputs.ts";
@@ -7,8 +9,6 @@ import type { Effect, Input } from "../../consensus/api.ts";
 import { CoreView } from "../../consensus/core-view.ts";
 import type { ConsensusState } from "../../consensus/state.ts";
 import { step } from "../../consensus/step.ts";
-import { PREVOTE } from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
 import { KnownMessages } from "./known-messages.ts";
 
 /** A core behind the intake's knowledge. */

@@ -9,14 +9,14 @@
 // Bounds, for one height: a vote for each validator, type and kept round; two proposals per round; MAX_PROOFS
 // certificates.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { toHex } from "../../codec/hex.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Certificate, Height, Round } from "@timecoin/protocol/types/chain";
+import type { Proposal, RoundCertificate, Vote } from "@timecoin/protocol/types/consensus";
+import { BoundedMap } from "@timecoin/runtime/pure/bounded-map";
 import type { Input } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import { isNil } from "../../consensus/tally.ts";
-import { BoundedMap } from "../../types/bounded-map.ts";
-import type { Certificate, Height, Round } from "../../types/chain.ts";
-import type { Proposal, RoundCertificate, Vote } from "../../types/consensus.ts";
 
 /** A leader that signs two proposals of a round is convicted by them; a third one says no more. */
 const MAX_PROPOSALS = 2;

@@ -1,9 +1,9 @@
 // Everything between peers that is not consensus: heights, blocks for catch-up, transactions, addresses,
 // round-trip times. Claims are hints; what matters is verified where it is used.
 
+import type { UnixMs } from "@timecoin/protocol/types/chain";
+import { MAX_PEER_ADDRESSES } from "@timecoin/protocol/types/limits";
 import type { Clock, Log, Metrics, Peer, Store, Transport } from "../../ports.ts";
-import type { UnixMs } from "../../types/chain.ts";
-import { MAX_PEER_ADDRESSES } from "../../types/limits.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { CatchUp } from "../effects/catch-up.ts";
 import type { EvidenceExchange } from "../effects/evidence-exchange.ts";

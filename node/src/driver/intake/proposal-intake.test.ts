@@ -1,16 +1,16 @@
 // Which block checks and which late proposals count for T_propose.
 
+import { frameTypeOf } from "@timecoin/protocol/codec/frames";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import { BLOCK, PROPOSAL } from "@timecoin/protocol/test/sample-messages";
 import { expect, it } from "vitest";
 import { begun, HEIGHT, validators } from "../../../test/consensus-inputs.ts";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
-import { BLOCK, PROPOSAL } from "../../../test/sample-messages.ts";
-import { frameTypeOf } from "../../codec/frames.ts";
 import { CoreView } from "../../consensus/core-view.ts";
-import { leaderOf } from "../../consensus/proposer.ts";
 import { step } from "../../consensus/step.ts";
-import { blockHashOf } from "../../crypto/ids.ts";
 import { Timing } from "../timing/timing.ts";
 import { KnownMessages } from "./known-messages.ts";
 import { ProposalIntake, type ProposalIntakeOptions } from "./proposal-intake.ts";

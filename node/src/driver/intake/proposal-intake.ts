@@ -4,14 +4,14 @@
 // The second one is executed, too: others may have seen it first, so it can still gather a quorum, and the
 // core then has to know whether it is valid. Everything else is dropped before a signature is verified.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import type { Message } from "../../codec/frames.ts";
-import { toHex } from "../../codec/hex.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import type { HashHex } from "@timecoin/protocol/types/chain";
+import type { Proposal, ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { Input } from "../../consensus/api.ts";
-import { leaderOf } from "../../consensus/proposer.ts";
 import type { Clock, Metrics, Peer } from "../../ports.ts";
-import type { HashHex } from "../../types/chain.ts";
-import type { Proposal, ProposalMessage } from "../../types/consensus.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import {
   type Refusal,

@@ -1,11 +1,11 @@
 // What peers that are no validators say in validators' names: forgers lose the link, followers never do.
 
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { type Certificate, PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type LoosePeer } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import type { Message } from "../../codec/frames.ts";
 import { groupVotes } from "../../consensus/round-certificate.ts";
-import { type Certificate, PRECOMMIT, PREVOTE } from "../../types/chain.ts";
 import { EVERY_MS } from "./stranger-words.ts";
 
 const ZEROS = new Uint8Array(32);

@@ -10,9 +10,9 @@
 //
 // Called by work-order.ts to choose a frame, and by the inbound gate to judge it.
 
-import type { Message, MessageType } from "../../codec/frames.ts";
+import type { Message, MessageType } from "@timecoin/protocol/codec/frames";
+import type { Certificate, Height } from "@timecoin/protocol/types/chain";
 import type { Clock, Peer } from "../../ports.ts";
-import type { Certificate, Height } from "../../types/chain.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import {
   type Refusal,

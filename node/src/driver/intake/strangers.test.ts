@@ -1,14 +1,14 @@
 // What strangers can make a node do: heights keep their pace, and only so much is read, verified and kept.
 
+import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { txidOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
+import type { Transaction } from "@timecoin/protocol/types/chain";
+import { MAX_SYNC_BLOCKS, MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import { beforeAll, describe, expect, it } from "vitest";
 import { DriverNetwork, type LoosePeer } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { walletOf } from "../../../test/ledger-fixtures.ts";
-import { encodeFrame, type Message } from "../../codec/frames.ts";
-import { txSignBytes } from "../../codec/sign-bytes.ts";
-import { txidOf, witnessIdOf } from "../../crypto/ids.ts";
-import type { Transaction } from "../../types/chain.ts";
-import { MAX_SYNC_BLOCKS, MAX_TX_IDS } from "../../types/limits.ts";
 
 const FLOOD_MS = 5_000;
 const EVERY_MS = 50;

@@ -2,11 +2,11 @@
 // may complete the commit certificate or contradict what its signer said before the decision. What can say
 // nothing more is dropped before its signature is verified.
 
-import { equalBytes } from "../../codec/bytes.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import type { Input } from "../../consensus/api.ts";
 import type { Metrics, Peer } from "../../ports.ts";
-import { PRECOMMIT, PREVOTE } from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { refuseVote, type VerifyContext } from "../chain/verify-message.ts";
 import type { EvidenceExchange } from "../effects/evidence-exchange.ts";

@@ -3,10 +3,10 @@
 // one that is about to enter is heard. A validator may bring what any other one signed. Called by the inbound
 // gate, before a frame is read.
 
-import { type MessageType } from "../../codec/frames.ts";
-import { toHex } from "../../codec/hex.ts";
+import { type MessageType } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { HashHex, ValidatorSet } from "@timecoin/protocol/types/chain";
 import type { Peer } from "../../ports.ts";
-import type { HashHex, ValidatorSet } from "../../types/chain.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 
 const OF_VOTERS = [

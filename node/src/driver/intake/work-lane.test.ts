@@ -1,10 +1,10 @@
+import { frameCostMs } from "@timecoin/protocol/codec/frame-costs";
+import { encodeFrame } from "@timecoin/protocol/codec/frames";
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
-import { frameCostMs } from "../../codec/frame-costs.ts";
-import { encodeFrame } from "../../codec/frames.ts";
 import type { Peer } from "../../ports.ts";
-import { TokenBucket } from "../../types/token-bucket.ts";
 import { SLICE_MS, type Work, WorkLane } from "./work-lane.ts";
 
 const peerOf = (id: string): Peer => ({

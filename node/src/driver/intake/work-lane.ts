@@ -7,7 +7,7 @@
 // A piece costs what the table of costs says (codec/frame-costs.ts), or the time that it took where that is
 // more. Called by work-order.ts, which also says when.
 
-import { frameCostMs } from "../../codec/frame-costs.ts";
+import { frameCostMs } from "@timecoin/protocol/codec/frame-costs";
 import type { Clock, Peer } from "../../ports.ts";
 
 /** Does one piece of work and says what it costs at least, in ms; undefined where nothing was left to do. */

@@ -1,7 +1,7 @@
+import { encodeFrame } from "@timecoin/protocol/codec/frames";
 import { expect, it } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
-import { encodeFrame } from "../../codec/frames.ts";
 import type { Peer } from "../../ports.ts";
 import { WorkOrder } from "./work-order.ts";
 

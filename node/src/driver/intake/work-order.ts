@@ -7,10 +7,10 @@
 // turn. What can be refused by its first byte and its sender is not decoded. Called by the driver with every
 // frame, before anything else looks at it.
 
-import { unreadCostMs } from "../../codec/frame-costs.ts";
-import { frameTypeOf, type MessageType } from "../../codec/frames.ts";
+import { unreadCostMs } from "@timecoin/protocol/codec/frame-costs";
+import { frameTypeOf, type MessageType } from "@timecoin/protocol/codec/frames";
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock, Metrics, Peer, Timer, Transport } from "../../ports.ts";
-import { TokenBucket } from "../../types/token-bucket.ts";
 import { isAnswer, type OpenQuestions } from "../peers/open-questions.ts";
 import { WordSamples } from "./stranger-words.ts";
 import { IS_OF_VOTERS, type VoterLinks } from "./voter-links.ts";

@@ -1,12 +1,12 @@
 // While q honest validators are connected through each other by links of any shape, the chain goes on,
 // and a full mesh does not pay for it. Production drivers on the memory network.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { CounterName } from "@timecoin/protocol/types/metrics";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type DriverNetworkOptions } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { toHex } from "../../codec/hex.ts";
-import type { CounterName } from "../../types/metrics.ts";
 
 /** Whether a frame of validator `from` reaches validator `to`. */
 type Shape = (from: number, to: number) => boolean;

@@ -7,12 +7,12 @@
 // validator that lacks them; what is held of one round, at most twice for each rebroadcast.
 // Called by the driver after each input that was news, by the effects and by the peer messages.
 
-import type { Message } from "../../codec/frames.ts";
-import { toHex } from "../../codec/hex.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { HashHex, Height } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { HeldMessages, Input } from "../../consensus/api.ts";
 import type { Metrics, Peer } from "../../ports.ts";
-import type { HashHex, Height } from "../../types/chain.ts";
-import type { ProposalMessage } from "../../types/consensus.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerState } from "./peer-book.ts";

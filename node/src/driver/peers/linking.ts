@@ -6,7 +6,7 @@
 // - on a chain with blocks it never begins again.
 // Used by reach.ts.
 
-import { quorumPower } from "../../crypto/certificate.ts";
+import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import type { Clock } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { quietMs } from "./all-to-all.ts";

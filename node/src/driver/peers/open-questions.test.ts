@@ -1,5 +1,5 @@
+import type { Message } from "@timecoin/protocol/codec/frames";
 import { describe, expect, it } from "vitest";
-import type { Message } from "../../codec/frames.ts";
 import { isAnswer, OpenQuestions } from "./open-questions.ts";
 
 const getTxs: Message = { type: "getTxs", witnessIds: [] };

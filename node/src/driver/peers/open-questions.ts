@@ -3,7 +3,7 @@
 //
 // Bound: MAX_OPEN questions of a kind for each peer are remembered.
 
-import type { Message, MessageType } from "../../codec/frames.ts";
+import type { Message, MessageType } from "@timecoin/protocol/codec/frames";
 
 const MAX_OPEN = 32;
 

@@ -1,7 +1,7 @@
 // Who gets what: consensus messages go to the validators' links, what everybody needs (own height,
 // transactions) to all. A frame is encoded once, however many links take it.
 
-import { encodeFrame, type Message } from "../../codec/frames.ts";
+import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import type { Metrics, Transport } from "../../ports.ts";
 import { OpenQuestions } from "./open-questions.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";

@@ -1,6 +1,6 @@
+import type { ValidatorSet } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
 import type { Peer } from "../../ports.ts";
-import type { ValidatorSet } from "../../types/chain.ts";
 import { PeerBook } from "./peer-book.ts";
 
 const key = (byte: number): Uint8Array => new Uint8Array(32).fill(byte);

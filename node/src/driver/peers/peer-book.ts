@@ -1,10 +1,10 @@
 // What the driver knows of each connected peer: its claimed height, whether its node key belongs to a
 // validator, its round-trip time. Grows only with the transport's links, which are bounded there.
 
-import type { StatusMessage } from "../../codec/frames.ts";
-import { toHex } from "../../codec/hex.ts";
+import type { StatusMessage } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Height, ValidatorSet } from "@timecoin/protocol/types/chain";
 import type { Peer } from "../../ports.ts";
-import type { Height, ValidatorSet } from "../../types/chain.ts";
 import { deviationMs, median, withSample } from "./median.ts";
 
 export class PeerState {

@@ -1,7 +1,7 @@
+import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
+import { witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import { BLOCK, POLC, PROPOSAL, TRANSACTION } from "@timecoin/protocol/test/sample-messages";
 import { describe, expect, it } from "vitest";
-import { BLOCK, POLC, PROPOSAL, TRANSACTION } from "../../../test/sample-messages.ts";
-import { transactionSizeBytes } from "../../codec/chain.ts";
-import { witnessIdOf } from "../../crypto/ids.ts";
 import { proposalFrame } from "./proposal-frame.ts";
 
 const transactions = [TRANSACTION, TRANSACTION];

@@ -2,10 +2,10 @@
 // witness ids (docs/reference/protocol.md#compact-proposals): peers have most of them from gossip. Called by the effects,
 // for the first time a proposal is sent and for each time it is said again.
 
-import { transactionSizeBytes } from "../../codec/chain.ts";
-import type { Message } from "../../codec/frames.ts";
-import { toHex } from "../../codec/hex.ts";
-import type { ProposalMessage } from "../../types/consensus.ts";
+import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { ChainState } from "../chain/chain-state.ts";
 
 /** Whether it is sent whole by its size. */

@@ -1,6 +1,6 @@
+import type { Message } from "@timecoin/protocol/codec/frames";
+import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import { expect, it } from "vitest";
-import type { Message } from "../../codec/frames.ts";
-import type { ProposalMessage } from "../../types/consensus.ts";
 import { QueuedProposals } from "./queued-proposals.ts";
 
 /** Only the signature of a proposal is looked at. */

@@ -8,8 +8,8 @@
 //
 // Bound: MAX_PROPOSALS for each peer.
 
-import type { Message } from "../../codec/frames.ts";
-import { toHex } from "../../codec/hex.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Transport } from "../../ports.ts";
 
 const MAX_PROPOSALS = 8;

@@ -8,9 +8,9 @@
 // What peers say here is a claim. A lie costs its teller nothing but more frames: it is sent copies of what
 // validators have signed. Bound: one set of at most MAX_VALIDATORS keys for each linked validator.
 
-import { toHex } from "../../codec/hex.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { HashHex, Height } from "@timecoin/protocol/types/chain";
 import type { Clock, Peer } from "../../ports.ts";
-import type { HashHex, Height } from "../../types/chain.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { allToAllMs, quietMs } from "./all-to-all.ts";
 import { Linking } from "./linking.ts";

@@ -3,7 +3,7 @@
 // until the header of its block is proven. If no peer offers a snapshot, the node follows the chain from block 1. It
 // first waits until a peer has sent that block, because any peer can claim to have it.
 
-import type { CertifiedBlock, Height } from "../../types/chain.ts";
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import type { JoinedPeer } from "./joined-peers.ts";
 import type { JoinTools, Phase } from "./phase.ts";
 import { ProvingBlock } from "./proving.ts";

@@ -1,8 +1,8 @@
+import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import { expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
-import { verifySignature } from "../../crypto/verify/verify.ts";
-import { genesisState } from "../../genesis/ledger-start.ts";
-import type { CertifiedBlock } from "../../types/chain.ts";
 import { refuseFirstBlock } from "./first-block.ts";
 
 const network = new DriverNetwork({ validators: 4 });

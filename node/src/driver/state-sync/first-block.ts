@@ -1,9 +1,9 @@
 // Whether a block is the first one of the chain: it follows the genesis, and the validators of the genesis have
 // certified it. A peer that has it may have all others, too; a peer that has none of them is found out.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import type { CertifiedBlock } from "../../types/chain.ts";
-import type { ChainHead } from "../../types/ledger.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { refuseCommit } from "../chain/block-run.ts";
 import { bodyMatchesHeader, type Refusal, type VerifyContext } from "../chain/verify-message.ts";
 

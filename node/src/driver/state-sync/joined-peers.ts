@@ -1,15 +1,15 @@
 // The peers of a node that joins: what they say of themselves, and the one question that each may have open. A
 // peer that fails is asked less: after each failure it rests a little longer.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { encodeFrame, type Message } from "../../codec/frames.ts";
-import { toHex } from "../../codec/hex.ts";
-import { encodeManifest } from "../../codec/snapshot-frames.ts";
-import { sha256 } from "../../crypto/hash.ts";
-import { validatorsHashOf } from "../../crypto/ids.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { encodeManifest } from "@timecoin/protocol/codec/snapshot-frames";
+import { sha256 } from "@timecoin/protocol/crypto/hash";
+import { validatorsHashOf } from "@timecoin/protocol/crypto/ids";
+import type { BlockHeader, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
+import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import type { Clock, Peer, Transport } from "../../ports.ts";
-import type { BlockHeader, Height, ValidatorSet } from "../../types/chain.ts";
-import type { SnapshotManifest } from "../../types/snapshot.ts";
 import { RACE_MS } from "./phase.ts";
 
 /** The first version of the peer protocol with snapshots. */

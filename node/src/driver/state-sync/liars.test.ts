@@ -1,5 +1,10 @@
+import { LtHash } from "@timecoin/protocol/crypto/lthash";
+import { utxoElement } from "@timecoin/protocol/ledger/state-root";
+import { encodeOutputs } from "@timecoin/protocol/test/encode-outputs";
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
+import type { SnapshotChunk, SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import { beforeEach, describe, expect, it } from "vitest";
-import { encodeOutputs } from "../../../test/encode-outputs.ts";
 import {
   type Answer,
   butFor,
@@ -9,11 +14,6 @@ import {
   states,
   TOP,
 } from "../../../test/joining-world.ts";
-import { LtHash } from "../../crypto/lthash.ts";
-import { utxoElement } from "../../ledger/state-root.ts";
-import type { CertifiedBlock, Height } from "../../types/chain.ts";
-import type { Utxo } from "../../types/ledger.ts";
-import type { SnapshotChunk, SnapshotManifest } from "../../types/snapshot.ts";
 
 const otherBlock = (one: CertifiedBlock): CertifiedBlock => ({
   ...one,

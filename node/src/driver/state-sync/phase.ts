@@ -1,8 +1,8 @@
 // What the phases of joining by snapshot have in common: choosing one, proving its block, taking its chunks.
 
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import type { ChainHead, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
 import type { Clock, Log, Metrics } from "../../ports.ts";
-import type { CertifiedBlock, Height } from "../../types/chain.ts";
-import type { ChainHead, StoredBlock, Utxo } from "../../types/ledger.ts";
 import type { Refusal } from "../chain/verify-message.ts";
 import type { Punish } from "../peers/penalties.ts";
 import type { JoinedPeer, JoinedPeers, Question } from "./joined-peers.ts";

@@ -2,11 +2,11 @@
 // its header each offered manifest is either true or false. The choice is not final until then: a validator's newer snapshot
 // replaces it, and one whose blocks do not come is given up.
 
-import { toHex } from "../../codec/hex.ts";
-import { headOfSnapshot } from "../../ledger/snapshot.ts";
-import type { BlockHeader, CertifiedBlock, Height } from "../../types/chain.ts";
-import { CodedError } from "../../types/errors.ts";
-import type { ChainHead } from "../../types/ledger.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { headOfSnapshot } from "@timecoin/protocol/ledger/snapshot";
+import type { BlockHeader, CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { JoinedPeer, Offer, Question } from "./joined-peers.ts";
 import { type JoinTools, MAX_WRITES, type Phase, RACE_MS } from "./phase.ts";
 import { TakingChunks } from "./taking.ts";

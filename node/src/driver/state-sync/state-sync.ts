@@ -6,12 +6,12 @@
 // No await: frames, timers and finished writes come one after the other, as in the driver. What is proven goes to
 // the sink, which makes a database of it. Bound: one question open for each peer.
 
-import { decodeFrame, type Message } from "../../codec/frames.ts";
+import { decodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import type { Peer, Timer, Transport } from "../../ports.ts";
-import type { Height } from "../../types/chain.ts";
-import { CodedError } from "../../types/errors.ts";
-import type { ChainHead } from "../../types/ledger.ts";
-import type { SnapshotManifest } from "../../types/snapshot.ts";
 import { type Punish, penalties } from "../peers/penalties.ts";
 import { Warnings } from "../peers/warnings.ts";
 import { ChoosingSnapshot } from "./choosing.ts";

@@ -1,11 +1,11 @@
 // Joining by snapshot, third: its chunks, from all peers that offer the very same one. Each chunk is held against
 // its sum in the manifest before it is written.
 
-import { decodeOutputs } from "../../codec/output-records.ts";
-import { refuseChunk } from "../../ledger/snapshot.ts";
-import type { Height } from "../../types/chain.ts";
-import { CodedError } from "../../types/errors.ts";
-import type { Utxo } from "../../types/ledger.ts";
+import { decodeOutputs } from "@timecoin/protocol/codec/output-records";
+import { refuseChunk } from "@timecoin/protocol/ledger/snapshot";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
 import { ChunkPlan } from "./chunk-plan.ts";
 import type { JoinedPeer } from "./joined-peers.ts";
 import { type ChunkQuestion, type JoinTools, MAX_WRITES, type Phase } from "./phase.ts";

@@ -2,11 +2,11 @@
 // No signature is looked at: what the trusted hash covers is trusted (docs/adr/0025). The certificate of each block
 // is the one that the block above it carries, which is under that block's hash. Pure.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { blockHashOf, storedBlockOf } from "../../crypto/ids.ts";
-import type { Block, BlockHeader, CertifiedBlock, Height } from "../../types/chain.ts";
-import type { StoredBlock } from "../../types/ledger.ts";
-import { MAX_SYNC_BLOCKS } from "../../types/limits.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { blockHashOf, storedBlockOf } from "@timecoin/protocol/crypto/ids";
+import type { Block, BlockHeader, CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import type { StoredBlock } from "@timecoin/protocol/types/ledger";
+import { MAX_SYNC_BLOCKS } from "@timecoin/protocol/types/limits";
 import { bodyMatchesHeader } from "../chain/verify-message.ts";
 
 /** A block that an operator vouches for. */

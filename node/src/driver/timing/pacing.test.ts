@@ -1,11 +1,11 @@
 // When heights begin (docs/reference/protocol.md#pacing): blocks are stamped as their height begins, so the stamps tell.
 
+import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { encodeFrame, type Message } from "../../codec/frames.ts";
-import { toHex } from "../../codec/hex.ts";
-import { leaderOf } from "../../consensus/proposer.ts";
 import { startDelayMs } from "./pacing.ts";
 
 const PROPOSAL = 0x10;

@@ -15,10 +15,10 @@
 // Otherwise it would always stay early, and give up each round before the proposal arrives. This only moves the node's
 // start later, and never into the future. Called by the driver.
 
+import type { UnixMs } from "@timecoin/protocol/types/chain";
 import type { Input } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock } from "../../ports.ts";
-import type { UnixMs } from "../../types/chain.ts";
 import type { ConsensusTimers } from "../core/timers.ts";
 
 export interface PacingParams {

@@ -1,12 +1,12 @@
 // How long proposals take: what liars cannot do to it, how it rises and how it falls again.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate";
+import type { Validator } from "@timecoin/protocol/types/chain";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
-import { toHex } from "../../codec/hex.ts";
-import { faultyPower, quorumPower } from "../../crypto/certificate.ts";
-import type { Validator } from "../../types/chain.ts";
 import { ProposalTimes } from "./proposal-times.ts";
 import { Timing } from "./timing.ts";
 

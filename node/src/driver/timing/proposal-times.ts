@@ -11,9 +11,9 @@
 //
 // Bounds: MAX_OPEN rounds that are waited for, SAMPLES for each validator of the last set.
 
-import { toHex } from "../../codec/hex.ts";
-import { quorumPower, totalPowerOf } from "../../crypto/certificate.ts";
-import type { HashHex, Height, Round, ValidatorSet } from "../../types/chain.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
+import type { HashHex, Height, Round, ValidatorSet } from "@timecoin/protocol/types/chain";
 import { quorumDelayMs } from "./quorum-delay.ts";
 
 /** Heights that count, of each leader. */

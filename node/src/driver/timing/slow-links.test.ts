@@ -1,14 +1,14 @@
 // Large blocks on links that carry little, and validators that hear each other over others only: the
 // timeouts follow what is measured, and round 0 decides again. Production drivers on the memory network.
 
+import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { parametersFor } from "@timecoin/protocol/genesis";
+import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
+import type { Transaction } from "@timecoin/protocol/types/chain";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
-import { walletOf } from "../../../test/ledger-fixtures.ts";
-import { txSignBytes } from "../../codec/sign-bytes.ts";
-import { txidOf } from "../../crypto/ids.ts";
-import { parametersFor } from "../../genesis.ts";
-import type { Transaction } from "../../types/chain.ts";
-import type { Utxo } from "../../types/ledger.ts";
 
 /** Of each transaction: a block of 256 KiB holds 32 of them. */
 const INPUTS = 60;

@@ -1,12 +1,12 @@
 // Measured timeouts: what the quantile promises against liars, and whole nodes on slow links.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
-import { toHex } from "../../codec/hex.ts";
-import { faultyPower, quorumPower } from "../../crypto/certificate.ts";
 import { PeerBook } from "../peers/peer-book.ts";
 import { quorumDelayMs } from "./quorum-delay.ts";
 import { delayTo, Timing, timeoutsFor } from "./timing.ts";

@@ -11,12 +11,12 @@
 // starve them. P is the time of a block check. Then T_propose = max(2 D + P, 1.25 X) and T_vote = 1.5 D.
 // The configured timeouts are the least ones. Called by the driver and the intake.
 
-import { toHex } from "../../codec/hex.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { faultyPower, quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
+import type { HashHex, ValidatorSet } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import type { HeightTimeouts } from "../../consensus/api.ts";
-import { faultyPower, quorumPower, totalPowerOf } from "../../crypto/certificate.ts";
 import type { Clock, Metrics } from "../../ports.ts";
-import type { HashHex, ValidatorSet } from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
 import { allToAllMs } from "../peers/all-to-all.ts";
 import type { PeerState } from "../peers/peer-book.ts";
 import { type Place, ProposalTimes } from "./proposal-times.ts";

@@ -1,7 +1,7 @@
+import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { PRECOMMIT, PREVOTE } from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
 import { VoteTimes } from "./vote-times.ts";
 
 const BLOCK = new Uint8Array(32).fill(1);

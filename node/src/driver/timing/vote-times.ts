@@ -6,10 +6,10 @@
 // Bounds: this node's votes of the last MAX_OWN places, and the samples of median.ts for each validator of the last sets.
 // Called by timing.ts, with verified first votes that came by another validator's link.
 
-import { equalBytes, isZero } from "../../codec/bytes.ts";
-import { toHex } from "../../codec/hex.ts";
-import type { HashHex, ValidatorSet } from "../../types/chain.ts";
-import type { Vote } from "../../types/consensus.ts";
+import { equalBytes, isZero } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { HashHex, ValidatorSet } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
 import { deviationMs, median, withSample } from "../peers/median.ts";
 
 const MAX_OWN = 8;

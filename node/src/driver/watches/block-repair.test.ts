@@ -1,12 +1,12 @@
+import type { BlocksRequest } from "@timecoin/protocol/codec/frames";
+import { txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
+import { exitPayload } from "@timecoin/protocol/crypto/member-request";
+import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
+import { type CertifiedBlock, PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type LoosePeer } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { walletOf } from "../../../test/ledger-fixtures.ts";
-import type { BlocksRequest } from "../../codec/frames.ts";
-import { txSignBytes, voteSignBytes } from "../../codec/sign-bytes.ts";
-import { blockHashOf, txidOf } from "../../crypto/ids.ts";
-import { exitPayload } from "../../crypto/member-request.ts";
-import { type CertifiedBlock, PRECOMMIT } from "../../types/chain.ts";
 
 /** A network at height 8 whose first node has lost these blocks and has not looked yet. */
 function damaged(...heights: readonly number[]): { network: DriverNetwork; node: TestNode } {

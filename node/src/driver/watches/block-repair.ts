@@ -6,11 +6,11 @@
 //
 // Bounds: one question and one write at a time; SLICE_BLOCKS or SLICE_TXS per tick.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { blockHashOf, storedBlockOf } from "../../crypto/ids.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { blockHashOf, storedBlockOf } from "@timecoin/protocol/crypto/ids";
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import type { StoredBlock } from "@timecoin/protocol/types/ledger";
 import type { Clock, Log, Metrics, Peer, Store } from "../../ports.ts";
-import type { CertifiedBlock, Height } from "../../types/chain.ts";
-import type { StoredBlock } from "../../types/ledger.ts";
 import { refuseCommit } from "../chain/block-run.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { bodyMatchesHeader } from "../chain/verify-message.ts";

@@ -16,9 +16,9 @@
 //   was sent counts, so no round trip is longer than the time between two of them.
 // Bound: SAMPLES for each linked validator. Called by the driver on each tick and pong.
 
-import { faultyPower, totalPowerOf } from "../../crypto/certificate.ts";
+import { faultyPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
+import type { UnixMs, ValidatorSet } from "@timecoin/protocol/types/chain";
 import type { Clock, Log, Metrics } from "../../ports.ts";
-import type { UnixMs, ValidatorSet } from "../../types/chain.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { SignHold } from "./sign-hold.ts";
 

@@ -1,11 +1,11 @@
 // A node whose state is not the others': it finds that at the next block that they certify, stops, and blames
 // no peer for it. A body that is not the header's is its sender's fault, as ever.
 
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { CodedError } from "../../types/errors.ts";
-import type { ChainHead } from "../../types/ledger.ts";
 
 /** The node reads another fee pot from its disk than was written, as no checksum would show. */
 function alterState({ store }: TestNode): void {

@@ -2,10 +2,10 @@
 // down, and stops the process for good. To go on would mean to sign on a state that the others do not have, and
 // to punish honest peers for their blocks. Called by catch-up.
 
-import { toHex } from "../../codec/hex.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Divergence } from "@timecoin/protocol/types/divergence";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import type { Log } from "../../ports.ts";
-import type { Divergence } from "../../types/divergence.ts";
-import { CodedError } from "../../types/errors.ts";
 
 /**
  * Never returns. `record` makes it durable; where that fails, the process ends all the same, and the next one

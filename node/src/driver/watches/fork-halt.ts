@@ -1,10 +1,10 @@
 // The end of a node that has seen two certified blocks at one height: says who is to answer for it, has it
 // written down, and stops the process for good. Called by the driver's fork watch.
 
-import { toHex } from "../../codec/hex.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { type ForkFound, namedIn } from "@timecoin/protocol/types/fork";
 import type { Log } from "../../ports.ts";
-import { CodedError } from "../../types/errors.ts";
-import { type ForkFound, namedIn } from "../../types/fork.ts";
 
 /**
  * Never returns. `record` makes the fork durable; where it fails, the process ends all the same, and the

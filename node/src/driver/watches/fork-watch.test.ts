@@ -1,5 +1,15 @@
 // A second block at a decided height: what stops a node, and what only costs its claimer the link.
 
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { blockHashOf, certificateHashOf } from "@timecoin/protocol/crypto/ids";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import {
+  type Certificate,
+  type CertifiedBlock,
+  PRECOMMIT,
+  PREVOTE,
+} from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
 import {
   DriverNetwork,
@@ -7,11 +17,6 @@ import {
   type LoosePeer,
 } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { voteSignBytes } from "../../codec/sign-bytes.ts";
-import { leaderOf } from "../../consensus/proposer.ts";
-import { blockHashOf, certificateHashOf } from "../../crypto/ids.ts";
-import { type Certificate, type CertifiedBlock, PRECOMMIT, PREVOTE } from "../../types/chain.ts";
-import { CodedError } from "../../types/errors.ts";
 
 const OTHER = new Uint8Array(32).fill(0xee);
 

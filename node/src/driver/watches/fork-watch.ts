@@ -20,15 +20,15 @@
 // block 90. Only the questions to B and C count towards the 16. If 16 were already open, only A would be asked. If A
 // claims height 91 before it answers, that claim is ignored. If nobody answers in time, only A is punished.
 
-import { equalBytes } from "../../codec/bytes.ts";
-import { toHex } from "../../codec/hex.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { faultyPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import type { Certificate, CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
+import type { Conflict, ForkFound } from "@timecoin/protocol/types/fork";
 import { analyseConflict, isCommit, isConflict } from "../../consensus/conflict.ts";
-import { faultyPower, totalPowerOf } from "../../crypto/certificate.ts";
-import { blockHashOf } from "../../crypto/ids.ts";
 import type { Clock, Metrics, Peer, Store } from "../../ports.ts";
-import type { Certificate, CertifiedBlock, Height } from "../../types/chain.ts";
-import { invariant } from "../../types/errors.ts";
-import type { Conflict, ForkFound } from "../../types/fork.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { refuseCertificate } from "../chain/verify-message.ts";
 import type { Outbound } from "../peers/outbound.ts";

@@ -2,10 +2,10 @@
 // have signed (docs/adr/0011), whatever others send it and whenever it is restarted. The first heights of
 // a network are in first-start.test.ts.
 
+import { PREVOTE } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
-import { PREVOTE } from "../../types/chain.ts";
 
 const HOLD = 10;
 

@@ -1,10 +1,10 @@
 // Which reports end the wait of a validator. It is one of four, and its only link leads to a liar.
 
+import { equalBytes, ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { heightReportSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import type { HeightReport } from "@timecoin/protocol/types/consensus";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
-import { equalBytes, ZERO_HASH } from "../../codec/bytes.ts";
-import { heightReportSignBytes } from "../../codec/sign-bytes.ts";
-import type { HeightReport } from "../../types/consensus.ts";
 import { HeightReports, type HeightReportsOptions } from "./height-reports.ts";
 
 function waiting() {

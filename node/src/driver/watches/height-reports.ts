@@ -5,12 +5,12 @@
 //
 // Bounds: one report is kept for each validator. Each link gets at most one frame for each call of check().
 
-import { toHex } from "../../codec/hex.ts";
-import { heightReportSignBytes } from "../../codec/sign-bytes.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { heightReportSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import type { HashHex, Height } from "@timecoin/protocol/types/chain";
+import type { HeightReport } from "@timecoin/protocol/types/consensus";
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock, Log, NodeSigner, Peer } from "../../ports.ts";
-import type { HashHex, Height } from "../../types/chain.ts";
-import type { HeightReport } from "../../types/consensus.ts";
-import { TokenBucket } from "../../types/token-bucket.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { allToAllMs, quietMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";

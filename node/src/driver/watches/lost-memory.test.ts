@@ -2,6 +2,7 @@
 // docs/adr/0013, cell by cell, and with the oldest copy there is, a sign state that was new (0015). It never contradicts itself, signs again at the height that the table says,
 // or is refused at its start.
 
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { DiskCopy, TestNode } from "../../../test/driver-node.ts";
@@ -10,7 +11,6 @@ import { guardKey } from "../../adapters/signer/file-signer.ts";
 import { initSignState } from "../../adapters/signer/init-sign-state.ts";
 import { seenSigning } from "../../daemon/seen-signing.ts";
 import type { LastingSigner } from "../../ports.ts";
-import { CodedError } from "../../types/errors.ts";
 
 const HOLD = 10;
 const STATE = "/d/sign-state";

@@ -1,6 +1,6 @@
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { describe, expect, it } from "vitest";
 import type { Peer } from "../../ports.ts";
-import type { ChainHead } from "../../types/ledger.ts";
 import { PeerBook } from "../peers/peer-book.ts";
 import { isKeyNew } from "./new-key.ts";
 

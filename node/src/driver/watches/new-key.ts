@@ -21,7 +21,7 @@
 // A validator that has lost its blocks is not correct here, and counts towards f. Condition 3 limits that assumption to
 // a present set: an old head names an old set, of which any number may have been wiped or may have left since.
 
-import { quorumPower, totalPowerOf } from "../../crypto/certificate.ts";
+import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 

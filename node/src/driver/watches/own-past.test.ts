@@ -1,8 +1,8 @@
 // Own signatures in certificates that come in: which of them the sign state should have known.
 
+import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
+import { BLOCK, CERTIFICATE } from "@timecoin/protocol/test/sample-messages";
 import { expect, it } from "vitest";
-import { BLOCK, CERTIFICATE } from "../../../test/sample-messages.ts";
-import type { AppliedBlock } from "../../ledger/apply-block.ts";
 import type { LastingSigner } from "../../ports.ts";
 import { OwnPast, type OwnPastOptions } from "./own-past.ts";
 

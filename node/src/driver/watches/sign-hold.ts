@@ -13,7 +13,7 @@
 // A new sign state, made with the key, is one whose last signature is at height 0: it waits for nothing
 // more than any other state after a start. All power is voting power, never a number of validators.
 
-import type { Height } from "../../types/chain.ts";
+import type { Height } from "@timecoin/protocol/types/chain";
 
 export interface SignHoldOptions {
   /** What the key signed before is not known. */

@@ -3,8 +3,8 @@
 // node can end this by itself. This module reports the problem and its remedy in the status, and once per height in the
 // log. Called by the driver on each tick.
 
+import type { Height } from "@timecoin/protocol/types/chain";
 import type { Clock, Log } from "../../ports.ts";
-import type { Height } from "../../types/chain.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { SignHold } from "./sign-hold.ts";
 

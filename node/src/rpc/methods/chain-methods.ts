@@ -1,10 +1,10 @@
 // RPC methods about the chain: its head, blocks, and the network's identity.
 
+import { encodeBlock } from "@timecoin/protocol/codec/chain";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import * as z from "zod";
-import { encodeBlock } from "../../codec/chain.ts";
-import { fromHex, toHex } from "../../codec/hex.ts";
-import { blockHashOf } from "../../crypto/ids.ts";
-import type { CertifiedBlock } from "../../types/chain.ts";
 import { notFound } from "../error-numbers.ts";
 import { amountFields, defineMethod, hash, hashParam, height, noParams } from "../method.ts";
 import type { NodeFacts } from "../node-facts.ts";

@@ -1,8 +1,8 @@
 // RPC methods about this node: mempool, peers, consensus, uptime.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import * as z from "zod";
-import { toHex } from "../../codec/hex.ts";
-import { nodeIdOf } from "../../crypto/pure-keys.ts";
 import { defineMethod, hash, height, noParams } from "../method.ts";
 import { ejectedView } from "../views.ts";
 

@@ -1,9 +1,9 @@
 // RPC methods that register, activate or retire the node's own validator (docs/adr/0062). They
 // spend coins. Only the admin listener has a wallet, so they always fail on the RPC port.
 
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { TIERS } from "@timecoin/protocol/types/tiers";
 import * as z from "zod";
-import { CodedError } from "../../types/errors.ts";
-import { TIERS } from "../../types/tiers.ts";
 import { addressParam, defineMethod, hash } from "../method.ts";
 import type { NodeFacts, NodeWallet } from "../node-facts.ts";
 

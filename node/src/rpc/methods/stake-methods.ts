@@ -1,15 +1,15 @@
 // RPC methods about stake: validators' bonds, and the evidence that slashed them.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { decodeAddress } from "@timecoin/protocol/crypto/address";
+import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { bondsOf } from "@timecoin/protocol/ledger/block-members";
+import { orThrow } from "@timecoin/protocol/types/errors";
+import type { Evidence, SignedStatement } from "@timecoin/protocol/types/evidence";
+import { keysOf } from "@timecoin/protocol/types/member-sets";
+import { TIERS, tierOfBond } from "@timecoin/protocol/types/tiers";
+import { NEVER } from "@timecoin/protocol/types/validator-state";
 import * as z from "zod";
-import { toHex } from "../../codec/hex.ts";
-import { decodeAddress } from "../../crypto/address.ts";
-import { addressNetworkOf } from "../../genesis.ts";
-import { bondsOf } from "../../ledger/block-members.ts";
-import { orThrow } from "../../types/errors.ts";
-import type { Evidence, SignedStatement } from "../../types/evidence.ts";
-import { keysOf } from "../../types/member-sets.ts";
-import { TIERS, tierOfBond } from "../../types/tiers.ts";
-import { NEVER } from "../../types/validator-state.ts";
 import { addressParam, amountFields, defineMethod, hash, hashParam, height } from "../method.ts";
 import type { NodeFacts } from "../node-facts.ts";
 import { addressText, amounts } from "../views.ts";

@@ -1,14 +1,14 @@
 // RPC methods about transactions: submit, find, wait for finality. A transaction in a committed block
 // is final: there is no reorganisation below a certificate.
 
+import { decodeTransaction, encodeTransaction } from "@timecoin/protocol/codec/chain";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
+import type { Height, Transaction } from "@timecoin/protocol/types/chain";
+import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import { MAX_TX_BYTES } from "@timecoin/protocol/types/limits";
+import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
-import { decodeTransaction, encodeTransaction } from "../../codec/chain.ts";
-import { fromHex, toHex } from "../../codec/hex.ts";
-import { blockHashOf, txidOf } from "../../crypto/ids.ts";
-import type { Height, Transaction } from "../../types/chain.ts";
-import { CodedError, reasonOf } from "../../types/errors.ts";
-import { MAX_TX_BYTES } from "../../types/limits.ts";
-import { plainHex } from "../../types/user-text.ts";
 import { notFound } from "../error-numbers.ts";
 import { type CallContext, defineMethod, hash, hashParam } from "../method.ts";
 import type { NodeFacts } from "../node-facts.ts";

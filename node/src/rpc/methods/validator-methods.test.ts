@@ -1,11 +1,11 @@
+import { SATOSHI_PER_TIME } from "@timecoin/protocol/codec/amount";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { encodeAddress } from "@timecoin/protocol/crypto/address";
+import { doubleSigned, ledgerWorld, walletOf } from "@timecoin/protocol/test/ledger-fixtures";
+import { presentSetsOf } from "@timecoin/protocol/types/member-sets";
+import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import { expect, it } from "vitest";
 import { FakeNode } from "../../../test/fake-node-facts.ts";
-import { doubleSigned, ledgerWorld, walletOf } from "../../../test/ledger-fixtures.ts";
-import { SATOSHI_PER_TIME } from "../../codec/amount.ts";
-import { toHex } from "../../codec/hex.ts";
-import { encodeAddress } from "../../crypto/address.ts";
-import { presentSetsOf } from "../../types/member-sets.ts";
-import { type Member, NEVER } from "../../types/validator-state.ts";
 import { methodNamed } from "../method-table.ts";
 import type { NodeFacts } from "../node-facts.ts";
 

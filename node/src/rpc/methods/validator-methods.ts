@@ -1,17 +1,17 @@
 // Read-only RPC methods about the validator set and its certificates. Joining and leaving are
 // transactions (`time-cli validator`).
 
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { encodeLightBlock } from "@timecoin/protocol/codec/light-block";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { mostChanges } from "@timecoin/protocol/ledger/block-members";
+import { EPOCH_BLOCKS } from "@timecoin/protocol/ledger/epochs";
+import { validatorsAt } from "@timecoin/protocol/ledger/validator-state";
+import type { CertifiedBlock, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
+import { TIERS, tierOfBond } from "@timecoin/protocol/types/tiers";
+import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import * as z from "zod";
-import { equalBytes } from "../../codec/bytes.ts";
-import { toHex } from "../../codec/hex.ts";
-import { encodeLightBlock } from "../../codec/light-block.ts";
-import { nodeIdOf } from "../../crypto/pure-keys.ts";
-import { mostChanges } from "../../ledger/block-members.ts";
-import { EPOCH_BLOCKS } from "../../ledger/epochs.ts";
-import { validatorsAt } from "../../ledger/validator-state.ts";
-import type { CertifiedBlock, Height, ValidatorSet } from "../../types/chain.ts";
-import { TIERS, tierOfBond } from "../../types/tiers.ts";
-import { type Member, NEVER } from "../../types/validator-state.ts";
 import { notFound } from "../error-numbers.ts";
 import { amountFields, defineMethod, hash, hashParam, height } from "../method.ts";
 import type { NodeFacts } from "../node-facts.ts";

@@ -1,12 +1,12 @@
 // RPC methods about addresses and their coins. They need no key.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { decodeAddress } from "@timecoin/protocol/crypto/address";
+import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import type { OutPoint } from "@timecoin/protocol/types/chain";
+import { orThrow } from "@timecoin/protocol/types/errors";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
 import * as z from "zod";
-import { toHex } from "../../codec/hex.ts";
-import { decodeAddress } from "../../crypto/address.ts";
-import { addressNetworkOf } from "../../genesis.ts";
-import type { OutPoint } from "../../types/chain.ts";
-import { orThrow } from "../../types/errors.ts";
-import type { Utxo } from "../../types/ledger.ts";
 import { mapInSlices } from "../in-slices.ts";
 import { addressParam, amountFields, defineMethod, hash } from "../method.ts";
 import type { NodeFacts } from "../node-facts.ts";

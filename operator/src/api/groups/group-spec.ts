@@ -1,5 +1,5 @@
 /** The groups of a network's spec: of validators (docs/adr/0054), and of full nodes. */
-import { TIERS, type Tier } from "@timecoin/node/types/tiers";
+import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { z } from "zod";
 import { mapByName, type Rule, rules, text } from "../schema-parts.ts";
 import { FIXED_CLASS, GroupTemplateSchema } from "../template-spec.ts";

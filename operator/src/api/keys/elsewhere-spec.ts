@@ -1,5 +1,5 @@
 /** The fields of a network's spec for a chain that has validators outside of the network (docs/adr/0053). */
-import { TIERS } from "@timecoin/node/types/tiers";
+import { TIERS } from "@timecoin/protocol/types/tiers";
 import { z } from "zod";
 import { atomic, mapByName, type Rule, text } from "../schema-parts.ts";
 

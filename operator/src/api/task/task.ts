@@ -1,5 +1,5 @@
 /** TimeCoinTask: one guarded operation on a network, done once (docs/adr/0050). */
-import { faultsOf } from "@timecoin/node/types/errors";
+import { faultsOf } from "@timecoin/protocol/types/errors";
 import { z } from "zod";
 import { ConditionsSchema } from "../condition.ts";
 import { conditionsHelp } from "../conditions.ts";

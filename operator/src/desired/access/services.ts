@@ -3,7 +3,7 @@
  * before anyone is ready), and declare every port that is called by pod address: a mesh uses mTLS only for those.
  * The other one leads clients to ready pods.
  */
-import { RUNNER_PORT } from "@timecoin/node/chaos-runner";
+import { RUNNER_PORT } from "@timecoin/chaos/plan/runner-protocol";
 import type { JsonMap, Manifest } from "../../api/manifest.ts";
 import { hasFaultInjection } from "../chaos-secret.ts";
 import { annotated, type BuildContext, ownedUnless } from "../context.ts";

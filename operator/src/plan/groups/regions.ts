@@ -1,5 +1,5 @@
 /** What the regions of validator groups mean for faults and for latency (docs/adr/0054). */
-import { mapFault } from "@timecoin/node/regions";
+import { mapFault } from "@timecoin/chaos/plan/regions";
 import { regionOfGroup } from "../../api/groups/group-spec.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import { type Facts, isVoter } from "../facts.ts";

@@ -3,7 +3,7 @@
  * the single group `val`.
  */
 
-import { placeByWeight } from "@timecoin/node/regions";
+import { placeByWeight } from "@timecoin/chaos/plan/regions";
 import { type NetworkSpec, VALIDATOR_GROUP } from "../../api/network-spec.ts";
 import { named } from "../../api/wording.ts";
 import type { Member } from "../../desired/names.ts";

@@ -2,9 +2,10 @@
  * External validators: those of the chain that are not members of this network. They count towards every quorum, and
  * the operator never acts on them (docs/adr/0053).
  */
-import { addressOf } from "@timecoin/node/address";
-import { fromHex } from "@timecoin/node/codec/hex";
-import { addressNetworkOf, type GenesisFile, parseGenesis } from "@timecoin/node/genesis";
+
+import { fromHex } from "@timecoin/protocol/codec/hex";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { addressNetworkOf, type GenesisFile, parseGenesis } from "@timecoin/protocol/genesis";
 import type { Verdict } from "../../api/condition.ts";
 import { durationMs } from "../../api/quantity.ts";
 import { genesisPlanOf } from "../../desired/genesis-config-map.ts";

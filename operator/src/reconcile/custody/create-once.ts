@@ -3,13 +3,13 @@
  * a cache may be stale and these actions cannot be undone.
  */
 
-import { toHex } from "@timecoin/node/codec/hex";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import {
   type GenesisFile,
   genesisHashOf,
   genesisValidatorOf,
   parseGenesis,
-} from "@timecoin/node/genesis";
+} from "@timecoin/protocol/genesis";
 import { tierOfGroup } from "../../api/groups/group-spec.ts";
 import { counted } from "../../api/wording.ts";
 import type { GenesisFacts } from "../../desired/context.ts";

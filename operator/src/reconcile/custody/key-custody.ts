@@ -3,10 +3,10 @@
  * deleted or replaced key is noticed at the next read. Seeds stay in memory only during one call.
  */
 
-import { toHex } from "@timecoin/node/codec/hex";
-import { formatSeed, loadSeed } from "@timecoin/node/key-file";
-import { generateKeyPair, keyHashOf, nodeIdOf } from "@timecoin/node/keys";
-import { decodeText, encodingOf } from "@timecoin/node/types/user-text";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { formatSeed, loadSeed } from "@timecoin/protocol/crypto/key-file";
+import { generateKeyPair, keyHashOf, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { decodeText, encodingOf } from "@timecoin/protocol/types/user-text";
 import { LRUCache } from "lru-cache";
 import type { BuildContext, Identity } from "../../desired/context.ts";
 import {

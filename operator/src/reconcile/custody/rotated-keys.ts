@@ -2,9 +2,9 @@
  * Follows key rotations (docs/adr/0051). The roster follows the chain, whatever became of the task that sent the
  * request. So a task that is deleted halfway never costs a validator its vote.
  */
-import { toHex } from "@timecoin/node/codec/hex";
-import type { Genesis } from "@timecoin/node/genesis";
-import { nodeIdOf } from "@timecoin/node/keys";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import type { Genesis } from "@timecoin/protocol/genesis";
 import { keysName, type Member, namedGroupOf, withNextKey } from "../../desired/names.ts";
 import { firstRoster, formatRoster, withKey } from "../../desired/roster.ts";
 import { isValidator } from "../../plan/facts.ts";

@@ -2,7 +2,7 @@
  * The condition message for a failed reconcile. attempts.ts covers single actions; this covers the rest: reads,
  * and bugs of the operator.
  */
-import { reasonOf } from "@timecoin/node/types/errors";
+import { reasonOf } from "@timecoin/protocol/types/errors";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { isConflict, KubeError } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";

@@ -2,7 +2,7 @@
  * A node without blocks refuses to start if the genesis is old. The operator then vouches for a block in the member's
  * StatefulSet, and replaces the pod (docs/adr/0062).
  */
-import { DAEMON_EXITS } from "@timecoin/node/exit-codes";
+import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
 import { TEMPLATE_ANNOTATION } from "../../desired/labels.ts";
 import { podName, workloadName } from "../../desired/names.ts";
 import { VOUCH_FLAG } from "../../desired/pod-template.ts";

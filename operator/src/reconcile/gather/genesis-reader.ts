@@ -5,9 +5,9 @@
  */
 
 import { createHash } from "node:crypto";
-import { toHex } from "@timecoin/node/codec/hex";
-import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/node/genesis";
-import { nodeIdOf } from "@timecoin/node/keys";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
 import { LRUCache } from "lru-cache";
 import { z } from "zod";
 import type { TimeCoinNetwork } from "../../api/network.ts";

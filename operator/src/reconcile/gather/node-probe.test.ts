@@ -1,5 +1,5 @@
 import { Agent, createServer, type RequestListener, type Server } from "node:http";
-import { type NodeStatus, NodeStatusSchema } from "@timecoin/node/status";
+import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { afterEach, describe, expect, it } from "vitest";
 import {
   askFinality,

@@ -9,7 +9,7 @@ import {
   createRpcClient,
   type Fetch,
   type RpcClient,
-} from "@timecoin/node/rpc-client";
+} from "@timecoin/sdk/rpc-client";
 import { z } from "zod";
 import { type FinalityFacts } from "../../plan/facts.ts";
 

@@ -2,7 +2,7 @@
  * Turns raw Kubernetes objects into facts. Fields are type-checked as they are read: one of the wrong type counts as
  * absent.
  */
-import { DAEMON_EXITS } from "@timecoin/node/exit-codes";
+import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
 import { NETWORK_KIND } from "../../api/network.ts";
 import { parseNode } from "../../api/node.ts";
 import { intentOf } from "../../desired/intent-hash.ts";

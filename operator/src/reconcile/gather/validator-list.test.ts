@@ -1,4 +1,4 @@
-import { listDigest, membersDigest } from "@timecoin/node/members-digest";
+import { listDigest, membersDigest } from "@timecoin/protocol/crypto/members-digest";
 import { expect, it } from "vitest";
 import { isHashOf } from "./validator-list.ts";
 

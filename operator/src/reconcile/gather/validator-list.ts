@@ -3,10 +3,14 @@
  * same hash, so a Byzantine or isolated member cannot change it. At rest it is not requested, because /status shows
  * whether it has changed.
  */
-import { listDigest, type MemberTimes, membersDigest } from "@timecoin/node/members-digest";
-import { ask, boundedArray, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
-import { CodedError } from "@timecoin/node/types/errors";
-import { MAX_MEMBERS } from "@timecoin/node/types/limits";
+import {
+  listDigest,
+  type MemberTimes,
+  membersDigest,
+} from "@timecoin/protocol/crypto/members-digest";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { MAX_MEMBERS } from "@timecoin/protocol/types/limits";
+import { ask, boundedArray, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { z } from "zod";
 import { SIGNING_WINDOW } from "../../plan/facts.ts";
 import { toleratedFaults } from "../../plan/quorum.ts";

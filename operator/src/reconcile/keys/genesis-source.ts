@@ -2,8 +2,8 @@
  * Copies the genesis that `spec.chain.genesis.from` names into the network's own ConfigMap (docs/adr/0053). The copy
  * names no first claims, so no validator initializes a new sign state.
  */
-import { toHex } from "@timecoin/node/codec/hex";
-import { genesisHashOf, parseGenesis } from "@timecoin/node/genesis";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
 import type { GenesisFacts, GenesisValidatorFacts } from "../../desired/context.ts";
 import { genesisConfigMap } from "../../desired/genesis-config-map.ts";
 import { keysName, namedGroupOf } from "../../desired/names.ts";

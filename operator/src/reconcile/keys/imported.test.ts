@@ -1,6 +1,6 @@
 // Keys that a person brings: the operator makes none, says which it misses, and refuses those that cannot work.
 
-import { toHex } from "@timecoin/node/codec/hex";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { entryOf, importAs, isNewborn, seedsOf } from "../../../test/key-holder.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";

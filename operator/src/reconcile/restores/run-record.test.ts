@@ -1,4 +1,4 @@
-import type { RunResult } from "@timecoin/node/chaos-runner";
+import type { RunResult } from "@timecoin/chaos/plan/runner-protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ExperimentBench, RUNNING } from "../../../test/experiment-bench.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";

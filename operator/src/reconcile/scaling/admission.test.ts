@@ -1,10 +1,10 @@
 // Who may join a chain that the operator has begun, and what its first validators have at stake. The ledger is real.
 
-import { addressOf } from "@timecoin/node/address";
-import { fromHex, toHex } from "@timecoin/node/codec/hex";
-import { formatSeed } from "@timecoin/node/key-file";
-import { keyHashOf, publicKeyOf, signWithSeed } from "@timecoin/node/keys";
-import { admissionOf } from "@timecoin/node/member-request";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { admissionOf } from "@timecoin/protocol/crypto/member-request";
+import { keyHashOf, publicKeyOf, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { entryOf } from "../../../test/key-holder.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";

@@ -3,19 +3,24 @@
  * sent once even if the operator restarts: it first checks whether the chain has already applied it, and whether a
  * payment of the treasury is pending. The chain also rejects duplicates.
  */
-import { fromHex, toHex } from "@timecoin/node/codec/hex";
-import { type KeyPair, keyHashOf, publicKeyOf, signWithSeed } from "@timecoin/node/keys";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import {
   admissionOf,
   exitPayload,
   readyPayload,
   registerPayload,
   rotatePayload,
-} from "@timecoin/node/member-request";
-import { ask, RemoteError, type RpcClient } from "@timecoin/node/rpc-client";
-import { type Asking, backOf, prepareTransfer } from "@timecoin/node/send-transfer";
-import { CodedError, type ErrorCode } from "@timecoin/node/types/errors";
-import { bondOfTier, type Tier } from "@timecoin/node/types/tiers";
+} from "@timecoin/protocol/crypto/member-request";
+import {
+  type KeyPair,
+  keyHashOf,
+  publicKeyOf,
+  signWithSeed,
+} from "@timecoin/protocol/crypto/pure-keys";
+import { CodedError, type ErrorCode } from "@timecoin/protocol/types/errors";
+import { bondOfTier, type Tier } from "@timecoin/protocol/types/tiers";
+import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { type Asking, backOf, prepareTransfer } from "@timecoin/sdk/send-transfer";
 import type { z } from "zod";
 import type { GenesisFacts } from "../../desired/context.ts";
 import type { Standing } from "../../plan/facts.ts";

@@ -2,7 +2,7 @@
  * Takes the scaling step that the plan has chosen. The network is read again first, and the step is skipped if its spec
  * or its permits have changed.
  */
-import type { KeyPair } from "@timecoin/node/keys";
+import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { tierOfGroup } from "../../api/groups/group-spec.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import { KINDS } from "../../kube/kinds.ts";

@@ -1,10 +1,10 @@
 // A treasury that has got a reward every ten minutes for a year. The ledger, the mempool and the RPC methods are real.
 
-import { addressOf } from "@timecoin/node/address";
-import { keyHashOf, publicKeyOf } from "@timecoin/node/keys";
-import type { RpcClient } from "@timecoin/node/rpc-client";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { keyHashOf, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
+import { payoutsAt } from "@timecoin/protocol/ledger/rewards";
+import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import { expect, it } from "vitest";
-import { payoutsAt } from "../../../../node/src/ledger/rewards.ts";
 import { entryOf, seedsOf } from "../../../test/key-holder.ts";
 import { PretendedChain } from "../../../test/pretended-chain.ts";
 import { isWithoutVote, sendRequest } from "./member-requests.ts";

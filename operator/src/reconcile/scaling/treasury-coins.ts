@@ -3,7 +3,7 @@
  * one more coin, so the operator never reads them all. It spends only among the largest, and watches twice as many. So
  * a waiting payment is seen until 500 larger coins have come in, however many the treasury has.
  */
-import { ask, boundedArray, type RpcClient } from "@timecoin/node/rpc-client";
+import { ask, boundedArray, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { z } from "zod";
 
 /** A transaction holds fewer inputs than this. So smaller coins could not pay what these cannot. */

@@ -2,11 +2,12 @@
  * The treasury: the key that pays when validators join and leave. Like the members' keys it is made once, read by
  * name and never replaced, and its seed lives for the length of one call (docs/adr/0038).
  */
-import { type AddressNetwork, addressOf } from "@timecoin/node/address";
-import { toHex } from "@timecoin/node/codec/hex";
-import { addressNetworkOf } from "@timecoin/node/genesis";
-import { formatSeed } from "@timecoin/node/key-file";
-import { type KeyPair, publicKeyOf } from "@timecoin/node/keys";
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { type AddressNetwork, addressOf } from "@timecoin/protocol/crypto/address";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { type KeyPair, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
+import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import type { BuildContext } from "../../desired/context.ts";
 import type { GenesisTreasury } from "../../desired/genesis-config-map.ts";
 import { treasuryName } from "../../desired/names.ts";

@@ -1,6 +1,6 @@
 // A spec that cannot work: nothing is made for it, Accepted says why, and it is corrected in place.
 
-import { encodeAddress } from "@timecoin/node/address";
+import { encodeAddress } from "@timecoin/protocol/crypto/address";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";

@@ -4,7 +4,7 @@
 // identified by key and few in number, so they are exempt from the limits. The book uses no clock
 // and no randomness; the dialler supplies both.
 
-import type { UnixMs } from "../../../types/chain.ts";
+import type { UnixMs } from "@timecoin/protocol/types/chain";
 import type { PeerLimits } from "../limits.ts";
 import { type AddressEntry, newEntry } from "./address-entry.ts";
 import { Buckets } from "./buckets.ts";

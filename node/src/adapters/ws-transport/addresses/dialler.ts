@@ -12,8 +12,8 @@
 //
 // One timer serves the earliest due address.
 
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock, Random, Timer } from "../../../ports.ts";
-import { TokenBucket } from "../../../types/token-bucket.ts";
 import type { PeerLimits } from "../limits.ts";
 import type { AddressBook } from "./address-book.ts";
 import type { AddressEntry } from "./address-entry.ts";

@@ -2,7 +2,7 @@
 // peers.
 
 import { join } from "node:path";
-import { MAX_PEER_ADDRESSES } from "../../../types/limits.ts";
+import { MAX_PEER_ADDRESSES } from "@timecoin/protocol/types/limits";
 import type { ProtectedPeers } from "../admission/protected-peers.ts";
 import type { IpGrouping } from "../ip-groups.ts";
 import type { PeerLimits } from "../limits.ts";

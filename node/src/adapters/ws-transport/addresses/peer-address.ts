@@ -3,8 +3,8 @@
 // brackets.
 
 import { isIP } from "node:net";
-import { fail, ok, type Result } from "../../../types/errors.ts";
-import { MAX_PEER_ADDRESS_BYTES } from "../../../types/limits.ts";
+import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import { MAX_PEER_ADDRESS_BYTES } from "@timecoin/protocol/types/limits";
 
 export interface PeerAddress {
   /** 40 lowercase hex digits. */

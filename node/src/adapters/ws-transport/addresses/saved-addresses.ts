@@ -3,10 +3,10 @@
 // linked at shutdown. Anchors are dialled first, so that a restart does not hand the node to
 // whoever advertises the most. Configured peers are not saved.
 
+import { MAX_PEER_ADDRESS_BYTES } from "@timecoin/protocol/types/limits";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import * as z from "zod";
 import type { Clock, Log } from "../../../ports.ts";
-import { MAX_PEER_ADDRESS_BYTES } from "../../../types/limits.ts";
-import { STORED_FORMATS } from "../../../types/stored-formats.ts";
 import { SavedFile } from "../../saved-file.ts";
 import type { AddressBook } from "./address-book.ts";
 import type { AddressEntry } from "./address-entry.ts";

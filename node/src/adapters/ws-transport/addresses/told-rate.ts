@@ -2,8 +2,8 @@
 // sends up to 64 every five seconds. The budget is kept by node id across reconnects, for the
 // MAX_PEERS most recent ids.
 
-import { BoundedMap } from "../../../types/bounded-map.ts";
-import { TokenBucket } from "../../../types/token-bucket.ts";
+import { BoundedMap } from "@timecoin/runtime/pure/bounded-map";
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 
 const MAX_PEERS = 1_024;
 

@@ -1,10 +1,10 @@
 import { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import type { Ban } from "@timecoin/protocol/types/bans";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../../test/memory/virtual-clock.ts";
-import { nodeIdOf } from "../../../crypto/pure-keys.ts";
-import type { Ban } from "../../../types/bans.ts";
 import { ipGrouping } from "../ip-groups.ts";
 import { DEFAULT_PEER_LIMITS, type PeerLimits } from "../limits.ts";
 import { HandshakeRate } from "./handshake-rate.ts";

@@ -7,9 +7,9 @@
 // - TLS starts only after the other side has sent a byte, and at a bounded rate.
 
 import type { Socket } from "node:net";
+import type { Ban } from "@timecoin/protocol/types/bans";
+import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { Clock, Timer } from "../../../ports.ts";
-import type { Ban } from "../../../types/bans.ts";
-import { fail, ok, type Result } from "../../../types/errors.ts";
 import type { LinkEnd } from "../close-code.ts";
 import type { IpGrouping, IpGroups } from "../ip-groups.ts";
 import type { PeerLimits } from "../limits.ts";

@@ -3,9 +3,9 @@
 // is authenticated. An address counts only if the peer has authenticated from it or the
 // configuration names it, never on another peer's word. Bounded by MAX_ADDRESSES per id.
 
-import { toHex } from "../../../codec/hex.ts";
-import { quorumPower } from "../../../crypto/certificate.ts";
-import { nodeIdOf } from "../../../crypto/pure-keys.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { quorumPower } from "@timecoin/protocol/crypto/certificate";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { IpGroups } from "../ip-groups.ts";
 
 /** A restarted pod gets a new address, and its old ones are soon reused. */

@@ -4,10 +4,10 @@
 
 import { connect as connectTcp, isIP, type LookupFunction, type Socket } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import { WebSocket } from "ws";
-import { nodeIdOf } from "../../../crypto/pure-keys.ts";
 import type { Clock, Timer } from "../../../ports.ts";
-import { fail, ok, type Result } from "../../../types/errors.ts";
 import { formatPeerAddress, type PeerAddress } from "../addresses/peer-address.ts";
 import type { LinkEnd } from "../close-code.ts";
 import type { IpGrouping, IpGroups } from "../ip-groups.ts";

@@ -5,8 +5,8 @@
 // anywhere else, and at most MAX_UNVERIFIED_BYTES are accepted.
 
 import type { TLSSocket } from "node:tls";
+import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { RawData, WebSocket } from "ws";
-import { fail, ok, type Result } from "../../../types/errors.ts";
 import {
   type CloseReason,
   type LinkEnd,

@@ -4,14 +4,14 @@
 // are the protocol version (recognizable whatever follows), and the rest is SSZ.
 
 import { ByteListType, ByteVectorType, ContainerType } from "@chainsafe/ssz";
-import { concatBytes, equalBytes } from "../../../codec/bytes.ts";
-import { decodeSsz } from "../../../codec/decode.ts";
-import { DOMAINS } from "../../../codec/domains.ts";
-import { bytes32, bytes64, uint8, uint16 } from "../../../codec/schemas.ts";
-import { verifySignature } from "../../../crypto/verify/verify.ts";
+import { concatBytes, equalBytes } from "@timecoin/protocol/codec/bytes";
+import { decodeSsz } from "@timecoin/protocol/codec/decode";
+import { DOMAINS } from "@timecoin/protocol/codec/domains";
+import { bytes32, bytes64, uint8, uint16 } from "@timecoin/protocol/codec/schemas";
+import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { CodedError, fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import { MAX_CHAIN_ID_BYTES, MAX_PEER_ADDRESS_BYTES } from "@timecoin/protocol/types/limits";
 import type { PeerRole } from "../../../ports.ts";
-import { CodedError, fail, ok, type Result } from "../../../types/errors.ts";
-import { MAX_CHAIN_ID_BYTES, MAX_PEER_ADDRESS_BYTES } from "../../../types/limits.ts";
 
 /**
  * The newest and oldest supported peer protocol versions. 2 adds snapshots, 3 adds height reports.

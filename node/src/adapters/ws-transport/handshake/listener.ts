@@ -10,10 +10,10 @@ import {
   type Socket,
 } from "node:net";
 import { TLSSocket } from "node:tls";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { createServer as createHttpServer } from "@timecoin/runtime/node-http";
 import { WebSocketServer } from "ws";
-import { nodeIdOf } from "../../../crypto/pure-keys.ts";
-import { CodedError } from "../../../types/errors.ts";
-import { createServer as createHttpServer } from "../../http/node-http.ts";
 import { formatPeerAddress } from "../addresses/peer-address.ts";
 import type { PendingHandshake, PendingHandshakes } from "../admission/pending-handshakes.ts";
 import type { CloseReason, LinkEnd } from "../close-code.ts";

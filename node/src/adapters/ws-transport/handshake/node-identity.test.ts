@@ -1,9 +1,9 @@
 import "reflect-metadata";
 import { webcrypto, X509Certificate } from "node:crypto";
 import { X509CertificateGenerator } from "@peculiar/x509";
+import { nodeIdOf, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
 import { describe, expect, it } from "vitest";
 import { otherCertificate } from "../../../../test/raw-peer.ts";
-import { nodeIdOf, publicKeyOf } from "../../../crypto/pure-keys.ts";
 import { openNodeIdentity, peerKeyOf } from "./node-identity.ts";
 
 const certificateOf = (seed: Uint8Array): X509Certificate => {

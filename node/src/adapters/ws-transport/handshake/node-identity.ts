@@ -9,9 +9,9 @@ import {
   createSecureContext,
   type SecureContextOptions,
 } from "node:tls";
-import { isTorsionFreeNative, openSigningKey } from "../../../crypto/keys.ts";
-import { nodeIdOf, type Seed } from "../../../crypto/pure-keys.ts";
-import { fail, ok, type Result } from "../../../types/errors.ts";
+import { isTorsionFreeNative, openSigningKey } from "@timecoin/protocol/crypto/keys";
+import { nodeIdOf, type Seed } from "@timecoin/protocol/crypto/pure-keys";
+import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import { selfSignedCertificate } from "./self-signed.ts";
 
 export interface NodeIdentity {

@@ -1,8 +1,8 @@
 import "reflect-metadata";
 import { webcrypto } from "node:crypto";
 import { X509CertificateGenerator } from "@peculiar/x509";
+import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import { expect, it } from "vitest";
-import { openSigningKey } from "../../../crypto/keys.ts";
 import { selfSignedCertificate } from "./self-signed.ts";
 
 const ED25519 = { name: "Ed25519" };

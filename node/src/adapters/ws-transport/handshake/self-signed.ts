@@ -2,7 +2,7 @@
 // differ only in key and signature, so the rest is constant, and the daemon need not load an X.509
 // library (docs/adr/0034). The test compares the result with such a library's.
 
-import type { SigningKey } from "../../../crypto/keys.ts";
+import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 
 const hex = (text: string): Buffer => Buffer.from(text, "hex");
 const ascii = (text: string): Buffer => Buffer.from(text, "ascii");

@@ -1,7 +1,7 @@
+import { MAX_BAN_MS, MAX_BANS } from "@timecoin/protocol/types/bans";
+import { parseIp } from "@timecoin/protocol/types/ip-range";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { MAX_BAN_MS, MAX_BANS } from "../../../types/bans.ts";
-import { parseIp } from "../../../types/ip-range.ts";
 import { BanList } from "./ban-list.ts";
 
 const DAY_MS = 86_400_000;

@@ -10,10 +10,10 @@ import {
   MAX_BAN_MS,
   MAX_BAN_REASON_CHARS,
   MAX_BANS,
-} from "../../../types/bans.ts";
-import type { UnixMs } from "../../../types/chain.ts";
-import { fail, ok, type Result } from "../../../types/errors.ts";
-import { type IpRange, isInRange, parseIpRange } from "../../../types/ip-range.ts";
+} from "@timecoin/protocol/types/bans";
+import type { UnixMs } from "@timecoin/protocol/types/chain";
+import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import { type IpRange, isInRange, parseIpRange } from "@timecoin/protocol/types/ip-range";
 
 /** A ban with its repeat count. */
 export interface KeptBan extends Ban {

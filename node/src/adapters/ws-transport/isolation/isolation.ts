@@ -8,10 +8,10 @@
 // - Offences in a peer's address group only increase the weight of its own dishonest messages. An
 //   honest peer is not judged by its origin, and a slow or busy peer is not treated as dishonest.
 
+import type { Ban, BanRefusal, Bans } from "@timecoin/protocol/types/bans";
+import type { UnixMs } from "@timecoin/protocol/types/chain";
+import type { Result } from "@timecoin/protocol/types/errors";
 import type { Clock, Log, Metrics } from "../../../ports.ts";
-import type { Ban, BanRefusal, Bans } from "../../../types/bans.ts";
-import type { UnixMs } from "../../../types/chain.ts";
-import type { Result } from "../../../types/errors.ts";
 import type { IpGroups } from "../ip-groups.ts";
 import { BanList, type KeptBan } from "./ban-list.ts";
 import { savedBans } from "./saved-bans.ts";

@@ -1,9 +1,9 @@
 // Persists the ban list as bans.json in the data directory, so that bans survive a restart.
 
+import { MAX_BAN_REASON_CHARS, MAX_BANS } from "@timecoin/protocol/types/bans";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import * as z from "zod";
 import type { Clock, Log } from "../../../ports.ts";
-import { MAX_BAN_REASON_CHARS, MAX_BANS } from "../../../types/bans.ts";
-import { STORED_FORMATS } from "../../../types/stored-formats.ts";
 import { SavedFile } from "../../saved-file.ts";
 import type { KeptBan } from "./ban-list.ts";
 

@@ -2,7 +2,7 @@
 // occasional offence is forgiven but a habit is not. Beyond maxKeys, the least recently charged key
 // is forgotten.
 
-import { BoundedMap } from "../../../types/bounded-map.ts";
+import { BoundedMap } from "@timecoin/runtime/pure/bounded-map";
 
 const HALF_LIFE_MS = 600_000;
 

@@ -2,8 +2,8 @@
 // by direction and address, and emits the transport's events in order for each peer: connected,
 // frames, disconnected. A superseded link keeps delivering while it drains beside the current one.
 
+import { rangeOf } from "@timecoin/protocol/types/ip-range";
 import type { Clock, Peer, TransportEvents } from "../../../ports.ts";
-import { rangeOf } from "../../../types/ip-range.ts";
 import { formatPeerAddress, parseHostPort } from "../addresses/peer-address.ts";
 import { type Place, placeToGive } from "../admission/stranger-places.ts";
 import type { CloseReason, LinkEnd } from "../close-code.ts";

@@ -3,11 +3,11 @@
 // ends exactly once with one reason. Nothing is delivered after it ends.
 
 import type { TLSSocket } from "node:tls";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { MAX_FRAME_BYTES } from "@timecoin/protocol/types/limits";
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { RawData, WebSocket } from "ws";
-import { equalBytes } from "../../../codec/bytes.ts";
 import type { Clock, Timer } from "../../../ports.ts";
-import { MAX_FRAME_BYTES } from "../../../types/limits.ts";
-import { TokenBucket } from "../../../types/token-bucket.ts";
 import {
   type CloseReason,
   type LinkEnd,

@@ -3,7 +3,7 @@
 // blocks is charged its real cost. After MAX_TURN_MS of continuous work, they yield to everything
 // else. Protected peers are not charged.
 
-import { TokenBucket } from "../../../types/token-bucket.ts";
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { PeerLimits } from "../limits.ts";
 
 type WorkLimits = Pick<PeerLimits, "strangerWorkMsPerSec" | "strangerWorkMsPerSecEach">;

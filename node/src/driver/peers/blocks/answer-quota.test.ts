@@ -1,9 +1,9 @@
 // How much a validator gets that asks for blocks: bounded over any time, and never nothing for ever.
 
+import type { Message } from "@timecoin/protocol/codec/frames";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../../test/memory/virtual-clock.ts";
-import type { Message } from "../../../codec/frames.ts";
 import type { Peer } from "../../../ports.ts";
 import { PeerBook } from "../peer-book.ts";
 import { AnswerQuota } from "./answer-quota.ts";

@@ -8,11 +8,11 @@
 // - An answer that the link does not take is not charged. That validator then gets no answer for PAUSE_MS.
 // - MAX_KEPT budgets are remembered, including those of disconnected peers. So a new link brings no new budget.
 
-import type { Message } from "../../../codec/frames.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
+import { BoundedMap } from "@timecoin/runtime/pure/bounded-map";
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock, Peer } from "../../../ports.ts";
-import { BoundedMap } from "../../../types/bounded-map.ts";
-import { MAX_VALIDATORS } from "../../../types/limits.ts";
-import { TokenBucket } from "../../../types/token-bucket.ts";
 import type { Outbound } from "../outbound.ts";
 import type { PeerBook } from "../peer-book.ts";
 

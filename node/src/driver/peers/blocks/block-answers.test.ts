@@ -1,9 +1,9 @@
+import type { BlocksRequest, Message } from "@timecoin/protocol/codec/frames";
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import { MAX_SYNC_ANSWER_BYTES, MAX_SYNC_BLOCKS } from "@timecoin/protocol/types/limits";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../../test/driver-network.ts";
-import type { BlocksRequest, Message } from "../../../codec/frames.ts";
 import type { Peer, Store } from "../../../ports.ts";
-import type { CertifiedBlock } from "../../../types/chain.ts";
-import { MAX_SYNC_ANSWER_BYTES, MAX_SYNC_BLOCKS } from "../../../types/limits.ts";
 import { PeerBook } from "../peer-book.ts";
 import { blockAnswer, hasRoom } from "./block-answers.ts";
 

@@ -4,12 +4,12 @@
 // Bounds: MAX_SYNC_BLOCKS blocks and MAX_SYNC_ANSWER_BYTES per answer; MAX_QUEUED_BYTES wait for a peer before
 // one begins, MAX_STRANGERS_BYTES for all peers that are no validators. Called by the intake's work lanes.
 
-import { certifiedBlockSizeBytes } from "../../../codec/chain.ts";
-import { blockCostMs } from "../../../codec/frame-costs.ts";
-import type { BlocksRequest } from "../../../codec/frames.ts";
+import { certifiedBlockSizeBytes } from "@timecoin/protocol/codec/chain";
+import { blockCostMs } from "@timecoin/protocol/codec/frame-costs";
+import type { BlocksRequest } from "@timecoin/protocol/codec/frames";
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import { MAX_SYNC_ANSWER_BYTES, MAX_SYNC_BLOCKS } from "@timecoin/protocol/types/limits";
 import type { Peer, Store, Transport } from "../../../ports.ts";
-import type { CertifiedBlock } from "../../../types/chain.ts";
-import { MAX_SYNC_ANSWER_BYTES, MAX_SYNC_BLOCKS } from "../../../types/limits.ts";
 import type { Outbound } from "../outbound.ts";
 import type { PeerBook } from "../peer-book.ts";
 

@@ -4,11 +4,11 @@
 // Bound: answers within a validator's budget (answer-quota.ts), each at most a block's bytes; nobody else is
 // answered, as nobody else is sent compact proposals.
 
-import { equalBytes } from "../../../codec/bytes.ts";
-import type { BlockTxsRequest } from "../../../codec/compact-frames.ts";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import type { BlockTxsRequest } from "@timecoin/protocol/codec/compact-frames";
+import type { Block, Transaction } from "@timecoin/protocol/types/chain";
 import type { CoreView } from "../../../consensus/core-view.ts";
 import type { Metrics, Peer, Store } from "../../../ports.ts";
-import type { Block, Transaction } from "../../../types/chain.ts";
 import type { ChainState } from "../../chain/chain-state.ts";
 import type { Punish } from "../penalties.ts";
 import type { AnswerQuota } from "./answer-quota.ts";

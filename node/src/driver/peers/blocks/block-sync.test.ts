@@ -1,9 +1,9 @@
+import type { BlocksRequest, Message } from "@timecoin/protocol/codec/frames";
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../../test/driver-network.ts";
 import { VirtualClock } from "../../../../test/memory/virtual-clock.ts";
-import type { BlocksRequest, Message } from "../../../codec/frames.ts";
 import type { Peer } from "../../../ports.ts";
-import type { CertifiedBlock } from "../../../types/chain.ts";
 import { PeerBook } from "../peer-book.ts";
 import { BlockSync } from "./block-sync.ts";
 

@@ -5,7 +5,8 @@
 // Bounds: the planner's; while MAX_WAITING_BYTES wait, only the next block is asked for. Of each peer one
 // request that was too late is remembered, so that its answer still counts.
 
-import { certifiedBlockSizeBytes } from "../../../codec/chain.ts";
+import { certifiedBlockSizeBytes } from "@timecoin/protocol/codec/chain";
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import type { Clock } from "../../../ports.ts";
 import {
   isOwnConsensusEnough,
@@ -16,7 +17,6 @@ import {
   type SyncRequest,
 } from "../../../sync/planner.ts";
 import { SyncScores } from "../../../sync/scores.ts";
-import type { CertifiedBlock, Height } from "../../../types/chain.ts";
 import type { Outbound } from "../outbound.ts";
 import type { PeerBook, PeerState } from "../peer-book.ts";
 

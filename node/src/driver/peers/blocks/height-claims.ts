@@ -11,9 +11,9 @@
 //
 // Bound: one claim for each link. Called with each status, and whenever the head moves.
 
+import type { Height, UnixMs } from "@timecoin/protocol/types/chain";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { Clock, Peer } from "../../../ports.ts";
-import type { Height, UnixMs } from "../../../types/chain.ts";
-import type { ChainHead } from "../../../types/ledger.ts";
 import type { PeerBook } from "../peer-book.ts";
 import type { Punish } from "../penalties.ts";
 

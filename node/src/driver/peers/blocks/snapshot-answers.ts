@@ -1,8 +1,8 @@
 // Answers to nodes that join by snapshot (docs/adr/0025). A chunk is read in the background; its sender is charged
 // for it when it is sent. Called by the intake's work lanes, so what strangers ask for waits for its turn.
 
-import { chunkCostMs } from "../../../codec/frame-costs.ts";
-import type { ChunkRequest, GetSnapshotMessage } from "../../../codec/snapshot-frames.ts";
+import { chunkCostMs } from "@timecoin/protocol/codec/frame-costs";
+import type { ChunkRequest, GetSnapshotMessage } from "@timecoin/protocol/codec/snapshot-frames";
 import type { Metrics, Peer, Snapshots, Transport } from "../../../ports.ts";
 import type { Outbound } from "../outbound.ts";
 import { type AnswerRoomOptions, hasRoom } from "./block-answers.ts";

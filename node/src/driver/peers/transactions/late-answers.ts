@@ -4,7 +4,7 @@
 //
 // Bound: MAX_LATE questions of each link. Pure; the caller brings the time. Called by tx-relay.ts.
 
-import type { HashHex } from "../../../types/chain.ts";
+import type { HashHex } from "@timecoin/protocol/types/chain";
 
 const MAX_LATE = 4;
 /** From the first announcement after the question's time until it counts as a lie, at first. */

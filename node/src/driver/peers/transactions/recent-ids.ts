@@ -1,7 +1,7 @@
 // Ids that were seen recently, in constant time and bounded memory: two sets that take turns. Used by the relay
 // for the transactions of the last blocks.
 
-import type { HashHex } from "../../../types/chain.ts";
+import type { HashHex } from "@timecoin/protocol/types/chain";
 
 /** The last ids that were added: `most` at least and twice as many at most. */
 export class RecentIds {

@@ -1,10 +1,10 @@
 // Transactions through a network of drivers: from one node to a block of another's, and two that exclude
 // each other.
 
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../../test/driver-network.ts";
-import { walletOf } from "../../../../test/ledger-fixtures.ts";
-import { txidOf } from "../../../crypto/ids.ts";
 
 describe("transactions", () => {
   it("submitted at one node enter another leader's block and are final everywhere", () => {

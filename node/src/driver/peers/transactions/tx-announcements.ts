@@ -3,11 +3,11 @@
 //
 // Bounds: MAX_PENDING ids wait; FAN_OUT links are told at a time. Called by tx-relay.ts.
 
-import { fromHex } from "../../../codec/hex.ts";
+import { fromHex } from "@timecoin/protocol/codec/hex";
+import type { HashHex } from "@timecoin/protocol/types/chain";
+import { MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import type { CoreView } from "../../../consensus/core-view.ts";
 import type { Clock, Timer } from "../../../ports.ts";
-import type { HashHex } from "../../../types/chain.ts";
-import { MAX_TX_IDS } from "../../../types/limits.ts";
 import { allToAllMs } from "../all-to-all.ts";
 import type { Outbound } from "../outbound.ts";
 import type { PeerBook } from "../peer-book.ts";

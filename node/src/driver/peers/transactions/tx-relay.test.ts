@@ -1,20 +1,20 @@
-import { describe, expect, it } from "vitest";
-import { walletOf } from "../../../../test/ledger-fixtures.ts";
-import { VirtualClock } from "../../../../test/memory/virtual-clock.ts";
-import { RecordedMetrics } from "../../../../test/recorded-metrics.ts";
-import type { Message } from "../../../codec/frames.ts";
-import { toHex } from "../../../codec/hex.ts";
-import { sha256 } from "../../../crypto/hash.ts";
-import { txidOf, witnessIdOf } from "../../../crypto/ids.ts";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { sha256 } from "@timecoin/protocol/crypto/hash";
+import { txidOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
 import {
   type CheckedTransaction,
   type IdentifiedTx,
   identify,
-} from "../../../ledger/validate-transaction.ts";
+} from "@timecoin/protocol/ledger/validate-transaction";
+import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
+import type { HashHex, Transaction } from "@timecoin/protocol/types/chain";
+import { type ErrorCode, fail, ok } from "@timecoin/protocol/types/errors";
+import { MAX_TX_IDS } from "@timecoin/protocol/types/limits";
+import { describe, expect, it } from "vitest";
+import { VirtualClock } from "../../../../test/memory/virtual-clock.ts";
+import { RecordedMetrics } from "../../../../test/recorded-metrics.ts";
 import type { Peer } from "../../../ports.ts";
-import type { HashHex, Transaction } from "../../../types/chain.ts";
-import { type ErrorCode, fail, ok } from "../../../types/errors.ts";
-import { MAX_TX_IDS } from "../../../types/limits.ts";
 import type { Outbound } from "../outbound.ts";
 import { PeerBook } from "../peer-book.ts";
 import { TxRelay } from "./tx-relay.ts";

@@ -4,22 +4,22 @@
 // Bounds: of each peer a quota of ids is remembered (tx-wants.ts); an
 // answer holds at most MAX_SYNC_ANSWER_BYTES, and is made only where the link has room.
 
-import { transactionSizeBytes } from "../../../codec/chain.ts";
-import { transactionCostMs } from "../../../codec/frame-costs.ts";
-import { fromHex, toHex } from "../../../codec/hex.ts";
-import type { CoreView } from "../../../consensus/core-view.ts";
-import type { AppliedBlock } from "../../../ledger/apply-block.ts";
+import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
+import { transactionCostMs } from "@timecoin/protocol/codec/frame-costs";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
 import {
   type CheckedTransaction,
   type IdentifiedTx,
   identify,
   type TxRules,
-} from "../../../ledger/validate-transaction.ts";
+} from "@timecoin/protocol/ledger/validate-transaction";
+import type { Block, HashHex, Round, Transaction } from "@timecoin/protocol/types/chain";
+import { ok, type Result } from "@timecoin/protocol/types/errors";
+import { MAX_SYNC_ANSWER_BYTES, MAX_TX_IDS } from "@timecoin/protocol/types/limits";
+import type { CoreView } from "../../../consensus/core-view.ts";
 import { EarlyTransactions } from "../../../mempool/early-transactions.ts";
 import type { Clock, Metrics, Peer, Transport } from "../../../ports.ts";
-import type { Block, HashHex, Round, Transaction } from "../../../types/chain.ts";
-import { ok, type Result } from "../../../types/errors.ts";
-import { MAX_SYNC_ANSWER_BYTES, MAX_TX_IDS } from "../../../types/limits.ts";
 import { hasRoom } from "../blocks/block-answers.ts";
 import type { Outbound } from "../outbound.ts";
 import type { PeerBook } from "../peer-book.ts";

@@ -5,8 +5,8 @@
 // - an id is forgotten with the last peer that announced it.
 // Pure of the world: the caller brings the time and sends the questions. Called by tx-relay.ts.
 
-import type { HashHex } from "../../../types/chain.ts";
-import { invariant } from "../../../types/errors.ts";
+import type { HashHex } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 
 /** How long a peer has for its answer, at least. */
 export const ANSWER_MS = 2_000;

@@ -1,16 +1,21 @@
+import { compareBytes } from "@timecoin/protocol/codec/bytes";
+import { exitPayload, readyPayload } from "@timecoin/protocol/crypto/member-request";
+import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
+import { identify } from "@timecoin/protocol/ledger/validate-transaction";
+import {
+  GENESIS_HASH,
+  ledgerWorld,
+  transfer,
+  walletOf,
+} from "@timecoin/protocol/test/ledger-fixtures";
+import type { OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
+import { NEVER } from "@timecoin/protocol/types/validator-state";
 import { expect, it } from "vitest";
-import { GENESIS_HASH, ledgerWorld, transfer, walletOf } from "../../../../test/ledger-fixtures.ts";
 import { VirtualClock } from "../../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../../test/recorded-metrics.ts";
-import { compareBytes } from "../../../codec/bytes.ts";
-import { exitPayload, readyPayload } from "../../../crypto/member-request.ts";
-import { outPointKey } from "../../../ledger/utxo-view.ts";
-import { identify } from "../../../ledger/validate-transaction.ts";
 import { Mempool } from "../../../mempool/mempool.ts";
 import type { Store } from "../../../ports.ts";
-import type { OutPoint, Transaction } from "../../../types/chain.ts";
-import type { Utxo } from "../../../types/ledger.ts";
-import { NEVER } from "../../../types/validator-state.ts";
 import { waitingTransactions } from "./waiting-transactions.ts";
 
 /** A pool on a chain whose members 20 and 21 are registered and not ready. */

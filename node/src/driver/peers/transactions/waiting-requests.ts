@@ -4,16 +4,16 @@
 //
 // Bound: two keys for each request that waits.
 
-import { toHex } from "../../../codec/hex.ts";
-import { refuseRequest } from "../../../ledger/block-members.ts";
-import { requestIn } from "../../../ledger/member-proofs.ts";
-import type { LedgerParams } from "../../../ledger/params.ts";
-import type { IdentifiedTx } from "../../../ledger/validate-transaction.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { refuseRequest } from "@timecoin/protocol/ledger/block-members";
+import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
+import type { LedgerParams } from "@timecoin/protocol/ledger/params";
+import type { IdentifiedTx } from "@timecoin/protocol/ledger/validate-transaction";
+import type { HashHex } from "@timecoin/protocol/types/chain";
+import type { MemberRequest } from "@timecoin/protocol/types/member-request";
 import type { Mempool } from "../../../mempool/mempool.ts";
 import type { MempoolEntry } from "../../../mempool/rate-order.ts";
 import type { Store } from "../../../ports.ts";
-import type { HashHex } from "../../../types/chain.ts";
-import type { MemberRequest } from "../../../types/member-request.ts";
 
 export interface WaitingRequestsOptions {
   readonly mempool: Pick<Mempool, "get" | "has" | "remove">;

@@ -1,15 +1,15 @@
 // The mempool as the driver and the relay use it: over the store's outputs and the chain's height. What
 // enters and leaves is measured here, so that no way in or out is forgotten.
 
-import { toHex } from "../../../codec/hex.ts";
-import type { AppliedBlock } from "../../../ledger/apply-block.ts";
-import { type LedgerParams, maxBlockBytesOf } from "../../../ledger/params.ts";
-import type { IdentifiedTx } from "../../../ledger/validate-transaction.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
+import { type LedgerParams, maxBlockBytesOf } from "@timecoin/protocol/ledger/params";
+import type { IdentifiedTx } from "@timecoin/protocol/ledger/validate-transaction";
+import type { Block, HashHex, Height, Round } from "@timecoin/protocol/types/chain";
+import { fail, ok } from "@timecoin/protocol/types/errors";
 import type { Mempool } from "../../../mempool/mempool.ts";
 import type { MempoolEntry } from "../../../mempool/rate-order.ts";
 import type { Clock, Metrics, Store } from "../../../ports.ts";
-import type { Block, HashHex, Height, Round } from "../../../types/chain.ts";
-import { fail, ok } from "../../../types/errors.ts";
 import type { DriverPool } from "./tx-relay.ts";
 import { WaitingRequests } from "./waiting-requests.ts";
 

@@ -1,0 +1,73 @@
+// `time-cli chaos run`: runs an experiment file and writes the report directory. Imported lazily, to keep time-cli's
+// startup fast.
+
+import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { readExperiment, reportDirectory } from "@timecoin/chaos/experiment-file";
+import type { Report, RunName } from "@timecoin/chaos/verdict/report";
+import { REPORT_FILES, reportFilesOf } from "@timecoin/chaos/verdict/report-files";
+import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
+import { removeDevnet, runOnDevnet } from "./run-on-devnet.ts";
+
+export interface ChaosRunOptions {
+  readonly file: string;
+  readonly validators: number;
+  /** Overrides the experiment's seed. */
+  readonly seed: number | undefined;
+  /** The report directory; a new one under chaos-reports if absent. */
+  readonly out: string | undefined;
+  readonly timedEntry: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly randomBytes: (sizeBytes: number) => Uint8Array;
+  readonly nowMs: () => number;
+  readonly say: (line: string) => void;
+}
+
+export interface ChaosRunResult {
+  readonly report: Report;
+  readonly directory: string;
+}
+
+/** The command that repeats this run, in the form in which the user invoked the program. */
+function replayOf({ file, validators, env }: ChaosRunOptions, seed: number): string {
+  const program = env.npm_lifecycle_event === "time-cli" ? "npm run -s time-cli --" : "time-cli";
+  const path = relative(".", file);
+  const argument = /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
+  return `${program} chaos run ${argument} --devnet --validators ${validators} --seed ${seed}`;
+}
+
+const DEVNET = "devnet";
+
+/**
+ * This run may end without a verdict, and an earlier Passed report must not be mistaken for its result. A report that
+ * did not pass has a `devnet` directory beside it; it is kept, and the run is refused.
+ */
+function removePassedReport(directory: string): void {
+  if (existsSync(join(directory, DEVNET))) return;
+  for (const file of REPORT_FILES.map((name) => join(directory, name)).filter(existsSync))
+    rmSync(file);
+}
+
+/** @throws CodedError for the file, the experiment or the devnet. A Failed verdict is not an error. */
+export async function runChaos(options: ChaosRunOptions): Promise<ChaosRunResult> {
+  const { validators, timedEntry, env, randomBytes, say } = options;
+  if (options.out !== undefined) removePassedReport(options.out);
+  const { name, spec: written } = await readExperiment(options.file, options.seed);
+  const spec = { ...written, seed: options.seed ?? written.seed };
+  const startedAt = new Date(options.nowMs()).toISOString();
+  const directory = resolve(options.out ?? reportDirectory(name, startedAt));
+  const devnet = join(directory, DEVNET);
+  const run: RunName = { name, seed: spec.seed, startedAt, replay: replayOf(options, spec.seed) };
+  const signals = stopOnSignals();
+  try {
+    const network = { spec, validators, directory: devnet, timedEntry, env, randomBytes };
+    const seen = await runOnDevnet({ ...network, say, signals });
+    const { report, files } = reportFilesOf(run, spec, seen);
+    for (const file of REPORT_FILES) writeFileSync(join(directory, file), files[file]);
+    // The logs are needed only after a failure.
+    if (report.outcome === "Passed") removeDevnet(devnet);
+    return { report, directory };
+  } finally {
+    signals.release();
+  }
+}

@@ -1,0 +1,55 @@
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { runOnDevnet } from "./run-on-devnet.ts";
+
+const STEP = {
+  name: "crash",
+  for: "1s",
+  faults: [{ target: { all: true }, process: { action: "Kill" } }],
+} as const;
+
+let directory: string;
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), "timecoin-chaos-"));
+});
+afterEach(() => rmSync(directory, { recursive: true }));
+
+const runIn = (folder: string, step: object = STEP) => {
+  const { signal } = new AbortController();
+  return runOnDevnet({
+    spec: ExperimentSpec.parse({ allowQuorumLoss: true, steps: [step] }),
+    validators: 1,
+    directory: folder,
+    timedEntry: "nothing is to be started",
+    env: {},
+    randomBytes: (sizeBytes) => new Uint8Array(sizeBytes),
+    say: () => undefined,
+    signals: { stop: signal, now: signal },
+  });
+};
+
+it("leaves a folder alone that somebody else has made", async () => {
+  await expect(runIn(directory)).rejects.toMatchObject({ code: "CLI_FILE_EXISTS" });
+  expect(readdirSync(directory)).toEqual([]);
+});
+
+it("names the folder that cannot be made", async () => {
+  const file = join(directory, "file");
+  writeFileSync(file, "");
+  await expect(runIn(join(file, "devnet"))).rejects.toMatchObject({
+    code: "CLI_FILE",
+    message: expect.stringContaining(file) as string,
+  });
+});
+
+it("refuses a folder below /proc", async () => {
+  await expect(runIn("/proc/report/devnet")).rejects.toMatchObject({ code: "CLI_FILE" });
+});
+
+it("refuses a fault via Chaos Mesh", async () => {
+  const faults = [{ target: { count: 1 }, partition: {}, via: "ChaosMesh" }];
+  await expect(runIn(directory, { ...STEP, faults })).rejects.toThrow("has no Chaos Mesh");
+});

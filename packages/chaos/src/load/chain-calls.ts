@@ -1,0 +1,90 @@
+// The RPC calls that a load makes before and after its payments: chain rules, coins of a key, and finality. Every
+// function throws CodedError RPC_UNREACHABLE or RPC_BAD_ANSWER.
+
+import { fromHex } from "@timecoin/protocol/codec/hex";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import * as z from "zod";
+import { askAll, listOf, type Question } from "../rpc-batch.ts";
+import type { FeeRules } from "./accounts.ts";
+import type { Coin } from "./signed-payment.ts";
+
+/** A node lists at most this many outputs per call. */
+const MAX_UNSPENT = 10_000;
+
+const satoshi = z
+  .string()
+  .regex(/^\d{1,20}$/)
+  .transform(BigInt);
+const hash = z
+  .string()
+  .regex(/^[0-9a-f]{64}$/)
+  .transform((hex) => fromHex(hex, 32));
+
+const Chain = z.object({
+  profile: z.enum(["Mainnet", "Testnet", "Devnet"]),
+  genesisHash: hash,
+  blocks: z.int(),
+  caughtUp: z.boolean(),
+});
+const Pool = z.object({ minFeeSatoshi: satoshi, feePermille: z.int(), dustSatoshi: satoshi });
+const Unspent = listOf(
+  z.object({ txid: hash, vout: z.int(), satoshi, spentByPending: z.boolean() }),
+);
+
+export const question = (method: string, ...params: readonly unknown[]): Question => ({
+  method,
+  params,
+});
+
+export interface ChainRules {
+  readonly genesisHash: Uint8Array;
+  readonly height: number;
+  readonly isCaughtUp: boolean;
+  readonly profile: z.output<typeof Chain>["profile"];
+  readonly rules: FeeRules;
+}
+
+export async function askOne<T>(url: string, asked: Question, schema: z.ZodType<T>): Promise<T> {
+  const [answer] = await askAll(url, [asked], schema);
+  if (answer === undefined) throw new RangeError("a question without an answer");
+  return answer;
+}
+
+export async function chainRules(url: string): Promise<ChainRules> {
+  const info = await askOne(url, question("getblockchaininfo"), Chain);
+  const pool = await askOne(url, question("getmempoolinfo"), Pool);
+  return {
+    genesisHash: info.genesisHash,
+    height: info.blocks,
+    isCaughtUp: info.caughtUp,
+    profile: info.profile,
+    rules: { minFee: pool.minFeeSatoshi, feePermille: pool.feePermille, dust: pool.dustSatoshi },
+  };
+}
+
+export const addressOn = ({ profile }: ChainRules, publicKey: Uint8Array): string =>
+  addressOf(publicKey, addressNetworkOf(profile));
+
+export interface ListedCoin extends Coin {
+  /** A pending transaction spends it. */
+  readonly isHeld: boolean;
+}
+
+/** Sorted by value, largest first. */
+export async function coinsAt(url: string, address: string): Promise<readonly ListedCoin[]> {
+  const unspent = await askOne(url, question("listunspent", address, MAX_UNSPENT), Unspent);
+  return unspent.map(({ txid, vout, satoshi: value, spentByPending }) => ({
+    value,
+    outPoint: { txid, index: vout },
+    isHeld: spentByPending,
+  }));
+}
+
+export const submit = (url: string, hex: string): Promise<string> =>
+  askOne(url, question("sendrawtransaction", hex), z.string());
+
+export async function awaitFinal(url: string, txid: string, waitMs: number): Promise<void> {
+  const Final = z.object({ txid: z.literal(txid) });
+  await askOne(url, question("waitfortransaction", txid, waitMs), Final);
+}

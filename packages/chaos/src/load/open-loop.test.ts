@@ -1,0 +1,183 @@
+import { decodeTransaction } from "@timecoin/protocol/codec/chain";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
+import { expect, it } from "vitest";
+import { VirtualClock } from "../../test/virtual-clock.ts";
+import type { Payment } from "../verdict/observations.ts";
+import { Accounts, type OwnedCoin } from "./accounts.ts";
+import type { FinalSince, LoadNetwork, Submission } from "./load-network.ts";
+import { OpenLoop } from "./open-loop.ts";
+
+const GENESIS_HASH = new Uint8Array(32).fill(3);
+const RULES = { minFee: 1_000n, feePermille: 1, dust: 546n };
+const BLOCK_MS = 1_000;
+
+/** Two members with one pool. What the second one takes in its first seconds, it forgets. */
+class Ledger implements LoadNetwork {
+  readonly memberCount = 2;
+  readonly clock = new VirtualClock();
+  readonly refusals: string[] = [];
+  readonly #forgetsUntilMs: number;
+  readonly #spent = new Set<string>();
+  readonly #pool: string[] = [];
+
+  constructor(forgetsUntilMs = 0) {
+    this.#forgetsUntilMs = forgetsUntilMs;
+  }
+
+  submit(member: number, transactions: readonly string[]): Promise<readonly Submission[]> {
+    return Promise.resolve(transactions.map((hex) => this.#admit(member, hex)));
+  }
+
+  /** All that waits becomes final with the next block. */
+  finalSince(height: number): Promise<FinalSince> {
+    const now = Math.floor(this.clock.nowMs() / BLOCK_MS);
+    const txids = now > height ? this.#pool.splice(0) : [];
+    return Promise.resolve({ height: now, txids });
+  }
+
+  #admit(member: number, hex: string): Submission {
+    const { body, witnesses } = decodeTransaction(fromHex(hex));
+    const [input] = body.inputs;
+    const [witness] = witnesses;
+    if (input === undefined || witness === undefined) return { refusal: "TX_STRUCTURE" };
+    const { signature, publicKey } = witness;
+    const isSigned = verifySignature(signature, txSignBytes(GENESIS_HASH, txidOf(body)), publicKey);
+    const refusal = this.#spent.has(outPointKey(input)) ? "TX_CONFLICT" : "TX_SIGNATURE";
+    if (refusal === "TX_CONFLICT" || !isSigned) {
+      this.refusals.push(refusal);
+      return { refusal };
+    }
+    if (member === 1 && this.clock.nowMs() < this.#forgetsUntilMs) return { isAccepted: true };
+    this.#spent.add(outPointKey(input));
+    this.#pool.push(toHex(txidOf(body)));
+    return { isAccepted: true };
+  }
+}
+
+async function run(ledger: Ledger, coinCount: number, kinds = {}) {
+  const { clock } = ledger;
+  const accounts = new Accounts({
+    count: 3,
+    secret: new Uint8Array(32).fill(1),
+    label: "1",
+    genesisHash: GENESIS_HASH,
+    rules: RULES,
+  });
+  const coins = Array.from(
+    { length: coinCount },
+    (_, index): OwnedCoin => ({
+      value: 1_000_000_000n,
+      outPoint: { txid: new Uint8Array(32), index },
+      owner: index % 3,
+    }),
+  );
+  const load = { ratePerSecond: 50, accounts: 3, conflictingPermille: 0, invalidPermille: 0 };
+  const loop = new OpenLoop({
+    load: { ...load, ...kinds },
+    accounts,
+    coins,
+    network: ledger,
+    clock,
+    fromHeight: 0,
+    nowMs: () => clock.nowMs(),
+  });
+  await clock.sleep(10_000, new AbortController().signal);
+  return await loop.stop(30_000);
+}
+
+const count = (payments: readonly Payment[], kind: Payment["kind"]): number =>
+  payments.filter((payment) => payment.kind === kind).length;
+
+it("offers at its rate, and spends a coin again only when it is final", async () => {
+  const ledger = new Ledger();
+  const { payments, withheld } = await run(ledger, 200);
+  expect(payments.length + withheld).toBeGreaterThanOrEqual(499);
+  expect(withheld).toBe(0);
+  expect(payments.every(({ isAccepted }) => isAccepted)).toBe(true);
+  expect(ledger.refusals).toEqual([]);
+  const due = payments.map(({ dueAtMs }) => dueAtMs);
+  expect(due.slice(0, 3)).toEqual([0, 20, 40]);
+});
+
+it("withholds what no coin is left for, and says so", async () => {
+  const { payments, withheld } = await run(new Ledger(), 10);
+  expect(payments.length).toBeLessThan(150);
+  expect(withheld).toBeGreaterThan(300);
+});
+
+it("sends pairs to different members, of which one wins, and false ones, which are refused", async () => {
+  const ledger = new Ledger();
+  const { payments } = await run(ledger, 200, { conflictingPermille: 100, invalidPermille: 100 });
+  const pairs = payments.filter(({ kind }) => kind === "Conflicting");
+  expect(pairs.length).toBeGreaterThan(60);
+  expect(pairs.filter(({ isAccepted }) => isAccepted)).toHaveLength(pairs.length / 2);
+  expect(count(payments, "Invalid")).toBeGreaterThan(40);
+  expect(payments.some(({ kind, isAccepted }) => kind === "Invalid" && isAccepted)).toBe(false);
+  expect(ledger.refusals).toContain("TX_SIGNATURE");
+});
+
+it("hands out again what a member took and lost", async () => {
+  const ledger = new Ledger(3_000);
+  const { payments } = await run(ledger, 500);
+  const { txids } = await ledger.finalSince(0);
+  // Nothing is left in the pool, and nothing was given up: the drain ended by itself.
+  expect(txids).toEqual([]);
+  expect(payments.every(({ isAccepted }) => isAccepted)).toBe(true);
+  expect(ledger.clock.nowMs()).toBeLessThan(30_000);
+});
+
+it("never hands a payment to the same member twice in a row", async () => {
+  const takers = new Map<string, number[]>();
+  class NotingLedger extends Ledger {
+    override submit(member: number, transactions: readonly string[]) {
+      for (const hex of transactions) takers.set(hex, [...(takers.get(hex) ?? []), member]);
+      return super.submit(member, transactions);
+    }
+  }
+  await run(new NotingLedger(Number.POSITIVE_INFINITY), 500);
+  expect(new Set(Array.from(takers.values(), String))).toEqual(new Set(["0", "1,0"]));
+});
+
+it("offers bursts besides its rate", async () => {
+  const { payments } = await run(new Ledger(), 400, { burst: { every: 4_010, payments: 100 } });
+  const atOnce = [...Map.groupBy(payments, ({ dueAtMs }) => dueAtMs)].filter(
+    ([, due]) => due.length > 1,
+  );
+  expect(atOnce.map(([atMs, due]) => [atMs, due.length])).toEqual([
+    [4_010, 100],
+    [8_020, 101],
+  ]);
+});
+
+it("keeps few requests open at slow members, and still gets every payment there", async () => {
+  let [open, most] = [0, 0];
+  class SlowLedger extends Ledger {
+    override async submit(member: number, transactions: readonly string[]) {
+      most = Math.max(most, ++open);
+      await this.clock.sleep(2_000, new AbortController().signal);
+      open--;
+      return await super.submit(member, transactions);
+    }
+  }
+  const { payments, withheld } = await run(new SlowLedger(), 500);
+  expect([most, withheld]).toEqual([16, 0]);
+  expect(payments.every(({ isAccepted }) => isAccepted)).toBe(true);
+});
+
+it("backs off while no member answers, and gets every payment there afterwards", async () => {
+  let handedOut = 0;
+  class DownLedger extends Ledger {
+    override submit(member: number, transactions: readonly string[]) {
+      handedOut += transactions.length;
+      return this.clock.nowMs() < 25_000 ? Promise.resolve([]) : super.submit(member, transactions);
+    }
+  }
+  const { payments } = await run(new DownLedger(), 500);
+  expect(payments.every(({ isAccepted }) => isAccepted)).toBe(true);
+  // One try every half second would make about 35 of each.
+  expect(handedOut / payments.length).toBeLessThan(10);
+});

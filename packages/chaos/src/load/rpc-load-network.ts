@@ -1,0 +1,78 @@
+// LoadNetwork over the members' JSON-RPC, with keep-alive connections.
+
+import { CodedError } from "@timecoin/protocol/types/errors";
+import * as z from "zod";
+import { askAll, listOf, postBatch } from "../rpc-batch.ts";
+import type { FinalSince, LoadNetwork, Submission } from "./load-network.ts";
+
+const MAX_BLOCKS_PER_READ = 50;
+/** A member that reports no new block this many times in a row may be partitioned. */
+const MAX_IDLE_READS = 20;
+
+const Block = z.object({ tx: listOf(z.string()) });
+const Refusal = z.object({ error: z.object({ data: z.object({ code: z.string() }).optional() }) });
+
+/** TX_KNOWN means that the member accepted the payment earlier. */
+function submissionOf(response: unknown): Submission {
+  const refused = Refusal.safeParse(response);
+  if (!refused.success) return { isAccepted: true };
+  const refusal = refused.data.error.data?.code ?? "unknown";
+  return refusal === "TX_KNOWN" ? { isAccepted: true } : { refusal };
+}
+
+/** A member's current URL; undefined while it has none. */
+type CurrentUrl = () => string | undefined;
+
+export class RpcLoadNetwork implements LoadNetwork {
+  readonly #urls: readonly CurrentUrl[];
+  readonly #timeoutMs: number | undefined;
+  /** The member that blocks are read from. Moves to the next one after a failure or too many idle reads. */
+  #reader = 0;
+  #idleReads = 0;
+
+  constructor(urls: readonly CurrentUrl[], timeoutMs?: number) {
+    this.#timeoutMs = timeoutMs;
+    this.#urls = urls;
+  }
+
+  get memberCount(): number {
+    return this.#urls.length;
+  }
+
+  async submit(member: number, transactions: readonly string[]): Promise<readonly Submission[]> {
+    const questions = transactions.map((hex) => ({ method: "sendrawtransaction", params: [hex] }));
+    try {
+      return (await postBatch(this.#url(member), questions, this.#timeoutMs)).map(submissionOf);
+    } catch (error) {
+      if (error instanceof CodedError) return [];
+      throw error;
+    }
+  }
+
+  async finalSince(height: number): Promise<FinalSince> {
+    try {
+      const url = this.#url(this.#reader);
+      const count = [{ method: "getblockcount", params: [] }];
+      const [head = 0] = await askAll(url, count, z.int(), this.#timeoutMs);
+      this.#idleReads = head > height ? 0 : this.#idleReads + 1;
+      if (this.#idleReads > 0 && this.#idleReads % MAX_IDLE_READS === 0) this.#reader++;
+      const to = Math.min(head, height + MAX_BLOCKS_PER_READ);
+      const questions = Array.from({ length: Math.max(0, to - height) }, (_, n) => ({
+        method: "getblock",
+        params: [height + 1 + n],
+      }));
+      const blocks = await askAll(url, questions, Block, this.#timeoutMs);
+      return { height: Math.max(height, to), txids: blocks.flatMap(({ tx }) => tx) };
+    } catch (error) {
+      if (!(error instanceof CodedError)) throw error;
+      this.#reader++;
+      return { height, txids: [] };
+    }
+  }
+
+  #url(member: number): string {
+    const url = this.#urls[member % this.#urls.length]?.();
+    if (url === undefined) throw new CodedError("RPC_UNREACHABLE", "the member does not run");
+    return url;
+  }
+}

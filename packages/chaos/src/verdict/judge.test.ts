@@ -1,0 +1,271 @@
+// Every check of the verdict, turned to Fail by one change to a run that is otherwise good.
+
+import { beforeAll, describe, expect, it } from "vitest";
+import { ChaosTwin } from "../../test/chaos-twin.ts";
+import { runExperiment } from "../experiment-run.ts";
+import { type ExperimentInput, ExperimentSpec } from "../plan/experiment.ts";
+import { chartOf } from "./chart.ts";
+import { judge } from "./judge.ts";
+import { junitOf } from "./junit.ts";
+import type { BlockFact, LoadFacts, MemberFacts, Observations, Payment } from "./observations.ts";
+import { loadSummary, seriesOf } from "./report.ts";
+
+const INPUT: ExperimentInput = {
+  baseline: "5s",
+  load: { ratePerSecond: 1, conflictingPermille: 10, invalidPermille: 10 },
+  steps: [
+    {
+      name: "crash",
+      for: "20s",
+      faults: [{ target: { members: ["node-2"] }, process: { action: "Kill" } }],
+    },
+  ],
+  slo: { blockIntervalP99: "2s", finalityP50: "2s", finalityP99: "3s", viewChange: "1s" },
+};
+const SPEC = ExperimentSpec.parse(INPUT);
+
+/** Ten payments, one in each of the blocks 5 to 14; a pair of which one is final; a false one. */
+function payments(): LoadFacts {
+  const plain = Array.from({ length: 10 }, (_, n): Payment => {
+    const dueAtMs = (n + 3) * 1_000;
+    return { txid: `tx ${n + 5}`, kind: "Plain", dueAtMs, isAccepted: true };
+  });
+  const pair = (txid: string, rival: string): Payment => ({
+    txid,
+    rival,
+    kind: "Conflicting",
+    dueAtMs: 13_000,
+    isAccepted: true,
+  });
+  const invalid: Payment = { txid: "bad", kind: "Invalid", dueAtMs: 9_000, isAccepted: false };
+  return {
+    payments: [...plain, pair("tx 15", "other"), pair("other", "tx 15"), invalid],
+    withheld: 0,
+  };
+}
+
+let good: Observations;
+beforeAll(async () => {
+  const network = new ChaosTwin();
+  const { signal } = new AbortController();
+  const { clock } = network;
+  const seen = await runExperiment({
+    spec: SPEC,
+    network,
+    clock,
+    stop: signal,
+    say: () => undefined,
+  });
+  const contents = seen.chain.contents.map((block) => ({
+    ...block,
+    txids: block.height >= 5 && block.height <= 15 ? [`tx ${block.height}`] : [],
+  }));
+  good = { ...seen, chain: { ...seen.chain, contents }, load: payments() };
+});
+
+/** The run with one member's facts changed. */
+const withMember = (change: (facts: MemberFacts) => Partial<MemberFacts>): Observations => {
+  const [first, ...rest] = good.chain.members;
+  if (first === undefined) throw new Error("no member answered");
+  return { ...good, chain: { ...good.chain, members: [{ ...first, ...change(first) }, ...rest] } };
+};
+
+const withBlock = (change: Partial<BlockFact>): Observations =>
+  withMember(({ blocks }) => ({
+    blocks: blocks.map((block) => (block.height === 7 ? { ...block, ...change } : block)),
+  }));
+
+const withPayment = (txid: string, change: Partial<Payment>): Observations => {
+  const load = payments();
+  const changed = load.payments.map((one) => (one.txid === txid ? { ...one, ...change } : one));
+  return { ...good, load: { ...load, payments: changed } };
+};
+
+/** Without the blocks that were seen from one moment to another. */
+const withoutBlocks = (fromMs: number, toMs: number): Observations => ({
+  ...good,
+  head: good.head.filter(({ atMs }) => atMs < fromMs || atMs >= toMs),
+});
+
+const MUTATIONS: readonly (readonly [check: string, mutate: () => Observations])[] = [
+  ["NoFork", () => withBlock({ hash: "another" })],
+  ["NoFork", () => withBlock({ isCertified: false })],
+  ["NoDoubleSign", () => withBlock({ hash: "another" })],
+  [
+    "NoDoubleSign",
+    () => {
+      const [first, ...rest] = good.chain.contents;
+      if (first === undefined) throw new Error("there are no blocks");
+      const contents = [{ ...first, convicted: ["key of node-3"] }, ...rest];
+      return { ...good, chain: { ...good.chain, contents } };
+    },
+  ],
+  [
+    "MonotonicHeight",
+    () => {
+      const seen = good.heights["node-1"] ?? [];
+      const heights = { ...good.heights, "node-1": [...seen, { atMs: 30_000, height: 3 }] };
+      return { ...good, heights };
+    },
+  ],
+  ["EqualStateRoot", () => withMember(({ state }) => ({ state: { ...state, stateRoot: "x" } }))],
+  ["CoinsConserved", () => withMember(({ state }) => ({ state: { ...state, coins: 1_001n } }))],
+  ["LostTransactions", () => withPayment("tx 9", { txid: "gone" })],
+  [
+    "OneWinner",
+    () => {
+      const contents = good.chain.contents.map((block) =>
+        block.height === 16 ? { ...block, txids: ["other"] } : block,
+      );
+      return { ...good, chain: { ...good.chain, contents } };
+    },
+  ],
+  ["InvalidRefused", () => withPayment("bad", { isAccepted: true })],
+  ["Progress during crash", () => withoutBlocks(5_000, 25_200)],
+  [
+    "Progress during crash",
+    // The first look after the start finds a block that was decided before it.
+    () => {
+      const { head } = withoutBlocks(4_900, 25_200);
+      const position = head.findIndex(({ atMs }) => atMs >= 25_200);
+      const late = { atMs: 5_050, height: (head[position - 1]?.height ?? 0) + 1 };
+      return { ...good, head: head.toSpliced(position, 0, late) };
+    },
+  ],
+  ["NoProgress", () => withoutBlocks(5_500, 22_000)],
+  ["BlockIntervalP99", () => ({ ...good, endedAtMs: good.endedAtMs + 3_000 })],
+  [
+    "FinalityP50",
+    () => {
+      const early = payments().payments.map((one) => ({ ...one, dueAtMs: 0 }));
+      return { ...good, load: { payments: early, withheld: 0 } };
+    },
+  ],
+  ["FinalityP99", () => withPayment("tx 14", { dueAtMs: 5_000 })],
+  [
+    "CatchUp",
+    () => {
+      const steps = good.steps.map((step) => ({ ...step, backMs: { "node-2": undefined } }));
+      return { ...good, steps };
+    },
+  ],
+  [
+    "AllMembersAnswer",
+    () => ({ ...good, chain: { ...good.chain, members: good.chain.members.slice(1) } }),
+  ],
+  ["ValidAccepted", () => withPayment("tx 9", { txid: "refused", isAccepted: false })],
+  [
+    "Healed",
+    () => {
+      const steps = good.steps.map((step) => ({
+        ...step,
+        injections: step.injections.map((one) => ({ ...one, isHealed: false })),
+      }));
+      return { ...good, steps };
+    },
+  ],
+  [
+    "ViewChange",
+    () => ({ ...good, steps: good.steps.map((step) => ({ ...step, viewChangesMs: [20, 1_001] })) }),
+  ],
+  ["NoCrash", () => ({ ...good, crashes: ["node-1 ended with exit code 70"] })],
+];
+
+describe("the verdict", () => {
+  it("is Passed on a good run", () => {
+    const { outcome, reasons, checks } = judge(SPEC, good);
+    expect([outcome, ...reasons]).toEqual(["Passed"]);
+    const names = new Set(checks.map(({ name }) => name));
+    const untested = [...names].filter((name) => MUTATIONS.every(([check]) => check !== name));
+    expect(untested).toEqual([]);
+  });
+
+  it.each(MUTATIONS)("fails by %s", (check, mutate) => {
+    const verdict = judge(SPEC, mutate());
+    expect(verdict.outcome).toBe("Failed");
+    const failed = verdict.checks.filter(({ result }) => result === "Fail");
+    expect(failed.map(({ name }) => name)).toContain(check);
+  });
+
+  it("is Inconclusive where a check had nothing to look at", () => {
+    const verdict = judge(SPEC, { ...good, load: { payments: [], withheld: 0 } });
+    expect(verdict.outcome).toBe("Inconclusive");
+    expect(verdict.reasons).toContain("LostTransactions: there were no samples");
+  });
+
+  it("is Failed where a member ends by itself, also after a fault that did not end", () => {
+    const [step] = good.steps;
+    if (step === undefined) throw new Error("no step was run");
+    const injections = step.injections.map((one) => ({ ...one, isCleared: false }));
+    const seen = { ...good, steps: [{ ...step, injections }] };
+    expect(judge(SPEC, seen).outcome).toBe("Inconclusive");
+    const crashes = ["node-2 ended with exit code 70"];
+    expect(judge(SPEC, { ...seen, crashes }).outcome).toBe("Failed");
+    expect(judge(SPEC, { ...good, crashes, isStopped: true }).outcome).toBe("Failed");
+  });
+
+  it("is never Passed where it was stopped and a check did not hold", () => {
+    const seen = { ...withoutBlocks(5_500, 22_000), isStopped: true };
+    const { outcome, reasons, checks } = judge(SPEC, seen);
+    expect(outcome).toBe("Inconclusive");
+    expect(reasons.join()).toContain("NoProgress: 17s, which proves nothing");
+    expect(checks.filter(({ result }) => result === "Fail")).toEqual([]);
+  });
+
+  it("counts a payment that never became final as one that still waits", () => {
+    const verdict = judge(SPEC, withPayment("tx 9", { txid: "refused", isAccepted: false }));
+    expect(verdict.reasons).toEqual([
+      "ValidAccepted: 1: refused (no answer), allowed 0",
+      expect.stringMatching(/^FinalityP99: \d+ms, allowed 3s$/),
+    ]);
+  });
+
+  it("blames no member for what a fault told it to sign", () => {
+    const [step] = good.steps;
+    const [crash] = step?.injections ?? [];
+    if (step === undefined || crash === undefined) throw new Error("no fault was injected");
+    const lie = { ...crash, kind: "byzantine", members: ["node-3"] };
+    const [first, ...rest] = good.chain.contents;
+    if (first === undefined) throw new Error("there are no blocks");
+    const contents = [{ ...first, convicted: ["key of node-3"] }, ...rest];
+    const seen = { ...good, chain: { ...good.chain, contents } };
+    const told = (byzantineMembers: string[]) => ({
+      ...seen,
+      steps: [{ ...step, injections: [crash, lie] }],
+      byzantineMembers,
+    });
+    expect(judge(SPEC, told(["node-3"])).outcome).toBe("Passed");
+    // It was only told to be silent, for example.
+    expect(judge(SPEC, told([])).reasons[0]).toMatch(/^NoDoubleSign/);
+  });
+
+  it("is Inconclusive where the load ran out of coins, although the chain was to go on", () => {
+    const load = { payments: good.load?.payments ?? [], withheld: 7 };
+    expect(judge(SPEC, { ...good, load })).toMatchObject({
+      outcome: "Inconclusive",
+      reasons: [expect.stringContaining("7 payments were not sent")],
+    });
+  });
+});
+
+describe("the report", () => {
+  const run = { name: "a <run>", seed: 1, startedAt: "2026-01-01T00:00:00.000Z", replay: "again" };
+
+  it("is a junit.xml and a chart", async () => {
+    const broken = withBlock({ hash: "another" });
+    await expect(junitOf(run, judge(SPEC, broken))).toMatchFileSnapshot("golden/junit.xml");
+    await expect(chartOf(run, good)).toMatchFileSnapshot("golden/chart.svg");
+  });
+
+  it("counts payments by their fate", () => {
+    expect(loadSummary(good, payments())).toMatchObject({
+      offered: 13,
+      accepted: 12,
+      final: 11,
+      pending: 0,
+      refused: 0,
+      withheld: 0,
+    });
+    expect(seriesOf(good).finality.length).toBeGreaterThan(5);
+  });
+});

@@ -1,0 +1,230 @@
+// The validators' part of the naive ledger (naive-ledger.ts): nothing is kept but the history of the
+// chain, and every answer is worked out from its beginning each time. Shares only types with src/ledger.
+
+import type { Block, Validator, ValidatorSet } from "../../src/types/chain.ts";
+import type { Evidence, SignedStatement } from "../../src/types/evidence.ts";
+import type { verifyByOpenSsl } from "../crypto/verify-openssl.ts";
+import { hexOf, little, sha, tag } from "./naive-bytes.ts";
+import { type Founder, keysOf, type MemberRules, NaiveMembers } from "./naive-members.ts";
+import { type Wish, wishIn } from "./naive-wishes.ts";
+
+const memberBytes = (v: Validator): Buffer =>
+  Buffer.concat([v.publicKey, v.nodeKey, little(v.power, 4)]);
+export const setHash = (set: ValidatorSet): Buffer =>
+  sha(tag("TIME/valset/1"), ...set.map(memberBytes));
+
+const statementBytes = (s: SignedStatement): Buffer =>
+  Buffer.concat([little(s.validRound + 1, 4), s.blockHash, s.signature]);
+
+/** The leaf of the evidence root. */
+export const naiveEvidenceId = (e: Evidence): Buffer =>
+  sha(
+    tag("TIME/evidence/1"),
+    little(["", "doublePrevote", "doublePrecommit", "doubleProposal"].indexOf(e.kind), 1),
+    e.publicKey,
+    little(e.height, 8),
+    little(e.round, 4),
+    statementBytes(e.first),
+    statementBytes(e.second),
+  );
+
+interface Slot {
+  failures: number;
+  through: number;
+}
+
+const wishesIn = ({ transactions }: Pick<Block, "transactions">): Wish[] =>
+  transactions.flatMap(({ body }) => wishIn(body.payload) ?? []);
+
+export class NaiveValidators {
+  readonly #genesis: readonly Founder[];
+  readonly #rules: MemberRules;
+  #members: NaiveMembers;
+  /** By height; that of genesis is 0. */
+  readonly hashes: string[];
+  /** By height, from 1: leader keys in order. */
+  readonly #orders: string[][] = [[]];
+  /** By height, from 1: the round of the certificate in the block. */
+  readonly #rounds: (number | undefined)[] = [undefined];
+
+  constructor(genesis: readonly Founder[], genesisHash: string, rules: MemberRules) {
+    this.#genesis = genesis;
+    this.#rules = rules;
+    this.#members = new NaiveMembers(genesis, rules);
+    this.hashes = [genesisHash];
+  }
+
+  copy(): NaiveValidators {
+    const other = new NaiveValidators(this.#genesis, this.hashes[0] ?? "", this.#rules);
+    other.#members = this.#members.copy();
+    other.hashes.push(...this.hashes.slice(1));
+    other.#orders.push(...this.#orders.slice(1));
+    other.#rounds.push(...this.#rounds.slice(1));
+    return other;
+  }
+
+  get #height(): number {
+    return this.#rounds.length - 1;
+  }
+
+  get members(): NaiveMembers {
+    return this.#members;
+  }
+
+  /** Adds a block, whose hash follows once its root is known. */
+  advance(
+    block: Pick<Block, "lastCommit" | "evidence" | "transactions">,
+    lastSigned: (key: string) => number,
+  ): void {
+    this.#orders.push(this.leaders());
+    const convicted = block.evidence.map(({ publicKey }) => hexOf(publicKey));
+    this.#rounds.push(block.lastCommit?.round);
+    const deed = { height: this.#height, convicted, wishes: wishesIn(block) };
+    this.#members.add({ ...deed, silent: this.#members.silentIn(deed, lastSigned) });
+  }
+
+  setAt(height: number): ValidatorSet {
+    return this.#members.setAt(height);
+  }
+
+  /** What is wrong with what the next block's transactions ask for. */
+  wishFault(
+    block: Pick<Block, "evidence" | "transactions">,
+    lastSigned: (key: string) => number,
+  ): string | undefined {
+    const convicted = block.evidence.map(({ publicKey }) => hexOf(publicKey));
+    const recent = this.hashes.slice(-20);
+    const deed = { height: this.#height + 1, convicted, wishes: wishesIn(block) };
+    const silent = this.#members.silentIn(deed, lastSigned);
+    return this.#members.fault({ ...deed, silent }, recent);
+  }
+
+  /** Keys that lead the next height, in order. */
+  leaders(): string[] {
+    const height = this.#height + 1;
+    const set = this.setAt(height);
+    const seed = Buffer.from(this.#seedOf(Math.floor((height - 1) / 60)), "hex");
+    const rankOf = (key: string) =>
+      hexOf(sha(tag("TIME/leader/1"), seed, Buffer.from(key, "hex"))) + key;
+    const keys = set.map((v) => hexOf(v.publicKey));
+    const order = keys.sort((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
+    const jailed = this.#members.guiltyAt(height);
+    const due = [...this.#slots()].filter(([, slot]) => slot.through >= height);
+    due.sort(([a, x], [b, y]) => y.failures - x.failures || (a < b ? -1 : 1));
+    const present = due.map(([key]) => key).filter((key) => keys.includes(key));
+    const out = [...jailed, ...present.slice(0, Math.floor((set.length - 1) / 3))];
+    const eligible = order.filter((key) => !out.includes(key));
+    const newcomers = this.#members.newcomersAt(height);
+    const known = eligible.filter((key) => !newcomers.includes(key));
+    if (known.length > Math.floor((set.length - 1) / 3)) return known;
+    return eligible.length === 0 ? order : eligible;
+  }
+
+  #seedOf(epoch: number): string {
+    return this.hashes[Math.max(0, (epoch - 1) * 60)] ?? "";
+  }
+
+  #slots(): Map<string, Slot> {
+    const slots = new Map<string, Slot>();
+    for (let at = 2; at <= this.#height; at++) {
+      const order = this.#orders[at - 1] ?? [];
+      const decided = this.#rounds[at] ?? 0;
+      const leader = (round: number) => order[(at - 1 + round) % order.length] ?? "";
+      for (let round = 0; round < decided; round++) {
+        const failures = Math.min(6, (slots.get(leader(round))?.failures ?? 0) + 1);
+        const skip = Math.min(64, 2 ** failures);
+        slots.set(leader(round), { failures, through: failures > 1 ? at + skip : 0 });
+      }
+      slots.delete(leader(decided));
+    }
+    const members = this.setAt(this.#height + 2).map((v) => hexOf(v.publicKey));
+    for (const key of slots.keys()) if (!members.includes(key)) slots.delete(key);
+    return new Map([...slots].sort(([a], [b]) => (a < b ? -1 : 1)));
+  }
+
+  /** What the state root covers of the validators after the last block, with how often who has signed. */
+  hash(signerCounts: Buffer): Buffer {
+    const height = this.#height;
+    const last = this.setAt(height);
+    const places = (this.#orders[height] ?? []).map((key) =>
+      little(
+        last.findIndex((v) => hexOf(v.publicKey) === key),
+        2,
+      ),
+    );
+    const slots = [...this.#slots()].map(([key, { failures, through }]) =>
+      Buffer.concat([Buffer.from(key, "hex"), little(failures, 1), little(through, 8)]),
+    );
+    const recent = this.hashes.slice(Math.max(0, height - 19), height).reverse();
+    const [members, changes] = this.#members.bytes(height);
+    const lists = [
+      members,
+      Buffer.from(recent.join(""), "hex"),
+      Buffer.concat(places),
+      Buffer.concat(slots),
+      signerCounts,
+    ];
+    const offsets = lists.map((_, i) =>
+      little(86 + lists.slice(0, i).reduce((sum, { length }) => sum + length, 0), 4),
+    );
+    const epoch = Math.floor((height - 1) / 60);
+    return sha(
+      tag("TIME/vstate/3"),
+      offsets[0] ?? tag(""),
+      changes,
+      ...offsets.slice(1),
+      Buffer.from(this.#seedOf(epoch), "hex"),
+      Buffer.from(this.#seedOf(epoch + 1), "hex"),
+      ...lists,
+    );
+  }
+
+  /** What is wrong with a block's evidence; the genesis hash and the oldest age that counts are given. */
+  fault(
+    evidence: readonly Evidence[],
+    rules: {
+      genesisHash: Uint8Array;
+      maxEvidenceAgeBlocks: number;
+      maxBlockBytes: number;
+      verify: typeof verifyByOpenSsl;
+    },
+  ): string | undefined {
+    const height = this.#height + 1;
+    if (evidence.length * 245 > Math.floor(rules.maxBlockBytes / 10)) return "evidence size";
+    if (evidence.length > 256) return "evidence count";
+    const seen: string[] = [];
+    const people = this.#members.people();
+    const left = new Set(this.setAt(height + 1).map((v) => hexOf(v.nodeKey)));
+    const guilty = new Set(people.flatMap((one) => (one.guilty > 0 ? [one.node] : [])));
+    for (const e of evidence) {
+      const key = hexOf(e.publicKey);
+      if (seen.some((other) => other >= key)) return "evidence order";
+      seen.push(key);
+      const node = people.find((one) => keysOf(one).includes(key))?.node ?? "";
+      left.delete(node);
+      if (guilty.has(node)) return "evidence again";
+      guilty.add(node);
+      if (!this.setAt(e.height).some((v) => hexOf(v.publicKey) === key)) return "evidence key";
+      const age = height - e.height;
+      if (e.height < 1 || age < 1 || age > rules.maxEvidenceAgeBlocks) return "evidence height";
+      const isProposal = e.kind === "doubleProposal";
+      const sameRound = e.first.validRound === e.second.validRound;
+      const sameHash = hexOf(e.first.blockHash) === hexOf(e.second.blockHash);
+      if (sameHash && (sameRound || !isProposal)) return "evidence of one value";
+      for (const s of [e.first, e.second]) {
+        const place = [little(e.height, 8), little(e.round, 4)];
+        const message = isProposal
+          ? [tag("TIME/proposal/1"), rules.genesisHash, ...place, little(s.validRound + 1, 4)]
+          : [
+              tag("TIME/vote/1"),
+              rules.genesisHash,
+              little(e.kind === "doublePrevote" ? 1 : 2, 1),
+              ...place,
+            ];
+        const bytes = Buffer.concat([...message, s.blockHash]);
+        if (!rules.verify(s.signature, bytes, e.publicKey)) return "evidence signature";
+      }
+    }
+    return evidence.length > 0 && left.size === 0 ? "evidence against all" : undefined;
+  }
+}

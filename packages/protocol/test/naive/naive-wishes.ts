@@ -1,0 +1,98 @@
+// What transactions ask for, as the naive ledger reads it: payloads are taken apart by hand. Shares only types with
+// src/ledger.
+
+import { Point } from "@noble/ed25519";
+import type { LedgerParams } from "../../src/ledger/params.ts";
+import type { Transaction } from "../../src/types/chain.ts";
+import type { verifyByOpenSsl } from "../crypto/verify-openssl.ts";
+import { hexOf, little, tag } from "./naive-bytes.ts";
+
+/** A payload cut into its parts, in hex. */
+export interface Wish {
+  readonly kind: "register" | "ready" | "exit" | "rotate";
+  readonly key: string;
+  /** Node key and owner, or the named block, or the new key. */
+  readonly rest: readonly string[];
+  readonly signatures: readonly string[];
+  /** Bonds that it locks: none but where somebody registers. */
+  readonly bonds: number;
+}
+
+const LAYOUT = {
+  1: ["register", [32, 20], 3, 1],
+  2: ["ready", [32], 1, 0],
+  3: ["exit", [], 1, 0],
+  4: ["rotate", [32], 2, 0],
+  5: ["register", [32, 20], 3, 10],
+  6: ["register", [32, 20], 3, 100],
+} as const;
+
+/** Undefined: the payload is no request. */
+export function wishIn(payload: Uint8Array): Wish | undefined {
+  const layout = LAYOUT[payload[0] as keyof typeof LAYOUT];
+  if (layout === undefined) return undefined;
+  const [kind, sizes, signatures, bonds] = layout;
+  const cuts = [32, ...sizes, ...Array<number>(signatures).fill(64)];
+  if (payload.length !== 1 + cuts.reduce((sum, size) => sum + size, 0)) return undefined;
+  let at = 1;
+  const parts = cuts.map((size) => hexOf(payload.subarray(at, (at += size))));
+  const [key = "", ...others] = parts;
+  return {
+    kind,
+    key,
+    bonds,
+    rest: others.slice(0, sizes.length),
+    signatures: others.slice(sizes.length),
+  };
+}
+
+/** Points cost milliseconds, and the same few keys come again. */
+const sound = new Map<string, boolean>();
+
+function isSound(key: string): boolean {
+  let known = sound.get(key);
+  if (known !== undefined) return known;
+  try {
+    known = Point.fromHex(key).isTorsionFree();
+  } catch {
+    known = false;
+  }
+  sound.set(key, known);
+  return known;
+}
+
+/** Whether the keys of a wish have signed it, in a transaction with this first input. */
+export function isSigned(
+  { kind, key, rest, signatures, bonds }: Wish,
+  { inputs }: Transaction["body"],
+  rules: Pick<LedgerParams, "genesisHash" | "admissionKey"> & {
+    readonly verify: typeof verifyByOpenSsl;
+  },
+): boolean {
+  const bytes = (hex: string) => Buffer.from(hex, "hex");
+  const [first] = inputs;
+  const place = first === undefined ? [] : [first.txid, little(first.index, 4)];
+  const parts = {
+    register: [...place, bytes(key), ...rest.map(bytes), ...(bonds > 1 ? [little(bonds, 1)] : [])],
+    ready: [...place, ...rest.map(bytes)],
+    exit: place,
+    rotate: [...place, bytes(key), ...rest.map(bytes)],
+  };
+  const message = Buffer.concat([tag(`TIME/${kind}/1`), rules.genesisHash, ...parts[kind]]);
+  const hasTwo = kind === "register" || kind === "rotate";
+  const signers = hasTwo ? [key, rest[0] ?? ""] : [key];
+  if (kind === "register" && !isSound(key)) return false;
+  if (hasTwo && !isSound(rest[0] ?? "")) return false;
+  if (kind === "register" && rules.admissionKey !== undefined) {
+    const admitted = [tag("TIME/admission/1"), rules.genesisHash, ...signers.map(bytes)];
+    const admission = bytes(signatures[2] ?? "");
+    if (!rules.verify(admission, Buffer.concat(admitted), rules.admissionKey)) return false;
+  }
+  return signers.every((one, i) => rules.verify(bytes(signatures[i] ?? ""), message, bytes(one)));
+}
+
+/** Keys that a wish brings into the chain. */
+export function newKeysIn({ kind, key, rest }: Wish): string[] {
+  if (kind === "register") return [key, rest[0] ?? ""];
+  return kind === "rotate" ? [rest[0] ?? ""] : [];
+}

@@ -1,0 +1,56 @@
+// File access for command-line tools: bounded reads of text files, and new files that never
+// overwrite an existing one. Failures are CLI_FILE or CLI_FILE_EXISTS, with the path and reason.
+
+import { closeSync, fsyncSync, openSync, statSync, writeSync } from "node:fs";
+import { loadSeed } from "@timecoin/protocol/crypto/key-file";
+import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
+import { decodeText } from "@timecoin/protocol/types/user-text";
+import { readUpTo } from "./bounded-read.ts";
+
+const MAX_TEXT_BYTES = 8 * 1024 * 1024;
+
+const fileError = (path: string, cause: unknown): CodedError =>
+  new CodedError("CLI_FILE", `${path}: ${reasonOf(cause)}`, { cause });
+
+/** The text of a file of at most 8 MiB. */
+export function readText(path: string): string {
+  try {
+    return decodeText(readUpTo(path, MAX_TEXT_BYTES));
+  } catch (cause) {
+    throw fileError(path, cause);
+  }
+}
+
+/** Writes a new file, durably; an existing one is refused, whatever it is. */
+export function writeNewFile(path: string, text: string, mode: number): void {
+  let file: number;
+  try {
+    file = openSync(path, "wx", mode);
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code === "EEXIST") {
+      throw new CodedError("CLI_FILE_EXISTS", `${path} exists`);
+    }
+    throw fileError(path, cause);
+  }
+  try {
+    writeSync(file, text);
+    fsyncSync(file);
+  } catch (cause) {
+    throw fileError(path, cause);
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** The key pair of a key file. */
+export const readKeyFile = (path: string): KeyPair => orThrow(loadSeed(readText(path), path));
+
+/** A file's group and other permission bits; 0 if only its owner has access. */
+export function foreignAccess(path: string): number {
+  try {
+    return statSync(path).mode & 0o077;
+  } catch (cause) {
+    throw fileError(path, cause);
+  }
+}

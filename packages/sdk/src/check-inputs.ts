@@ -1,0 +1,71 @@
+// Verifies the values that a node reports for outputs before they are spent. A transaction names its inputs without
+// their values, so a malicious node could understate one and turn the difference into fee. A txid commits to the
+// values, so the creating transaction is fetched and hashed. The id of a reward or bond payout is the hash of its own
+// value. A genesis output is checked against the genesis file, if one was given.
+
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { decodeTransaction } from "@timecoin/protocol/codec/chain";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { payoutIdOf, txidOf } from "@timecoin/protocol/crypto/ids";
+import type { Genesis } from "@timecoin/protocol/genesis";
+import type { Satoshi } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import * as z from "zod";
+import type { Coin } from "./build-transfer.ts";
+import { RemoteError, type RpcClient } from "./rpc-client.ts";
+
+const Found = z.object({ hex: z.string() });
+
+export interface InputTrust {
+  readonly client: RpcClient;
+  readonly genesisHash: Uint8Array;
+  /** 20 bytes: whose coins they are. */
+  readonly address: Uint8Array;
+  /** If undefined, the node's values for genesis outputs are trusted. */
+  readonly genesis: Genesis | undefined;
+  /** Trust the node's value if it has pruned the transaction that created a coin. */
+  readonly isNodeTrusted: boolean;
+}
+
+/** @throws CodedError COIN_UNPROVEN if the node lacks the transaction, as after joining by snapshot. */
+async function makerOf(txid: string, { client, isNodeTrusted }: InputTrust): Promise<unknown> {
+  try {
+    return await client.call("gettransaction", { txid });
+  } catch (error) {
+    if (!(error instanceof RemoteError) || error.code !== "RPC_NOT_FOUND") throw error;
+    if (isNodeTrusted) return undefined;
+    const reason = `${client.url} no longer has transaction ${txid}, which made one of the coins`;
+    throw new CodedError("COIN_UNPROVEN", reason, { cause: error });
+  }
+}
+
+async function realValue(
+  { outPoint, value, height = 0 }: Coin,
+  trust: InputTrust,
+): Promise<Satoshi | undefined> {
+  const { txid, index } = outPoint;
+  if (equalBytes(txid, trust.genesisHash)) {
+    return trust.genesis === undefined ? value : trust.genesis.allocations[index]?.amount;
+  }
+  const payoutId = payoutIdOf({ height, value, address: trust.address });
+  if (equalBytes(txid, payoutId)) return value;
+  const answer = await makerOf(toHex(txid), trust);
+  if (answer === undefined) return value;
+  const parsed = Found.safeParse(answer);
+  if (!parsed.success) return undefined;
+  const { body } = decodeTransaction(fromHex(parsed.data.hex));
+  return equalBytes(txidOf(body), txid) ? body.outputs[index]?.value : undefined;
+}
+
+/** @throws CodedError RPC_BAD_ANSWER if an output's value differs from what the node reported. */
+export async function checkInputs(coins: readonly Coin[], trust: InputTrust): Promise<void> {
+  for (const coin of coins) {
+    const value = await realValue(coin, trust);
+    if (value === coin.value) continue;
+    const name = `${toHex(coin.outPoint.txid)}:${coin.outPoint.index}`;
+    throw new CodedError(
+      "RPC_BAD_ANSWER",
+      `${trust.client.url}: output ${name} is not worth what the node says; do not trust this node`,
+    );
+  }
+}

@@ -1,0 +1,375 @@
+// The node's configuration schema. It is strict and pure, and the operator writes its files with
+// the same schema that the daemon reads them with. Every key has a description and, unless it is
+// required, a default. The environment variables, flags and docs/reference/config.md are derived
+// from it. It never holds a secret: keys and tokens are referenced by file path.
+
+import { parseIp, parseIpRange } from "@timecoin/protocol/types/ip-range";
+import * as z from "zod";
+import { contradictionsOf } from "./config-contradictions.ts";
+
+export type Profile = "Mainnet" | "Testnet" | "Devnet";
+
+/** docs/reference/protocol.md#ports: devnets count as testnets. */
+export const DEFAULT_PORTS: Readonly<
+  Record<Profile, Readonly<Record<"p2p" | "rpc" | "ops" | "admin", number>>>
+> = {
+  Mainnet: { p2p: 24000, rpc: 24001, ops: 24003, admin: 24004 },
+  Testnet: { p2p: 24100, rpc: 24101, ops: 24103, admin: 24104 },
+  Devnet: { p2p: 24100, rpc: 24101, ops: 24103, admin: 24104 },
+};
+
+const MIB = 1024 * 1024;
+
+export const isKeyLike = (path: string): boolean => /^[0-9a-fA-F]{64}$/.test(path);
+export const isHomePath = (path: string): boolean => /^~(\/|$)/.test(path);
+
+// Errors about these keys never quote the value: it might be the secret itself.
+const filePath = (purpose: string) =>
+  z
+    .string()
+    .min(1)
+    .max(4096)
+    .refine((path) => !isKeyLike(path), "looks like a key; give the path of a file")
+    .refine(
+      (path) => !isHomePath(path),
+      "starts with ~, which only a shell expands: write the full path",
+    )
+    .meta({
+      description: `${purpose}. A relative path is resolved against the configuration file.`,
+      file: true,
+    });
+
+const HOST_NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_-]*(\.[\p{L}\p{N}_-]+)*\.?$/u;
+
+function isHost(text: string): boolean {
+  if (text.includes(":")) return /^[\w:.%-]+$/.test(text) && parseIp(text) !== undefined;
+  const labels = text.split(".");
+  const isNumeric = labels.length > 1 && labels.every((label) => /^\d+$/.test(label));
+  if (isNumeric) return labels.length <= 4 && labels.every((label) => Number(label) <= 255);
+  return HOST_NAME.test(text);
+}
+
+const Host = z
+  .string()
+  .min(1, { abort: true })
+  .max(253)
+  .refine(isHost, "is not an IP address or host name; write it without scheme, port and brackets");
+
+const host = (what: string) => Host.describe(what);
+
+const port = (what: string) =>
+  z
+    .int()
+    .min(0)
+    .max(65535)
+    .optional()
+    .describe(`${what}; 0 picks a free port. The default depends on the profile.`);
+
+const count = (maximum: number, fallback: number, what: string) =>
+  z.int().min(1).max(maximum).default(fallback).describe(what);
+
+const durationMs = (maximum: number, fallback: number, what: string) =>
+  z.int().min(1).max(maximum).default(fallback).describe(what);
+
+const PEER =
+  /^[0-9a-f]{40}@(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9_.])?):\d{1,5}$/;
+const ADVERTISE = /^(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9_.])?):\d{1,5}$/;
+
+const TRUST = /^[1-9]\d{0,14}:[0-9a-fA-F]{64}$/;
+
+const Keys = z.strictObject({
+  validatorKeyFile: filePath("Key file for signing votes; omit it for a full node").optional(),
+  nextValidatorKeyFile: filePath(
+    "Key file that replaces validatorKeyFile after `time-cli validator rotate`. The node holds both keys, and signs each height with the one that the chain lists",
+  ).optional(),
+  nodeKeyFile: filePath("Key file that authenticates the node's peer links"),
+  signAboveHeight: z
+    .int()
+    .min(1)
+    .max(Number.MAX_SAFE_INTEGER - 1)
+    .optional()
+    .describe(
+      "Sign only above this height. Use it if a validator key's sign state is lost. The value is saved in the new sign state, and removing the setting does not lower it",
+    ),
+});
+
+const P2p = z.strictObject({
+  host: host("Address to listen on for peers").default("0.0.0.0"),
+  port: port("Port for peers"),
+  advertise: z
+    .string()
+    .max(300)
+    .regex(ADVERTISE, "is not host:port")
+    .optional()
+    .describe(
+      "host:port that other nodes dial to reach this one. If unset, no address is advertised",
+    ),
+  peers: z
+    .array(z.string().max(300).regex(PEER, "is not nodeId@host:port (40 hex digits before the @)"))
+    .max(256)
+    .default([])
+    .describe("Persistent peers, each as nodeId@host:port"),
+  refuse: z
+    .array(z.string().regex(/^[0-9a-f]{40}$/, "is not a node id (40 hex digits, lower case)"))
+    .max(256)
+    .default([])
+    .describe("Node ids that this node never connects to or accepts"),
+  clusterRanges: z
+    .array(
+      z
+        .string()
+        .max(64)
+        .refine((text) => parseIpRange(text) !== undefined, "is not a range such as 10.0.0.0/8"),
+    )
+    .max(64)
+    .default([])
+    .describe(
+      "Address ranges of the node's own cluster, exempt from per-address limits and bans. If any is set, a Kubernetes pod adds 240.0.0.0/4, the addresses of Istio's sidecar, and the /48 of its own global IPv6 address",
+    ),
+  maxInbound: count(
+    1024,
+    128,
+    "Maximum inbound links from untrusted peers; validators and configured peers have separate slots",
+  ),
+  maxOutbound: count(1024, 64, "Maximum outbound links"),
+  maxPerIp: count(1024, 8, "Maximum inbound links from untrusted peers at one IP address"),
+  maxPerNetwork: count(
+    1024,
+    32,
+    "Maximum inbound links from untrusted peers in one network (/24, or /48 for IPv6)",
+  ),
+  handshakeTimeoutMs: durationMs(60_000, 5000, "Timeout for a new link's TLS handshake and hello"),
+  rateBytesPerSec: z
+    .int()
+    .min(64 * 1024)
+    .max(1024 * MIB)
+    .default(5_000_000)
+    .describe("Maximum bytes per second read from one peer"),
+});
+
+const Rpc = z.strictObject({
+  enabled: z.boolean().default(true).describe("Serve JSON-RPC"),
+  host: host("Address to listen on for RPC; it has no authentication").default("127.0.0.1"),
+  port: port("JSON-RPC port"),
+  maxBodyBytes: z
+    .int()
+    .min(1024)
+    .max(16 * MIB)
+    .default(MIB)
+    .describe("Maximum request body size"),
+  maxBatch: count(1000, 100, "Maximum requests per batch"),
+  maxConnections: count(
+    10_000,
+    512,
+    "Maximum connections; at the limit, a new connection replaces an idle one",
+  ),
+  maxPerAddress: count(10_000, 128, "Maximum connections from one IP address"),
+  // Google's load balancers keep an idle connection for 600 s, those of AWS for 60 s.
+  idleTimeoutMs: durationMs(
+    86_400_000,
+    620_000,
+    "How long a connection stays open between requests. Keep it above the idle timeout of any load balancer in front of the node",
+  ),
+  hostNames: z
+    .array(Host)
+    .max(64)
+    .default([])
+    .describe(
+      "Names allowed in a request's Host header, besides IP addresses and localhost. If empty, no other name is allowed when rpc.host is a loopback address, and any name otherwise",
+    ),
+});
+
+const Ops = z.strictObject({
+  host: host("Address to listen on for metrics, probes and status").default("127.0.0.1"),
+  port: port("Port for metrics, probes and status"),
+});
+
+const Admin = z.strictObject({
+  tokenFile: filePath(
+    "File with the bearer token for admin requests. If unset, the admin API is disabled",
+  ).optional(),
+  walletKeyFile: filePath(
+    "Key file that pays for registervalidator, readyvalidator and exitvalidator; anyone with the admin token can spend its coins. If unset, these methods fail",
+  ).optional(),
+  host: host("Address to listen on for the admin API").default("127.0.0.1"),
+  port: port("HTTPS port of the admin API"),
+});
+
+const Consensus = z.strictObject({
+  adaptive: z
+    .boolean()
+    .default(true)
+    .describe(
+      "Adapt timeouts to the measured link delay, with timeoutProposeMs and timeoutVoteMs as minimums",
+    ),
+  timeoutProposeMs: durationMs(60_000, 300, "Minimum wait for a proposal in round 0"),
+  timeoutVoteMs: durationMs(
+    60_000,
+    100,
+    "Minimum wait for more votes after a quorum of mixed votes, in round 0",
+  ),
+  timeoutGrowth: z
+    .number()
+    .min(1)
+    .max(4)
+    .default(1.2)
+    .describe("Factor by which timeouts grow each round"),
+  maxTimeoutMs: durationMs(600_000, 10_000, "Upper bound of every timeout"),
+  voteRelay: z
+    .enum(["mesh", "leader", "auto"])
+    .default("auto")
+    .describe(
+      "mesh broadcasts votes, leader relays them through the leader, auto uses leader above 31 validators",
+    ),
+  compactFromBytes: z
+    .int()
+    .min(0)
+    .max(16 * MIB)
+    .default(16 * 1024)
+    .describe(
+      "Proposals with at least this many bytes of transactions carry transaction ids instead",
+    ),
+  doubleSignCheckHeight: z
+    .int()
+    .min(0)
+    .max(100_000)
+    .default(10)
+    .describe(
+      "For a node without its sign state: how many recent blocks it searches for its own signature at startup, and how many heights it waits before signing. 0 disables both",
+    ),
+  stopHeight: z
+    .int()
+    .min(1)
+    .max(Number.MAX_SAFE_INTEGER - 1)
+    .optional()
+    .describe(
+      "Last height that the node signs or commits, for an upgrade at that height. It keeps serving peers and clients",
+    ),
+});
+
+const Mempool = z.strictObject({
+  maxTxs: count(1_000_000, 20_000, "Maximum pending transactions"),
+  maxBytes: z
+    .int()
+    .min(MIB)
+    .max(4096 * MIB)
+    .default(64 * MIB)
+    .describe("Maximum total size of pending transactions"),
+  ttlBlocks: count(1_000_000, 600, "Blocks after which a pending transaction is dropped"),
+});
+
+const Sync = z.strictObject({
+  window: count(64, 20, "Blocks requested ahead of the one being applied"),
+  requestTimeoutMs: durationMs(
+    120_000,
+    5000,
+    "Time to wait for a peer's response before trying another peer",
+  ),
+  trust: z
+    .string()
+    .regex(TRUST, "is not HEIGHT:HASH, a height and the 64 hex digits of its block's hash")
+    .optional()
+    .describe(
+      "HEIGHT:HASH of a recent block that you trust. A node without blocks then joins from a snapshot below it, and no node follows a chain with a different block at that height. The node remembers the value until it has that block or is given another",
+    )
+    .meta({ flag: "--trust" }),
+  startFrom: z
+    .enum(["Snapshot", "Genesis"])
+    .optional()
+    .describe(
+      "With Genesis, a node without blocks syncs every block even if sync.trust is set. Default: Snapshot",
+    ),
+  oldTrust: z
+    .boolean()
+    .optional()
+    .describe(
+      "Continue without protection against long-range forks if the genesis or sync.trust is too old to trust. Default: false",
+    )
+    .meta({ flag: "--old-trust" }),
+});
+
+const StoreSettings = z.strictObject({
+  audit: z
+    .enum(["quick", "full"])
+    .default("quick")
+    .describe(
+      "How much of the chain database is checked at startup. quick: all unspent outputs, their indexes and the latest blocks; above 50,000 outputs, the check runs in the background. full: every block, and the hash of every output",
+    ),
+  snapshotEveryBlocks: z
+    .int()
+    .min(0)
+    .max(1_000_000)
+    .default(1_000)
+    .describe("Interval in blocks between snapshots for joining nodes; 0 disables snapshots"),
+  retainBlocks: z
+    .int()
+    .min(0)
+    .max(Number.MAX_SAFE_INTEGER)
+    .default(0)
+    .describe(
+      "Number of recent blocks to keep, at least three times snapshotEveryBlocks; 0 keeps all. New nodes can join from a pruned node only by snapshot",
+    ),
+});
+
+const LogSettings = z.strictObject({
+  level: z.enum(["debug", "info", "warn", "error"]).default("info").describe("Minimum log level"),
+  format: z
+    .enum(["json", "pretty"])
+    .default("json")
+    .describe("json for programs, pretty for people"),
+});
+
+const RawNodeConfigSchema = z.strictObject({
+  profile: z
+    .enum(["Mainnet", "Testnet", "Devnet"])
+    .default("Testnet")
+    .describe("Kind of network, which sets the default ports; must match the genesis's profile"),
+  dataDir: filePath("Directory for blocks, state, the write-ahead log and the sign state"),
+  genesisFile: filePath("The network's genesis.json"),
+  keys: Keys,
+  p2p: P2p.prefault({}),
+  rpc: Rpc.prefault({}),
+  ops: Ops.prefault({}),
+  admin: Admin.prefault({}),
+  consensus: Consensus.prefault({}),
+  mempool: Mempool.prefault({}),
+  sync: Sync.prefault({}),
+  store: StoreSettings.prefault({}),
+  log: LogSettings.prefault({}),
+  verifyThreads: z
+    .int()
+    .min(0)
+    .max(8)
+    .optional()
+    .describe(
+      "Threads that verify transaction signatures under load; 0 disables them. Default: up to 2, if the CPU limit and the machine's load leave cores free",
+    ),
+  shutdownTimeoutMs: z
+    .int()
+    .min(1)
+    .max(60_000)
+    .overwrite((timeoutMs) => Math.max(timeoutMs, 100))
+    .default(8000)
+    .describe("Time to drain and flush before the process exits; values below 100 count as 100"),
+});
+
+/** The configuration as written: every key with a default is optional. */
+export type NodeConfigInput = z.input<typeof RawNodeConfigSchema>;
+
+/** Parsing fills in the defaults, including the profile's ports. Unknown keys are rejected. */
+export const NodeConfigSchema = RawNodeConfigSchema.transform((config, context) => {
+  const ports = DEFAULT_PORTS[config.profile];
+  const effective = {
+    ...config,
+    p2p: { ...config.p2p, port: config.p2p.port ?? ports.p2p },
+    rpc: { ...config.rpc, port: config.rpc.port ?? ports.rpc },
+    ops: { ...config.ops, port: config.ops.port ?? ports.ops },
+    admin: { ...config.admin, port: config.admin.port ?? ports.admin },
+  };
+  for (const [path, message] of contradictionsOf(effective))
+    context.addIssue({ code: "custom", path: [...path], message });
+  return effective;
+});
+
+/** The effective configuration. */
+export type NodeConfig = z.output<typeof NodeConfigSchema>;

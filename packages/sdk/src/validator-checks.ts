@@ -1,0 +1,73 @@
+// What is checked before a validator's request is sent. The ledger accepts a join or an exit that leaves too few
+// signers, and no block can undo it afterwards. Nodes of older versions lack some fields; those checks are skipped.
+
+import { quorumPower } from "@timecoin/protocol/crypto/certificate";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { printable } from "@timecoin/runtime/pure/print";
+import * as z from "zod";
+import { ask, type RpcClient } from "./rpc-client.ts";
+
+const Signer = z.object({
+  height: z.int(),
+  nextKey: z.string().optional(),
+  signer: z
+    .object({ publicKey: z.string(), isStateLost: z.boolean(), signsFrom: z.int() })
+    .nullable()
+    .optional(),
+});
+
+/**
+ * `client` is the validator's own node. False if that node does not report on its key.
+ * @throws CodedError VALIDATOR_NODE_ABSENT, VALIDATOR_KEY_WAITS.
+ */
+export async function requireKeyMaySign(client: RpcClient, publicKey: string): Promise<boolean> {
+  const { height, nextKey, signer } = await ask(client, "getconsensusinfo", {}, Signer);
+  if (signer === undefined) return false;
+  if (signer === null || ![signer.publicKey, nextKey].includes(publicKey))
+    throw new CodedError(
+      "VALIDATOR_NODE_ABSENT",
+      `${client.url} runs without the validator key ${publicKey}`,
+    );
+  if (signer.isStateLost)
+    throw new CodedError(
+      "VALIDATOR_KEY_WAITS",
+      `${client.url} has not yet proven that the key has never signed`,
+    );
+  // A `ready` in the block being decided gives the key a vote two heights later.
+  if (signer.signsFrom > height + 2)
+    throw new CodedError(
+      "VALIDATOR_KEY_WAITS",
+      `${client.url} signs only from height ${signer.signsFrom} on, and the chain is at ${height}`,
+    );
+  return true;
+}
+
+const Members = z.object({
+  height: z.int(),
+  minValidators: z.int(),
+  members: z.array(
+    z.object({ publicKey: z.string(), state: z.string(), lastSigned: z.int().optional() }),
+  ),
+});
+
+/** A validator counts as running if one of so many blocks holds its signature. A certificate may omit a slow one. */
+const SIGNING_BLOCKS = 10;
+
+/** @throws CodedError VALIDATOR_NEEDED if the validators that stay and sign are no quorum of those that stay. */
+export async function requireQuorumWithout(client: RpcClient, publicKey: string): Promise<void> {
+  const { height, members, minValidators } = await ask(client, "getvalidators", {}, Members);
+  const voting = members.filter(({ state }) => state === "active" || state === "joining");
+  const staying = voting.filter((member) => member.publicKey !== publicKey);
+  // The set does not change, or the ledger refuses the exit and says why.
+  if (staying.length === voting.length || staying.length < minValidators) return;
+  const silent = staying.filter(
+    ({ lastSigned = -Infinity }) => lastSigned < height - SIGNING_BLOCKS,
+  );
+  const [signing, needed] = [staying.length - silent.length, quorumPower(staying.length)];
+  if (signing >= needed) return;
+  const keys = silent.map((member) => printable(member.publicKey)).join(", ");
+  throw new CodedError(
+    "VALIDATOR_NEEDED",
+    `the ${staying.length} validators that would stay need ${needed} for a block, and ${signing} have signed one of the last ${SIGNING_BLOCKS}. These have not: ${keys}`,
+  );
+}

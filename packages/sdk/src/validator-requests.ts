@@ -1,0 +1,52 @@
+// What a validator asks the chain for, as the part of a payment that send-transfer.ts signs. `time-cli validator` and
+// the wallet of a node (daemon/node-wallet.ts) both make their requests here.
+
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import {
+  exitPayload,
+  type Registration,
+  readyPayload,
+  registerPayload,
+} from "@timecoin/protocol/crypto/member-request";
+import { type KeyPair, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
+import type { Satoshi } from "@timecoin/protocol/types/chain";
+import { bondOfTier, type Tier } from "@timecoin/protocol/types/tiers";
+import type { Asking } from "./send-transfer.ts";
+
+/** A key, as far as requests need it. */
+export const signerOf = ({ seed, publicKey }: KeyPair) => ({
+  publicKey,
+  sign: (message: Uint8Array) => signWithSeed(seed, message),
+});
+
+type Signer = ReturnType<typeof signerOf>;
+
+/** Whether the payer is one of the keys that the node holds all the time. Such a key must not pay. */
+export const isKeyOf = (payer: Uint8Array, ...keys: readonly Signer[]): boolean =>
+  keys.some(({ publicKey }) => equalBytes(publicKey, payer));
+
+interface Terms extends Pick<Registration, "owner" | "admission"> {
+  readonly tier: Tier;
+  /** The chain's bond of a Bronze validator. */
+  readonly validatorBond: Satoshi;
+}
+
+export const askToRegister = (
+  validator: Signer,
+  node: Signer,
+  { validatorBond, ...terms }: Terms,
+): Asking => ({
+  locked: bondOfTier(terms.tier, validatorBond),
+  payloadFor: (place) => registerPayload(validator, node, { ...place, ...terms }),
+});
+
+export const askToVote = (validator: Signer): Asking => ({
+  locked: 0n,
+  payloadFor: ({ headHash, ...place }) =>
+    readyPayload(validator, { ...place, blockHash: headHash }),
+});
+
+export const askToExit = (validator: Signer): Asking => ({
+  locked: 0n,
+  payloadFor: ({ genesisHash, firstInput }) => exitPayload(validator, genesisHash, firstInput),
+});
