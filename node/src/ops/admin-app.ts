@@ -5,6 +5,7 @@
 import type { RequestListener } from "node:http";
 import { CodedError, ERRORS, type ErrorCode, orThrow } from "@timecoin/protocol/types/errors";
 import { LOG_LEVELS } from "@timecoin/protocol/types/log-level";
+import { LogThrottle } from "@timecoin/runtime/pure/log-throttle";
 import express, { type Express, type Response } from "express";
 import * as z from "zod";
 import type { Log } from "../ports.ts";
@@ -25,7 +26,6 @@ export interface AdminAppOptions {
 
 const MAX_BODY = "16kb";
 const MAX_TEXT = 300;
-const WARNING_PERIOD_MS = 10_000;
 
 const STATUS: Readonly<Partial<Record<ErrorCode, number>>> = {
   ADMIN_UNAUTHORIZED: 401,
@@ -137,31 +137,21 @@ function addErrors(app: Express, { log }: AdminAppOptions): void {
   app.use(onError);
 }
 
-/** One line in a while, however many requests come. */
-function throttledWarning(log: Log): (from: string | undefined) => void {
-  let nextMs = 0;
-  let refused = 0;
-  return (from) => {
-    refused++;
-    const nowMs = performance.now();
-    if (nowMs < nextMs) return;
-    log.warn({ from, refused }, "admin requests without the token");
-    nextMs = nowMs + WARNING_PERIOD_MS;
-    refused = 0;
-  };
-}
-
 /** The admin application, for listenHttp. */
 export function createAdminApp(options: AdminAppOptions): Express {
   const { token, log } = options;
-  const warnRefused = throttledWarning(log);
+  const throttle = new LogThrottle({ linesPerWindow: 1, windowMs: 10_000 });
   const app = express();
   app.disable("x-powered-by");
   app.disable("etag");
   app.use((request, response, next) => {
     response.set("cache-control", "no-store");
     if (token().matchesHeader(request.headers.authorization)) return next();
-    warnRefused(request.socket.remoteAddress);
+    const omitted = throttle.admit({ topic: "unauthorized" }, performance.now());
+    if (omitted !== undefined) {
+      const fields = { from: request.socket.remoteAddress, refused: omitted + 1 };
+      log.warn(fields, "admin requests without the token");
+    }
     response.set("www-authenticate", "Bearer");
     return refuse(response, "ADMIN_UNAUTHORIZED", "the request has no valid admin token");
   });

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { DEFAULT_PEER_LIMITS, peerLimits } from "./limits.ts";
 import { settleDuplicate } from "./links/settle-duplicate.ts";
-import { RefusalLog } from "./refusal-log.ts";
+import { PeerReports } from "./peer-reports.ts";
 
 describe("limits", () => {
   it("allow one address as many handshakes as links, never more than all together", () => {
@@ -77,17 +77,20 @@ describe("two links to one peer", () => {
 });
 
 describe("refusal log", () => {
-  it("writes a few lines for each reason in each window, and says how many it left out", () => {
+  it("writes a few lines for each reason in each window, and reports how many it left out", () => {
     const clock = new VirtualClock();
     const lines: object[] = [];
     const none = () => {};
     const warn = (fields: object) => lines.push(fields);
-    const log = new RefusalLog({ debug: none, info: none, warn, error: none }, clock);
-    for (let i = 0; i < 1_000; i++) log.warn("PEER_MALFORMED", { ip: "10.0.0.1" }, "refused");
-    log.warn("PEER_BANNED", {}, "refused");
+    const log = { debug: none, info: none, warn, error: none };
+    const metrics = { count: none, gauge: none, observe: none };
+    const reports = new PeerReports({ log, metrics, clock });
+    const from = { ip: "10.0.0.1", detail: "" };
+    for (let i = 0; i < 1_000; i++) reports.refused({ ...from, reason: "PEER_MALFORMED" });
+    reports.refused({ ...from, reason: "PEER_BANNED" });
     expect(lines).toHaveLength(11);
     clock.advance(10_000);
-    log.warn("PEER_MALFORMED", {}, "refused");
-    expect(lines.at(-1)).toEqual({ code: "PEER_MALFORMED", omittedLines: 990 });
+    reports.refused({ ...from, reason: "PEER_MALFORMED" });
+    expect(lines.at(-1)).toEqual({ ...from, code: "PEER_MALFORMED", omittedLines: 990 });
   });
 });

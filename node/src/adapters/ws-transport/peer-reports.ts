@@ -2,6 +2,7 @@
 // code. Lines that untrusted peers can cause are throttled.
 
 import type { Ban } from "@timecoin/protocol/types/bans";
+import { LogThrottle } from "@timecoin/runtime/pure/log-throttle";
 import type { Clock, Log, Metrics, Peer } from "../../ports.ts";
 import type { AddressEntry } from "./addresses/address-entry.ts";
 import type { PeerAddress } from "./addresses/peer-address.ts";
@@ -9,7 +10,6 @@ import type { LinkEnd } from "./close-code.ts";
 import type { InboundRefusal } from "./handshake/listener.ts";
 import type { BanCause } from "./isolation/isolation.ts";
 import type { Channel } from "./links/link.ts";
-import { RefusalLog } from "./refusal-log.ts";
 
 /** Reasons that occur in normal operation. */
 const QUIET: ReadonlySet<LinkEnd> = new Set(["PEER_CLOSED", "PEER_STOPPING", "PEER_DUPLICATE"]);
@@ -17,19 +17,20 @@ const QUIET: ReadonlySet<LinkEnd> = new Set(["PEER_CLOSED", "PEER_STOPPING", "PE
 export class PeerReports {
   readonly #log: Log;
   readonly #metrics: Metrics;
-  readonly #refusals: RefusalLog;
+  readonly #clock: Clock;
+  readonly #throttle = new LogThrottle({ linesPerWindow: 10, windowMs: 10_000 });
 
   constructor(options: { log: Log; metrics: Metrics; clock: Clock }) {
     this.#log = options.log;
     this.#metrics = options.metrics;
-    this.#refusals = new RefusalLog(options.log, options.clock);
+    this.#clock = options.clock;
   }
 
   refused({ ip, peerId, reason, detail }: InboundRefusal): void {
     this.#metrics.count("p2p_dropped_total", { reason });
     const fields = { ip, ...(peerId === undefined ? {} : { peer: peerId }), detail };
     if (QUIET.has(reason)) this.#log.debug({ code: reason, ...fields }, "inbound link refused");
-    else this.#refusals.warn(reason, fields, "inbound link refused");
+    else this.#warnThrottled(reason, fields, "inbound link refused");
   }
 
   penalised(peerId: string, points: number, reason: string): void {
@@ -43,7 +44,7 @@ export class PeerReports {
     if (cause !== "protocol") this.#metrics.count("p2p_bans_total", { reason: cause });
     const lastsMs = untilMs - sinceMs;
     const fields = { [cause === "range" ? "range" : "peer"]: target, lastsMs, reason };
-    this.#refusals.warn("PEER_BANNED", fields, "banned");
+    this.#warnThrottled("PEER_BANNED", fields, "banned");
   }
 
   dialled(peerId: string): void {
@@ -78,7 +79,7 @@ export class PeerReports {
     const fields = { code: reason, peer: channel.peerId, outbound: channel.outbound };
     this.#metrics.count("p2p_dropped_total", { reason });
     if (QUIET.has(reason)) this.#log.info(fields, "peer disconnected");
-    else this.#refusals.warn(reason, fields, "peer disconnected");
+    else this.#warnThrottled(reason, fields, "peer disconnected");
   }
 
   gauges(peers: readonly Peer[], queuedBytes: number): void {
@@ -91,5 +92,11 @@ export class PeerReports {
         this.#metrics.gauge("p2p_peers", value, { direction: outbound ? "out" : "in", role });
       }
     }
+  }
+
+  #warnThrottled(code: LinkEnd, fields: object, message: string): void {
+    const omittedLines = this.#throttle.admit({ topic: code }, this.#clock.monotonicMs());
+    if (omittedLines === undefined) return;
+    this.#log.warn({ code, ...fields, ...(omittedLines === 0 ? {} : { omittedLines }) }, message);
   }
 }
