@@ -10,7 +10,7 @@ import { waitFor } from "../tools/wait-for.ts";
 const WAIT_MS = 90_000;
 const EVERY = ["--store-snapshot-every-blocks", "40"];
 const FEW_BLOCKS = ["--store-snapshot-every-blocks", "10", "--store-retain-blocks", "30"];
-/** So far below the oldest snapshot that a node offers its blocks stay (node/src/daemon/chain-upkeep.ts). */
+/** So far below the oldest snapshot that a node offers its blocks stay (node/src/daemon/sync/chain-upkeep.ts). */
 const BELOW_SNAPSHOT = 100;
 
 interface ChainInfo {

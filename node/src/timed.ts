@@ -13,7 +13,7 @@ import { onOutputLost } from "@timecoin/runtime/standard-output";
 import { DAEMON_EXITS, exitFor } from "@timecoin/sdk/node/daemon-exit-codes";
 import { Command, CommanderError } from "commander";
 import { buildVersion } from "./daemon/build-version.ts";
-import { leaveLastWord } from "./daemon/ending/last-word.ts";
+import { leaveLastWord } from "./daemon/termination-message.ts";
 import { compileCacheDirectory } from "./devnet/compile-cache.ts";
 
 const COMMANDS = ["run", "init", "config", "halt", "chain", "devnet", "help"];

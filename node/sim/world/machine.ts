@@ -15,7 +15,7 @@ import {
   type NodeOptions,
   type NodePorts,
 } from "../../src/daemon/consensus-node.ts";
-import { seenSigning } from "../../src/daemon/seen-signing.ts";
+import { seenSigning } from "../../src/daemon/keys/seen-signing.ts";
 import { around } from "../../src/faults/around.ts";
 import type { LastingSigner, Log, Metrics, SignRequest, Transport } from "../../src/ports.ts";
 import { ALL_CRASHES, type CrashKeeps } from "../../test/memory/memory-disk.ts";

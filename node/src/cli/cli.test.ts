@@ -29,11 +29,11 @@ import { fail } from "@timecoin/protocol/types/errors";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { FakeNode, RICH, VALIDATOR } from "../../test/fake-node-facts.ts";
-import { ANSWER_LIMITS, AnswerRoom } from "../rpc/answer-room.ts";
+import { Turns } from "../rpc/call-scheduler.ts";
 import { dispatch } from "../rpc/dispatch.ts";
 import { methodNamed, RPC_METHODS } from "../rpc/method-table.ts";
 import { REQUEST_METHODS } from "../rpc/methods/request-methods.ts";
-import { Turns } from "../rpc/turns.ts";
+import { ANSWER_LIMITS, AnswerRoom } from "../rpc/response-buffer.ts";
 import { QUERIES } from "./commands/query-commands.ts";
 import { runCli } from "./program.ts";
 

@@ -16,8 +16,8 @@ import { SignHold } from "../driver/watches/sign-hold.ts";
 import { EvidencePool } from "../mempool/evidence-pool.ts";
 import { DEFAULT_MEMPOOL_LIMITS, Mempool } from "../mempool/mempool.ts";
 import type { LastingSigner, Verifier } from "../ports.ts";
-import { guardTrust } from "./trust/trust-guard.ts";
-import { TwoKeys } from "./two-keys.ts";
+import { TwoKeys } from "./keys/two-keys.ts";
+import { guardTrust } from "./sync/trust-guard.ts";
 
 type DriverPorts =
   | "clock"

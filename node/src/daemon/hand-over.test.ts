@@ -8,7 +8,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import type { MempoolEntry } from "../mempool/rate-order.ts";
 import { formatOfWaiting, type HandOverOptions, handOver, takeOver } from "./hand-over.ts";
-import { CommitListeners } from "./status/rpc-facts.ts";
+import { CommitListeners } from "./rpc-facts.ts";
 
 /** Its payload is its name. */
 const named = (name: string): Transaction => ({

@@ -29,7 +29,7 @@ import { readSeedFile } from "../adapters/signer/seed-file.ts";
 import type { Log } from "../ports.ts";
 import { methodNamed } from "../rpc/method-table.ts";
 import type { NodeFacts, NodeWallet, WalletAnswer, WalletRequest } from "../rpc/node-facts.ts";
-import { joinedWith } from "./own-keys.ts";
+import { joinedWith } from "./keys/own-keys.ts";
 
 export interface NodeWalletOptions {
   readonly config: Pick<NodeConfig, "admin" | "keys">;

@@ -10,7 +10,7 @@ import type { NodeLog } from "../adapters/log.ts";
 import { changedLeaves } from "../config/changed-leaves.ts";
 import type { Reloaded } from "../ops/admin-facts.ts";
 import { BearerToken } from "../ops/bearer-token.ts";
-import { warnOfOpenFile } from "./own-keys.ts";
+import { warnOfOpenFile } from "./keys/own-keys.ts";
 
 const MAX_TOKEN_FILE_BYTES = 1024;
 /**

@@ -13,9 +13,9 @@ import { addConfigFlags, configFlagsOf } from "../config/flags.ts";
 import { type ConfigRequest, loadConfig } from "../config/load.ts";
 import { addChainCommands } from "./backup/chain-command.ts";
 import { type Daemon, startDaemon } from "./daemon.ts";
-import { leaveLastWord } from "./ending/last-word.ts";
 import { addHaltCommands } from "./halt-command.ts";
-import { initValidator } from "./init-command.ts";
+import { initValidator } from "./keys/init-command.ts";
+import { leaveLastWord } from "./termination-message.ts";
 
 /** Adds `run`, `init`, `config`, `halt` and `chain`; errors are CodedErrors for the caller to print. */
 export function addRunCommands(program: Command): void {

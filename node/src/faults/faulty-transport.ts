@@ -4,9 +4,9 @@
 
 import { isUrgent } from "../adapters/ws-transport/links/outbox.ts";
 import type { Clock, Peer, Transport, TransportEvents } from "../ports.ts";
+import type { Half, Liar } from "./byzantine.ts";
 import type { Hits } from "./hits.ts";
 import { Lane } from "./lane.ts";
-import type { Half, Liar } from "./liar.ts";
 import { LinkProbe, type MeasuredLink } from "./link-probe.ts";
 import {
   askersOf,

@@ -9,11 +9,11 @@ import { fail, InvariantError } from "@timecoin/protocol/types/errors";
 import * as fc from "fast-check";
 import { beforeEach, describe, expect, it } from "vitest";
 import { FakeNode, fakeHash, RICH } from "../../test/fake-node-facts.ts";
-import { ANSWER_LIMITS, AnswerRoom } from "./answer-room.ts";
+import { Turns } from "./call-scheduler.ts";
 import { dispatch } from "./dispatch.ts";
 import { methodNamed, RPC_METHODS } from "./method-table.ts";
 import { MAX_BODY_VALUES } from "./raw-ids.ts";
-import { Turns } from "./turns.ts";
+import { ANSWER_LIMITS, AnswerRoom } from "./response-buffer.ts";
 
 let node: FakeNode;
 let places: number;

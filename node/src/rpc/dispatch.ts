@@ -6,7 +6,7 @@
 import { CodedError, type ErrorCode, InvariantError } from "@timecoin/protocol/types/errors";
 import { closest } from "@timecoin/protocol/types/errors/closest";
 import type { Log, Metrics } from "../ports.ts";
-import type { AnswerPart } from "./answer-room.ts";
+import type { Turns } from "./call-scheduler.ts";
 import { errorObject, type RpcErrorObject } from "./error-numbers.ts";
 import type { CallContext, RpcMethod } from "./method.ts";
 import { methodNamed, RPC_METHODS } from "./method-table.ts";
@@ -20,7 +20,7 @@ import {
   readRequest,
   type Version,
 } from "./request.ts";
-import type { Turns } from "./turns.ts";
+import type { AnswerPart } from "./response-buffer.ts";
 
 export interface DispatchOptions {
   readonly facts: NodeFacts;

@@ -6,11 +6,11 @@
 
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { type ErrorCode, InvariantError } from "@timecoin/protocol/types/errors";
-import { ANSWER_LIMITS, type AnswerLimits, AnswerRoom } from "./answer-room.ts";
+import { Turns } from "./call-scheduler.ts";
 import { type DispatchOptions, dispatch, type RequestContext } from "./dispatch.ts";
 import { errorObject } from "./error-numbers.ts";
 import { BodyReader } from "./read-body.ts";
-import { Turns } from "./turns.ts";
+import { ANSWER_LIMITS, type AnswerLimits, AnswerRoom } from "./response-buffer.ts";
 
 export interface RpcAppOptions extends Omit<DispatchOptions, "turns"> {
   readonly maxBodyBytes: number;

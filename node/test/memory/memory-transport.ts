@@ -7,7 +7,7 @@ import { DEFAULT_PEER_LIMITS } from "../../src/adapters/ws-transport/limits.ts";
 import {
   StrangerWork,
   type WorkShare,
-} from "../../src/adapters/ws-transport/links/stranger-work.ts";
+} from "../../src/adapters/ws-transport/links/untrusted-budget.ts";
 import type { Peer, PeerRole, Transport, TransportEvents } from "../../src/ports.ts";
 import type { MemoryHub, Route } from "./memory-hub.ts";
 

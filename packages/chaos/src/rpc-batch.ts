@@ -14,7 +14,7 @@ export const listOf = <T extends z.ZodType>(item: T) => boundedArray(item, MOST_
 /** What a node takes by default. */
 const MOST_IN_BATCH = 10;
 const TIMEOUT_MS = 30_000;
-/** A node's results to one request have 8 MiB at most (rpc/answer-room.ts). The rest is for what stands around them. */
+/** A node's results to one request have 8 MiB at most (rpc/response-buffer.ts). The rest is for what stands around them. */
 const MAX_ANSWER_BYTES = 9 * 1024 * 1024;
 
 export interface Question {

@@ -8,8 +8,8 @@ import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { SecureContextOptions } from "node:tls";
 import { createServer } from "@timecoin/runtime/node-http";
+import { HttpPlaces } from "./connection-slots.ts";
 import { hostRule } from "./http-host.ts";
-import { HttpPlaces } from "./http-places.ts";
 import { listenError } from "./listen-errors.ts";
 import { OneRequestATurn } from "./one-request-a-turn.ts";
 

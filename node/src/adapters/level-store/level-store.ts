@@ -37,7 +37,7 @@ import {
   UtxoRecord,
   unseal,
 } from "./records.ts";
-import { SnapshotShelf } from "./snapshot-shelf.ts";
+import { SnapshotShelf } from "./snapshots.ts";
 import type { StateAudit } from "./state-audit.ts";
 import { checkSuccession } from "./succession.ts";
 import { StoreView } from "./view.ts";

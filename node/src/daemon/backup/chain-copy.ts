@@ -39,7 +39,7 @@ import { signStatePath, writeSignState } from "../../adapters/signer/sign-state-
 import type { Store } from "../../ports.ts";
 import { BACKUP_MANIFEST, checkBackupFormat, checkDataFormats } from "../data-formats.ts";
 import { chainDirectory, finished, readGenesis } from "../open-chain.ts";
-import { forgetTrust } from "../trust/pending-trust.ts";
+import { forgetTrust } from "../sync/pending-trust.ts";
 import { proveChain } from "./prove-chain.ts";
 
 export interface ChainCopyOptions {

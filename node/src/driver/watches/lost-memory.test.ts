@@ -9,7 +9,7 @@ import type { DiskCopy, TestNode } from "../../../test/driver-node.ts";
 import { MemoryDisk } from "../../../test/memory/memory-disk.ts";
 import { guardKey } from "../../adapters/signer/file-signer.ts";
 import { initSignState } from "../../adapters/signer/init-sign-state.ts";
-import { seenSigning } from "../../daemon/seen-signing.ts";
+import { seenSigning } from "../../daemon/keys/seen-signing.ts";
 import type { LastingSigner } from "../../ports.ts";
 
 const HOLD = 10;

@@ -4,11 +4,11 @@
 // An operating error is a Result or a CodedError with one of these codes. A broken invariant throws
 // InvariantError, which is never caught and ends the process; the write-ahead log makes that safe.
 
+import { FACE_ERRORS } from "./errors/api-errors.ts";
 import { CHAIN_ERRORS } from "./errors/chain-errors.ts";
 import { CHAOS_ERRORS } from "./errors/chaos-errors.ts";
 import type { ErrorEntry } from "./errors/error-entry.ts";
-import { FACE_ERRORS } from "./errors/face-errors.ts";
-import { LINK_ERRORS } from "./errors/links-errors.ts";
+import { LINK_ERRORS } from "./errors/link-errors.ts";
 import { shortened } from "./user-text.ts";
 
 export const ERRORS = {

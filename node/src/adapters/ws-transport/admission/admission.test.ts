@@ -7,10 +7,10 @@ import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../../test/memory/virtual-clock.ts";
 import { ipGrouping } from "../ip-groups.ts";
 import { DEFAULT_PEER_LIMITS, type PeerLimits } from "../limits.ts";
+import { type Place, placeToGive } from "./eviction.ts";
 import { HandshakeRate } from "./handshake-rate.ts";
 import { PendingHandshakes } from "./pending-handshakes.ts";
 import { ProtectedPeers } from "./protected-peers.ts";
-import { type Place, placeToGive } from "./stranger-places.ts";
 
 const groupsOf = ipGrouping(["10.0.0.0/8"]);
 

@@ -5,13 +5,13 @@
 import { rangeOf } from "@timecoin/protocol/types/ip-range";
 import type { Clock, Peer, TransportEvents } from "../../../ports.ts";
 import { formatPeerAddress, parseHostPort } from "../addresses/peer-address.ts";
-import { type Place, placeToGive } from "../admission/stranger-places.ts";
+import { type Place, placeToGive } from "../admission/eviction.ts";
 import type { CloseReason, LinkEnd } from "../close-code.ts";
 import type { PeerLimits } from "../limits.ts";
 import { type Channel, Link } from "./link.ts";
 import { type Settlement, settleDuplicate } from "./settle-duplicate.ts";
 import { StrangerRoom } from "./stranger-room.ts";
-import { StrangerWork } from "./stranger-work.ts";
+import { StrangerWork } from "./untrusted-budget.ts";
 
 export type Candidate = Omit<Channel, "ws" | "socket">;
 

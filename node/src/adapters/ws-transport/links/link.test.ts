@@ -9,7 +9,7 @@ import { ipGrouping } from "../ip-groups.ts";
 import { DEFAULT_PEER_LIMITS } from "../limits.ts";
 import { type Channel, Link } from "./link.ts";
 import { StrangerRoom } from "./stranger-room.ts";
-import { StrangerWork } from "./stranger-work.ts";
+import { StrangerWork } from "./untrusted-budget.ts";
 
 class FakeWs extends EventEmitter {
   isPaused = false;

@@ -20,7 +20,7 @@ import type { IpGroups } from "../ip-groups.ts";
 import { FRAME_COST_BYTES, type PeerLimits } from "../limits.ts";
 import { Outbox } from "./outbox.ts";
 import type { RoomPart, StrangerRoom } from "./stranger-room.ts";
-import { PIECE_MS, type WorkShare } from "./stranger-work.ts";
+import { PIECE_MS, type WorkShare } from "./untrusted-budget.ts";
 
 /** The result of the hello exchange: an open socket and the authenticated peer. */
 export interface Channel {

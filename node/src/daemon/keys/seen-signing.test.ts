@@ -3,9 +3,9 @@ import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import { doubleSigned } from "@timecoin/protocol/test/ledger-fixtures";
 import { PREVOTE } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
-import { DriverNetwork } from "../../test/driver-network.ts";
-import { MemoryWal } from "../../test/memory/memory-wal.ts";
-import { encodeWalRecord } from "../driver/core/wal-record.ts";
+import { DriverNetwork } from "../../../test/driver-network.ts";
+import { MemoryWal } from "../../../test/memory/memory-wal.ts";
+import { encodeWalRecord } from "../../driver/core/wal-record.ts";
 import { seenSigning } from "./seen-signing.ts";
 
 /** Three of four validators at a height; the fourth was down from height 5 on. */

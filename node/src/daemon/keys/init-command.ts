@@ -5,11 +5,11 @@
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
-import { lockDataDir } from "../adapters/data-dir-lock.ts";
-import type { InitOutcome } from "../adapters/signer/init-sign-state.ts";
-import { readPublicKey } from "../adapters/signer/seed-file.ts";
-import { signStatePath } from "../adapters/signer/sign-state-file.ts";
-import { finished, openChain } from "./open-chain.ts";
+import { lockDataDir } from "../../adapters/data-dir-lock.ts";
+import type { InitOutcome } from "../../adapters/signer/init-sign-state.ts";
+import { readPublicKey } from "../../adapters/signer/seed-file.ts";
+import { signStatePath } from "../../adapters/signer/sign-state-file.ts";
+import { finished, openChain } from "../open-chain.ts";
 import { initKey, nextKeyFileOf } from "./open-signer.ts";
 import { validatorWith } from "./own-keys.ts";
 

@@ -10,8 +10,8 @@ import { CodedError, type ErrorCode } from "@timecoin/protocol/types/errors";
 import type { Member } from "@timecoin/protocol/types/validator-state";
 import { foreignAccess } from "@timecoin/runtime/local-files";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
-import { readPublicKey } from "../adapters/signer/seed-file.ts";
-import type { Log, Store } from "../ports.ts";
+import { readPublicKey } from "../../adapters/signer/seed-file.ts";
+import type { Log, Store } from "../../ports.ts";
 
 /** The genesis validator with this key. For one that joined later, see joinedWith. */
 export const memberOf = (genesis: Genesis, publicKey: Uint8Array) =>

@@ -4,8 +4,8 @@ import { ManifestSums } from "@timecoin/protocol/ledger/snapshot";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
-import type { LevelStore } from "../adapters/level-store/level-store.ts";
-import type { Clock, Log, Metrics } from "../ports.ts";
+import type { LevelStore } from "../../adapters/level-store/level-store.ts";
+import type { Clock, Log, Metrics } from "../../ports.ts";
 
 export interface ChainUpkeepOptions {
   readonly config: Pick<NodeConfig, "store">;

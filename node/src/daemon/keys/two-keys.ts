@@ -5,8 +5,8 @@
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Height } from "@timecoin/protocol/types/chain";
-import type { ChainState } from "../driver/chain/chain-state.ts";
-import type { LastingSigner, Log, SignPlace, SignRequest, SignResult } from "../ports.ts";
+import type { ChainState } from "../../driver/chain/chain-state.ts";
+import type { LastingSigner, Log, SignPlace, SignRequest, SignResult } from "../../ports.ts";
 
 export interface TwoKeysOptions {
   readonly first: LastingSigner;

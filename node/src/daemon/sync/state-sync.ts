@@ -5,15 +5,18 @@ import { realpathSync } from "node:fs";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
-import type { LevelStore } from "../adapters/level-store/level-store.ts";
-import { openLevelStore } from "../adapters/level-store/open.ts";
-import { RestoredDatabase, takeRestoredPlace } from "../adapters/level-store/restored-database.ts";
-import { refuseFirstBlock } from "../driver/state-sync/first-block.ts";
-import type { SnapshotSink, StateSyncOutcome } from "../driver/state-sync/phase.ts";
-import { StateSync } from "../driver/state-sync/state-sync.ts";
-import type { TrustedBlock } from "../driver/state-sync/trusted-links.ts";
-import type { Clock, Log, Metrics, Peer, Transport } from "../ports.ts";
-import { chainDirectory, finished, type OpenChain } from "./open-chain.ts";
+import type { LevelStore } from "../../adapters/level-store/level-store.ts";
+import { openLevelStore } from "../../adapters/level-store/open.ts";
+import {
+  RestoredDatabase,
+  takeRestoredPlace,
+} from "../../adapters/level-store/restored-database.ts";
+import { refuseFirstBlock } from "../../driver/state-sync/first-block.ts";
+import type { SnapshotSink, StateSyncOutcome } from "../../driver/state-sync/phase.ts";
+import { StateSync } from "../../driver/state-sync/state-sync.ts";
+import type { TrustedBlock } from "../../driver/state-sync/trusted-links.ts";
+import type { Clock, Log, Metrics, Peer, Transport } from "../../ports.ts";
+import { chainDirectory, finished, type OpenChain } from "../open-chain.ts";
 
 /** Minimum blocks to fetch up to the snapshot's: /status reads the latest certificates. */
 const LEAST_BLOCKS = 16;

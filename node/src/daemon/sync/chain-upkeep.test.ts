@@ -2,8 +2,8 @@ import { ledgerWorld } from "@timecoin/protocol/test/ledger-fixtures";
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import { describe, expect, it } from "vitest";
-import { VirtualClock } from "../../test/memory/virtual-clock.ts";
-import { RecordedMetrics } from "../../test/recorded-metrics.ts";
+import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
+import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
 import { ChainUpkeep, type ChainUpkeepOptions } from "./chain-upkeep.ts";
 
 type Made = Parameters<ChainUpkeepOptions["store"]["makeSnapshot"]>[1];

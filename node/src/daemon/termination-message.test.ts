@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { leaveLastWord } from "./last-word.ts";
+import { leaveLastWord } from "./termination-message.ts";
 
 it("writes the code into the kubelet's file, and creates none if it is missing", () => {
   const folder = mkdtempSync(join(tmpdir(), "last-word-"));

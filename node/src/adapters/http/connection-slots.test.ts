@@ -1,6 +1,6 @@
 import { Socket } from "node:net";
 import { expect, it } from "vitest";
-import { HttpPlaces } from "./http-places.ts";
+import { HttpPlaces } from "./connection-slots.ts";
 
 it.each([
   ["10.0.0.1", 2],

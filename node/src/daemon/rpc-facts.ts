@@ -5,11 +5,11 @@ import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import { ejectedOf } from "@timecoin/protocol/ledger/validator-state";
 import type { Height } from "@timecoin/protocol/types/chain";
-import { systemClock } from "../../adapters/system-clock.ts";
-import type { ChainState } from "../../driver/chain/chain-state.ts";
-import type { Driver } from "../../driver/driver.ts";
-import type { LastingSigner } from "../../ports.ts";
-import type { ConsensusFacts, NodeFacts } from "../../rpc/node-facts.ts";
+import { systemClock } from "../adapters/system-clock.ts";
+import type { ChainState } from "../driver/chain/chain-state.ts";
+import type { Driver } from "../driver/driver.ts";
+import type { LastingSigner } from "../ports.ts";
+import type { ConsensusFacts, NodeFacts } from "../rpc/node-facts.ts";
 
 type About = "version" | "nodeId" | "genesis" | "genesisHash" | "nextKey";
 

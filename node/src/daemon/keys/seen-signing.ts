@@ -8,9 +8,9 @@ import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { validatorsAt } from "@timecoin/protocol/ledger/validator-state";
 import type { Certificate, Height } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
-import type { Input } from "../consensus/api.ts";
-import { decodeWalRecord } from "../driver/core/wal-record.ts";
-import type { Store, Wal } from "../ports.ts";
+import type { Input } from "../../consensus/api.ts";
+import { decodeWalRecord } from "../../driver/core/wal-record.ts";
+import type { Store, Wal } from "../../ports.ts";
 
 export interface SeenSigningOptions {
   /** 32 bytes. */

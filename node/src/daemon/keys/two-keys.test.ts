@@ -4,12 +4,12 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { beforeEach, describe, expect, it } from "vitest";
-import { MemoryDisk } from "../../test/memory/memory-disk.ts";
-import { guardKey, type SignStateOptions } from "../adapters/signer/file-signer.ts";
-import { initSignState } from "../adapters/signer/init-sign-state.ts";
-import { guardNextKey } from "../adapters/signer/next-key.ts";
-import { asidePath } from "../adapters/signer/sign-state-file.ts";
-import type { Signer } from "../ports.ts";
+import { MemoryDisk } from "../../../test/memory/memory-disk.ts";
+import { guardKey, type SignStateOptions } from "../../adapters/signer/file-signer.ts";
+import { initSignState } from "../../adapters/signer/init-sign-state.ts";
+import { guardNextKey } from "../../adapters/signer/next-key.ts";
+import { asidePath } from "../../adapters/signer/sign-state-file.ts";
+import type { Signer } from "../../ports.ts";
 import { TwoKeys } from "./two-keys.ts";
 
 const OLD = openSigningKey(new Uint8Array(32).fill(7));
