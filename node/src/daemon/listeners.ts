@@ -1,20 +1,24 @@
 // The daemon's HTTP listeners: operations, RPC, and the admin API over TLS. Each has its own port
 // and connection slots, so that the clients of one cannot exhaust another.
 
-import type { InvariantError } from "@timecoin/protocol/types/errors";
+import { type InvariantError, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import type { NodeLog } from "../adapters/log.ts";
 import type { PromMetrics } from "../adapters/metrics.ts";
 import { systemClock, threadCpuMs } from "../adapters/system-clock.ts";
+import { parsePeerAddress } from "../adapters/ws-transport/addresses/peer-address.ts";
 import type { NodeIdentity } from "../adapters/ws-transport/handshake/node-identity.ts";
+import type { WsTransport } from "../adapters/ws-transport/ws-transport.ts";
+import type { Driver } from "../driver/driver.ts";
 import type { Faults } from "../faults/open-faults.ts";
-import type { AdminFacts } from "../ops/admin-facts.ts";
+import type { AdminFacts, Reloaded } from "../ops/admin-facts.ts";
 import type { BearerToken } from "../ops/bearer-token.ts";
 import { createOpsApp } from "../ops/ops-app.ts";
 import type { NodeFacts } from "../rpc/node-facts.ts";
 import { createRpcApp } from "../rpc/rpc-app.ts";
+import { ConfigReload } from "./reload.ts";
 import { measureSync } from "./status/sync-state.ts";
 
 interface Tools {
@@ -64,21 +68,15 @@ export async function openRpc(options: RpcOptions): Promise<HttpListener> {
   return await listenHttp(rpcAppOf(options), { what: "RPC", ...options.config.rpc });
 }
 
-interface AdminListenerOptions {
-  readonly config: NodeConfig;
-  readonly log: NodeLog;
-  readonly identity: NodeIdentity;
-  readonly facts: AdminFacts;
-  readonly token: () => BearerToken;
-  readonly faults: Faults | undefined;
-  readonly rpc: RpcOptions;
-}
-
 /**
  * Uses the peer links' certificate, so a client that knows the node id can authenticate the node.
  */
-export async function openAdmin(options: AdminListenerOptions): Promise<HttpListener> {
-  const { config, log, identity, facts, token, faults, rpc } = options;
+async function openAdmin(
+  options: ControlOptions,
+  facts: AdminFacts,
+  token: () => BearerToken,
+): Promise<HttpListener> {
+  const { config, log, identity, faults, rpc } = options;
   // Loaded lazily: express is 1.2 MB of code that a node without an admin token does not need.
   const { createAdminApp } = await import("../ops/admin-app.ts");
   const { nodeWallet } = await import("./node-wallet.ts");
@@ -91,4 +89,76 @@ export async function openAdmin(options: AdminListenerOptions): Promise<HttpList
   });
   const { host, port } = config.admin;
   return await listenHttp(app, { what: "admin", host, port, tls: identity.serverOptions() });
+}
+
+interface ControlOptions {
+  readonly config: NodeConfig;
+  readonly readConfig: () => Result<NodeConfig>;
+  readonly log: NodeLog;
+  readonly identity: NodeIdentity;
+  readonly transport: WsTransport;
+  readonly driver: Driver;
+  readonly rpc: RpcOptions;
+  readonly faults: Faults | undefined;
+  readonly lifecycle: { draining: boolean; readonly stopping: AbortController };
+}
+
+interface Control {
+  /** Undefined if no token file is configured. */
+  readonly admin: HttpListener | undefined;
+  readonly reload: () => Result<Reloaded>;
+}
+
+/**
+ * Sets up runtime control: configuration reload, and the admin API if a token file is configured.
+ * Apart from bans, their changes last only until the process exits.
+ * @throws CodedError ADMIN_TOKEN_FILE, and what opening a listener throws.
+ */
+export async function openControl(options: ControlOptions): Promise<Control> {
+  const configuration = new ConfigReload(options);
+  const reload = (): Result<Reloaded> => configuration.reload();
+  const { token } = configuration;
+  if (token === undefined) return { admin: undefined, reload };
+  const facts = adminFacts(options, reload);
+  // A reload can change the token, but never remove it.
+  const current = () => configuration.token ?? token;
+  const admin = await openAdmin(options, facts, current);
+  return { admin, reload };
+}
+
+/** The source of an address in the address book, when that source is not a peer. */
+const OPERATOR = "operator";
+
+function adminFacts(options: ControlOptions, reload: () => Result<Reloaded>): AdminFacts {
+  const { log, transport, driver, lifecycle } = options;
+  return {
+    bans: transport.bans,
+    logLevel: () => log.level(),
+    setLogLevel: (level) => log.setLevel(level),
+    peers: () =>
+      driver.peers.all().map(({ peer }) => ({
+        id: peer.id,
+        address: peer.address,
+        linkIp: peer.linkIp,
+        role: peer.role,
+        inbound: !peer.outbound,
+        connectedAtMs: peer.connectedAtMs,
+      })),
+    addPeer: (address) => {
+      const parsed = parsePeerAddress(address);
+      if (!parsed.ok) return parsed;
+      transport.learn([address], OPERATOR);
+      return ok(address);
+    },
+    dropPeer: (id) => {
+      const isLinked = transport.peers().some((peer) => peer.id === id);
+      if (isLinked) transport.disconnect(id, "dropped by the operator", 0);
+      return isLinked;
+    },
+    isDraining: () => lifecycle.draining,
+    setDraining: (isDraining) => {
+      lifecycle.draining = isDraining || lifecycle.stopping.signal.aborted;
+    },
+    reload,
+  };
 }

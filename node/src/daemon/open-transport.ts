@@ -2,6 +2,7 @@
 
 import { lookup } from "node:dns";
 import { networkInterfaces } from "node:os";
+import { parseIp, rangeOf, SIDECAR_ADDRESSES } from "@timecoin/protocol/types/ip-range";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { NodeLog } from "../adapters/log.ts";
 import { systemClock } from "../adapters/system-clock.ts";
@@ -11,7 +12,6 @@ import { openWsTransport, type WsTransport } from "../adapters/ws-transport/ws-t
 import type { ChainState } from "../driver/chain/chain-state.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { Metrics } from "../ports.ts";
-import { clusterRangesOf, type HostFacts } from "./cluster-ranges.ts";
 import type { OpenChain } from "./open-chain.ts";
 
 export interface OpenTransportOptions extends Pick<OpenChain, "genesis" | "genesisHash"> {
@@ -61,3 +61,32 @@ export function protectValidators(transport: WsTransport, chain: ChainState): vo
   const { validators, nextValidators } = chain.head.validatorState;
   transport.protect([...validators, ...nextValidators].map(({ nodeKey }) => nodeKey));
 }
+
+/** Not routed on the internet. Some clusters take their pod addresses from it. */
+const RESERVED_RANGE = "240.0.0.0/4";
+/** The prefix length of an IPv6 site. A cluster's pods usually share one. */
+const SITE_BITS = 48;
+
+interface HostFacts {
+  readonly isPod: boolean;
+  /** The addresses of all network interfaces. */
+  readonly addresses: readonly string[];
+}
+
+/**
+ * The address ranges exempt from per-address limits and bans. In a Kubernetes pod the node adds the
+ * platform-specific ones, so that one configuration fits every cluster. It adds nothing if no range
+ * is configured.
+ */
+export function clusterRangesOf(configured: readonly string[], host: HostFacts): readonly string[] {
+  if (configured.length === 0 || !host.isPod) return configured;
+  const sites = host.addresses
+    .map((address) => parseIp(address) ?? [])
+    .filter(isGlobalIpv6)
+    .map((bytes) => rangeOf(bytes, SITE_BITS).text);
+  return [...configured, RESERVED_RANGE, ...SIDECAR_ADDRESSES, ...sites];
+}
+
+/** In 2000::/3. */
+const isGlobalIpv6 = (bytes: readonly number[]): boolean =>
+  bytes.length === 16 && (bytes[0] ?? 0) >> 5 === 1;

@@ -7,7 +7,8 @@ import { decodeText } from "@timecoin/protocol/types/user-text";
 import { readPlainFile } from "@timecoin/runtime/bounded-read";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { NodeLog } from "../adapters/log.ts";
-import { changedLeaves } from "../config/changed-leaves.ts";
+import { valueAt } from "../config/layer.ts";
+import { CONFIG_LEAVES } from "../config/leaves.ts";
 import type { Reloaded } from "../ops/admin-facts.ts";
 import { BearerToken } from "../ops/bearer-token.ts";
 import { warnOfOpenFile } from "./keys/own-keys.ts";
@@ -106,3 +107,11 @@ function readToken(path: string): Result<BearerToken, "ADMIN_TOKEN_FILE"> {
   const token = BearerToken.read(text);
   return token.ok ? token : fail(token.code, `${path}: ${token.reason}`);
 }
+
+const textAt = (config: NodeConfig, path: string): string | undefined =>
+  JSON.stringify(valueAt(config, path.split(".")));
+
+const changedLeaves = (before: NodeConfig, after: NodeConfig): readonly string[] =>
+  CONFIG_LEAVES.map(({ path }) => path).filter(
+    (path) => textAt(before, path) !== textAt(after, path),
+  );

@@ -3,10 +3,19 @@
 // must not be restarted for that.
 
 import type { RequestListener } from "node:http";
+import type { UnixMs } from "@timecoin/protocol/types/chain";
+import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { PromMetrics } from "../adapters/metrics.ts";
 import type { Log } from "../ports.ts";
-import type { OpsFacts } from "./ops-facts.ts";
 import { caughtUp, ready, safeToStop, type Verdict } from "./probes.ts";
+
+/** What the endpoints read from the node. Must be cheap: several clients probe every few seconds. */
+interface OpsFacts {
+  nowMs(): UnixMs;
+  /** True once start-up is complete: store open, log replayed, listeners up. */
+  isStarted(): boolean;
+  status(): NodeStatus;
+}
 
 export interface OpsAppOptions {
   readonly facts: OpsFacts;

@@ -80,3 +80,19 @@ export class Turns {
     return nowMs < this.#sliceEndMs;
   }
 }
+
+/** A few milliseconds' worth of the most expensive items, which are whole transactions. */
+const SLICE = 16;
+
+/** Maps a list that can have thousands of items, yielding to the event loop between slices. */
+export async function mapInSlices<T, R>(
+  items: readonly T[],
+  map: (item: T) => R,
+): Promise<readonly R[]> {
+  const mapped: R[] = [];
+  for (const [index, item] of items.entries()) {
+    if (index > 0 && index % SLICE === 0) await new Promise((resolve) => setImmediate(resolve));
+    mapped.push(map(item));
+  }
+  return mapped;
+}

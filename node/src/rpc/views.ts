@@ -18,7 +18,7 @@ import type {
 } from "@timecoin/protocol/types/chain";
 import type { Ejected } from "@timecoin/protocol/types/validator-state";
 import * as z from "zod";
-import { mapInSlices } from "./in-slices.ts";
+import { mapInSlices } from "./call-scheduler.ts";
 import { amountFields, hash, height } from "./method.ts";
 import type { NodeFacts } from "./node-facts.ts";
 import { storedBlock } from "./stored-block.ts";

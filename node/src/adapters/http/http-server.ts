@@ -4,12 +4,11 @@
 
 import type { RequestListener, Server, ServerOptions } from "node:http";
 import { createServer as createTlsServer } from "node:https";
-import type { Socket } from "node:net";
+import { isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { SecureContextOptions } from "node:tls";
 import { createServer } from "@timecoin/runtime/node-http";
 import { HttpPlaces } from "./connection-slots.ts";
-import { hostRule } from "./http-host.ts";
 import { listenError } from "./listen-errors.ts";
 import { OneRequestATurn } from "./one-request-a-turn.ts";
 
@@ -155,4 +154,34 @@ export function listenHttp(handler: RequestListener, options: HttpOptions): Prom
       });
     });
   });
+}
+
+// Validates the Host header against DNS rebinding: a web page can point its own name at this
+// machine and reach a local-only listener, but that name then appears in the header. IP addresses
+// and localhost are always allowed.
+
+const isLoopback = (host: string): boolean =>
+  host === "localhost" || host === "::1" || host.startsWith("127.");
+
+/** The name in a Host header, without port and brackets. */
+function nameIn(header: string): string {
+  const bracketed = /^\[([^\]]*)\](?::\d+)?$/.exec(header)?.[1];
+  return (bracketed ?? header.replace(/:\d+$/, "")).toLowerCase().replace(/\.$/, "");
+}
+
+/**
+ * The Host header check for a listener on `listenHost`. Without `names`, a loopback listener allows
+ * no name, and any other allows all, since it cannot know the names that its clients use.
+ */
+function hostRule(
+  listenHost: string,
+  names: readonly string[],
+): (header: string | undefined) => boolean {
+  const known = new Set(names.map((name) => name.toLowerCase()));
+  const takesAny = known.size === 0 && !isLoopback(listenHost);
+  return (header) => {
+    if (header === undefined || takesAny) return true;
+    const name = nameIn(header);
+    return name === "localhost" || isIP(name) !== 0 || known.has(name);
+  };
 }

@@ -3,6 +3,8 @@
 // recovered, and damage to it throws STORE_CORRUPT. Older blocks and indexes can be, so their loss
 // is only reported.
 
+import { performance } from "node:perf_hooks";
+import { setTimeout as pause } from "node:timers/promises";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
@@ -11,7 +13,7 @@ import { utxoElement } from "@timecoin/protocol/ledger/state-root";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { storeError } from "./errors.ts";
-import { type LevelDatabase } from "./reads.ts";
+import { type LevelDatabase, StoreView } from "./reads.ts";
 import {
   ADDRESS_RANGE,
   BALANCE_RANGE,
@@ -27,7 +29,7 @@ import {
 
 /**
  * "quick" reads all outputs and the newest blocks, and checks a large state in the background
- * (state-audit.ts). "full" reads all blocks and hashes every output.
+ * (StateAudit). "full" reads all blocks and hashes every output.
  */
 export type Audit = "quick" | "full";
 
@@ -62,6 +64,28 @@ export async function eachBatch(db: LevelDatabase, range: Range, take: Take): Pr
     await iterator.close();
   }
 }
+
+/** Records per slice (about 2 ms), and the pause after each as a multiple of its duration. */
+const SLICE_RECORDS = 200;
+const PAUSE_FACTOR = 9;
+
+/** Reads a past state in the background, in slices with pauses. Stops early once `isOver`. */
+export const inSlices =
+  (db: LevelDatabase, { options }: StoreView, isOver: () => boolean): ReadRange =>
+  async (range, take) => {
+    const iterator = db.iterator({ ...range, ...options, fillCache: false });
+    try {
+      while (!isOver()) {
+        const records = await iterator.nextv(SLICE_RECORDS);
+        if (records.length === 0) return;
+        const startedAtMs = performance.now();
+        await take(records);
+        await pause(Math.ceil(PAUSE_FACTOR * (performance.now() - startedAtMs)));
+      }
+    } finally {
+      await iterator.close();
+    }
+  };
 
 /** Checks that the head's block exists and matches the head. */
 export function checkTip(db: LevelDatabase, { head }: StoredHead): void {
@@ -153,4 +177,42 @@ export async function areListsWhole(read: ReadRange, state: StoredHead): Promise
     throw error;
   }
   return listed === state.utxoCount && counted === state.utxoCount && supply === state.head.supply;
+}
+
+/**
+ * Checks a large state (the unspent outputs and their indexes, as of opening) in the background. If
+ * it finds damage, the store's next write fails, and the next start checks everything before it
+ * opens. Until then the node may misjudge a transaction, in which case it disagrees with the quorum
+ * and halts (docs/adr/0024).
+ */
+export class StateAudit {
+  readonly #ended: Promise<void>;
+  #damage: CodedError | undefined;
+  #isClosed = false;
+
+  constructor(db: LevelDatabase, state: StoredHead) {
+    const view = new StoreView(db.snapshot());
+    const read = inSlices(db, view, () => this.#isClosed);
+    const audit = async (): Promise<void> => {
+      await checkUtxos(read, state, "quick");
+      if (!(await areListsWhole(read, state)))
+        throw corrupt("balances or lists by address are damaged");
+    };
+    this.#ended = audit()
+      .catch((error: unknown) => {
+        // An interrupted audit proves nothing.
+        if (!this.#isClosed) this.#damage = storeError(error, db.location);
+      })
+      .then(() => view.release());
+  }
+
+  /** STORE_CORRUPT, once it is found. */
+  get damage(): CodedError | undefined {
+    return this.#damage;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#ended;
+  }
 }

@@ -20,10 +20,9 @@ import type {
 } from "@timecoin/protocol/types/ledger";
 import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import type { SnapshotSums, Snapshots, Store } from "../../ports.ts";
-import { writeBatch } from "./batch.ts";
+import type { StateAudit } from "./audit.ts";
 import { storeError } from "./errors.ts";
-import { dropLowest } from "./prune.ts";
-import { isDamage, type LevelDatabase, readBlock, readRecord } from "./reads.ts";
+import { isDamage, type LevelDatabase, readBlock, readRecord, StoreView } from "./reads.ts";
 import {
   addressRange,
   BalanceRecord,
@@ -38,10 +37,17 @@ import {
   unseal,
 } from "./records.ts";
 import { SnapshotShelf } from "./snapshots.ts";
-import type { StateAudit } from "./state-audit.ts";
 import { checkSuccession } from "./succession.ts";
-import { StoreView } from "./view.ts";
-import { blockWrites, netChange, put, putHead, utxoWrites, type Write } from "./writes.ts";
+import {
+  blockWrites,
+  dropLowest,
+  netChange,
+  put,
+  putHead,
+  utxoWrites,
+  type Write,
+  writeBatch,
+} from "./writes.ts";
 
 /** Further holes are not tracked; they are found once these are repaired. */
 const MAX_HOLES = 10_000;

@@ -16,6 +16,7 @@ import {
   eachBatch,
   lostBlocks,
   type ReadRange,
+  StateAudit,
 } from "./audit.ts";
 import { storeError } from "./errors.ts";
 import { LevelStore, type StoredState } from "./level-store.ts";
@@ -40,7 +41,6 @@ import {
   VersionRecord,
 } from "./records.ts";
 import { removeUnfinished } from "./restored-database.ts";
-import { StateAudit } from "./state-audit.ts";
 
 /**
  * The quick audit reads up to this many outputs before opening (half a second); more, in the

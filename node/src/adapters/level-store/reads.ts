@@ -7,7 +7,6 @@ import type { CodedError } from "@timecoin/protocol/types/errors";
 import { ClassicLevel } from "classic-level";
 import { storeError } from "./errors.ts";
 import { KEYS, type Schema, unseal } from "./records.ts";
-import type { StoreView } from "./view.ts";
 
 export type LevelDatabase = ClassicLevel<Uint8Array, Uint8Array>;
 
@@ -51,3 +50,29 @@ export function readBlock(db: LevelDatabase, height: Height): CertifiedBlock | u
 /** Whether the disk failed to return the data, or returned it corrupted. */
 export const isDamage = ({ code }: CodedError): boolean =>
   code === "STORE_CORRUPT" || code === "STORE_IO";
+
+type Snapshot = ReturnType<ClassicLevel<Uint8Array, Uint8Array>["snapshot"]>;
+
+/**
+ * A state of the database that stays readable while later ones are written. It is reference
+ * counted, and closed when its last holder releases it.
+ */
+export class StoreView {
+  /** The options for every read of this state. */
+  readonly options: { readonly snapshot: Snapshot };
+  #holders = 1;
+
+  /** The creator is the first holder. */
+  constructor(snapshot: Snapshot) {
+    this.options = { snapshot };
+  }
+
+  hold(): void {
+    this.#holders++;
+  }
+
+  async release(): Promise<void> {
+    this.#holders--;
+    if (this.#holders === 0) await this.options.snapshot.close();
+  }
+}

@@ -9,7 +9,6 @@ import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
 import type { Height, Satoshi } from "@timecoin/protocol/types/chain";
 import { systemDisk } from "../disk.ts";
 import { eachBatch } from "./audit.ts";
-import { writeBatch } from "./batch.ts";
 import { type StoredState } from "./level-store.ts";
 import { type LevelDatabase, readBlock } from "./reads.ts";
 import {
@@ -25,7 +24,15 @@ import {
   unseal,
   VersionRecord,
 } from "./records.ts";
-import { blockWrites, outputWrites, put, putBase, putHead, type Write } from "./writes.ts";
+import {
+  blockWrites,
+  outputWrites,
+  put,
+  putBase,
+  putHead,
+  type Write,
+  writeBatch,
+} from "./writes.ts";
 
 /** A batch is written once it reaches this size. */
 const BATCH_BYTES = 1024 * 1024;

@@ -9,10 +9,9 @@ import { orThrow } from "@timecoin/protocol/types/errors";
 import { MAX_CHUNK_OUTPUTS, OUTPUT_RECORD_BYTES } from "@timecoin/protocol/types/limits";
 import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import type { SnapshotSums, Snapshots } from "../../ports.ts";
-import { type LevelDatabase } from "./reads.ts";
+import { inSlices } from "./audit.ts";
+import { type LevelDatabase, StoreView } from "./reads.ts";
 import { KEYS, outPointOfKey, UTXO_RANGE, UtxoRecord, unseal } from "./records.ts";
-import { inSlices } from "./slices.ts";
-import { StoreView } from "./view.ts";
 
 /** The previous snapshot is kept so that a peer that started with it can finish. */
 const KEPT = 2;

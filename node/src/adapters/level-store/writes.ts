@@ -4,9 +4,11 @@
 import { encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { validatorStateToWire } from "@timecoin/protocol/codec/validator-state";
+import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
 import { pooledEncoding } from "@timecoin/protocol/crypto/pooled-bytes";
 import type { Height, OutPoint } from "@timecoin/protocol/types/chain";
 import type { BlockCommit, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
+import { type LevelDatabase, readBlock } from "./reads.ts";
 import {
   BalanceRecord,
   corrupt,
@@ -132,4 +134,51 @@ export class Balances {
       return next.count === 0 ? { type: "del", key } : put(key, BalanceRecord, next);
     });
   }
+}
+
+/**
+ * Writes all records atomically. A chained batch costs 1.6 µs of event loop time per record; an
+ * array costs 3.9 µs, because the library copies and checks each one.
+ */
+export async function writeBatch(
+  db: LevelDatabase,
+  writes: readonly Write[],
+  options: { readonly sync: boolean },
+): Promise<void> {
+  const batch = db.batch();
+  for (const write of writes) {
+    if (write.type === "put") batch.put(write.key, write.value);
+    else batch.del(write.key);
+  }
+  await batch.write(options);
+}
+
+// Prunes the oldest blocks and their index entries, in small batches.
+
+/** Per batch, so that pruning does not delay the next commit. */
+const MAX_BLOCKS = 32;
+const MAX_TXS = 500;
+
+/** One batch that prunes blocks from `base` up to below `height`, and the new base. */
+export function dropLowest(
+  db: LevelDatabase,
+  base: Height,
+  height: Height,
+): { readonly base: Height; readonly writes: Write[] } {
+  const writes: Write[] = [];
+  let txs = 0;
+  let next = base;
+  while (next < height && next - base < MAX_BLOCKS && txs < MAX_TXS) {
+    const certified = readBlock(db, next);
+    if (certified === undefined) {
+      // A hole: its index entries stay, and point below the base.
+      writes.push({ type: "del", key: KEYS.block(next) });
+    } else {
+      writes.push(...blockDeletes(storedBlockOf(certified)));
+      txs += certified.block.transactions.length;
+    }
+    next++;
+  }
+  writes.push(putBase(next));
+  return { base: next, writes };
 }

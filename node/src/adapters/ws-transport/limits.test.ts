@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { DEFAULT_PEER_LIMITS, peerLimits } from "./limits.ts";
-import { settleDuplicate } from "./links/settle-duplicate.ts";
+import { settleDuplicate } from "./links/link-table.ts";
 import { PeerReports } from "./peer-reports.ts";
 
 describe("limits", () => {

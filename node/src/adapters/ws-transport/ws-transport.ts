@@ -6,8 +6,8 @@
 import type { Bans } from "@timecoin/protocol/types/bans";
 import { fail } from "@timecoin/protocol/types/errors";
 import type { Peer, Timer, Transport, TransportEvents } from "../../ports.ts";
-import { DialNames } from "./addresses/dial-names.ts";
 import { Dialler } from "./addresses/dialler.ts";
+import { DialNames } from "./addresses/host-lookup.ts";
 import { KnownAddresses } from "./addresses/known-addresses.ts";
 import type { PeerAddress } from "./addresses/peer-address.ts";
 import { PendingHandshakes } from "./admission/pending-handshakes.ts";

@@ -5,6 +5,7 @@ import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate
 import { listDigest, membersDigest } from "@timecoin/protocol/crypto/members-digest";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { ejectedOf } from "@timecoin/protocol/ledger/validator-state";
+import type { Height } from "@timecoin/protocol/types/chain";
 import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
@@ -13,7 +14,6 @@ import type { LastingSigner } from "../../ports.ts";
 import { ejectedView } from "../../rpc/views.ts";
 import type { RecentSigners } from "./recent-signers.ts";
 import type { SyncState } from "./sync-state.ts";
-import { whyNoVote } from "./why-no-vote.ts";
 
 function hashesOf(members: readonly Member[]) {
   const listed = members.map(({ validator, from, until, convictedAt, former }) => ({
@@ -120,4 +120,16 @@ function notSigning({ chain, driver, signer }: StatusOptions): string | null {
   const { height, validatorState } = chain.head;
   const own = validatorState.members.find(({ validator }) => chain.isSelf(validator.publicKey));
   return whyNoVote(own, height + 1);
+}
+
+/** Why a key has no vote at height `next`, given the chain's record of it. */
+export function whyNoVote(member: Member | undefined, next: Height): string {
+  if (member === undefined) return "its validator key is not in the chain's validator set";
+  const { from, until, convictedAt } = member;
+  if (convictedAt > 0)
+    return `was ejected for signing two conflicting messages: the evidence is in block ${convictedAt}`;
+  if (until <= next) return `its validator left: it stopped voting at height ${until}`;
+  return from === NEVER
+    ? "its validator is registered and not ready yet: send `time-cli validator ready`"
+    : `its validator votes from height ${from} on`;
 }

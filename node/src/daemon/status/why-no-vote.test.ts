@@ -1,7 +1,7 @@
 import { ledgerWorld } from "@timecoin/protocol/test/ledger-fixtures";
 import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import { expect, it } from "vitest";
-import { whyNoVote } from "./why-no-vote.ts";
+import { whyNoVote } from "./node-status.ts";
 
 it("explains why a key has no vote", () => {
   const [founder] = ledgerWorld().head.validatorState.members as [Member];

@@ -7,7 +7,7 @@ import type { OutPoint } from "@timecoin/protocol/types/chain";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import * as z from "zod";
-import { mapInSlices } from "../in-slices.ts";
+import { mapInSlices } from "../call-scheduler.ts";
 import { addressParam, amountFields, defineMethod, hash } from "../method.ts";
 import type { NodeFacts } from "../node-facts.ts";
 import { addressText, amounts } from "../views.ts";

@@ -6,10 +6,9 @@ import { afterEach, describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../../test/memory/virtual-clock.ts";
 import { ipGrouping } from "../ip-groups.ts";
 import { AddressBook, type BookLimits } from "./address-book.ts";
-import { worthTelling } from "./introductions.ts";
+import { ToldRate, worthTelling } from "./known-addresses.ts";
 import { type PeerAddress, parsePeerAddress } from "./peer-address.ts";
 import { SavedAddresses } from "./saved-addresses.ts";
-import { ToldRate } from "./told-rate.ts";
 
 const DAY_MS = 86_400_000;
 const groupsOf = ipGrouping();

@@ -3,15 +3,16 @@
 
 import { join } from "node:path";
 import { MAX_PEER_ADDRESSES } from "@timecoin/protocol/types/limits";
+import { BoundedMap } from "@timecoin/runtime/pure/bounded-map";
+import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { ProtectedPeers } from "../admission/protected-peers.ts";
 import type { IpGrouping } from "../ip-groups.ts";
 import type { PeerLimits } from "../limits.ts";
 import type { WsTransportOptions } from "../transport-options.ts";
 import { AddressBook } from "./address-book.ts";
-import { worthTelling } from "./introductions.ts";
+import type { AddressEntry } from "./address-entry.ts";
 import { type PeerAddress, parsePeerAddress } from "./peer-address.ts";
 import { SavedAddresses } from "./saved-addresses.ts";
-import { ToldRate } from "./told-rate.ts";
 
 const FILE = "peers.json";
 
@@ -107,4 +108,77 @@ export class KnownAddresses {
       log,
     });
   }
+}
+
+const MAX_PEERS = 1_024;
+
+/**
+ * Limits how many addresses one peer may advertise: a burst, then a few per second. An honest node
+ * sends up to 64 every five seconds. The budget is kept by node id across reconnects, for the
+ * MAX_PEERS most recent ids.
+ */
+export class ToldRate {
+  readonly #perSec: number;
+  readonly #atOnce: number;
+  /** Least recently used first. */
+  readonly #buckets = new BoundedMap<string, TokenBucket>(MAX_PEERS);
+
+  constructor(perSec: number, atOnce: number) {
+    this.#perSec = perSec;
+    this.#atOnce = atOnce;
+  }
+
+  /** Whether `count` more addresses from the peer are accepted. */
+  takes(peerId: string, count: number, nowMs: number): boolean {
+    const bucket = this.#buckets.get(peerId) ?? new TokenBucket(this.#perSec, this.#atOnce, nowMs);
+    this.#buckets.delete(peerId);
+    this.#buckets.set(peerId, bucket);
+    // Rejected addresses cost nothing, so a peer that slows down is heard again.
+    if (bucket.take(0, nowMs) > 0) return false;
+    bucket.take(count, nowMs);
+    return true;
+  }
+}
+
+// Chooses the addresses that a node advertises to its peers: protected peers first, then a few
+// untrusted ones per group, so that an attacker cannot use this node to spread its own. Only tried
+// and self-advertised addresses are shared.
+
+const MAX_UNTRUSTED_OF_GROUP = 4;
+/** After this many consecutive failures an address is not shared, unless it is linked. */
+const FAILURES_TO_HIDE = 3;
+
+/**
+ * @param first the starting offset among protected peers; the caller rotates it, as not all may
+ * fit.
+ */
+export function worthTelling(
+  entries: Iterable<AddressEntry>,
+  isProtected: (peerId: string) => boolean,
+  first: number,
+): readonly string[] {
+  const sure: string[] = [];
+  const untrusted: AddressEntry[] = [];
+  for (const entry of entries) {
+    const isKnown = entry.isConfigured || entry.isTried || entry.isSelfAdvertised;
+    const isUp = entry.linkedSinceMs !== undefined || entry.failures < FAILURES_TO_HIDE;
+    if (!isKnown || !isUp) continue;
+    if (entry.isConfigured || isProtected(entry.address.id)) sure.push(entry.address.text);
+    else untrusted.push(entry);
+  }
+  const start = sure.length === 0 ? 0 : first % sure.length;
+  return [...sure.slice(start), ...sure.slice(0, start), ...fewOfEachGroup(untrusted)];
+}
+
+function fewOfEachGroup(entries: readonly AddressEntry[]): readonly string[] {
+  const counts = new Map<string, number>();
+  const isLinked = (entry: AddressEntry): number => (entry.linkedSinceMs === undefined ? 1 : 0);
+  return entries
+    .toSorted((a, b) => isLinked(a) - isLinked(b))
+    .filter(({ group }) => {
+      const count = (counts.get(group) ?? 0) + 1;
+      counts.set(group, count);
+      return count <= MAX_UNTRUSTED_OF_GROUP;
+    })
+    .map(({ address }) => address.text);
 }

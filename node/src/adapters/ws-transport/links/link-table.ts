@@ -9,9 +9,7 @@ import { type Place, placeToGive } from "../admission/eviction.ts";
 import type { CloseReason, LinkEnd } from "../close-code.ts";
 import type { PeerLimits } from "../limits.ts";
 import { type Channel, Link } from "./link.ts";
-import { type Settlement, settleDuplicate } from "./settle-duplicate.ts";
-import { StrangerRoom } from "./stranger-room.ts";
-import { StrangerWork } from "./untrusted-budget.ts";
+import { StrangerRoom, StrangerWork } from "./untrusted-budget.ts";
 
 export type Candidate = Omit<Channel, "ws" | "socket">;
 
@@ -294,4 +292,32 @@ export function advertisedAddress(candidate: Candidate): string | undefined {
   return parsed.ok
     ? formatPeerAddress(candidate.peerId, parsed.value.host, parsed.value.port)
     : undefined;
+}
+
+// Decides which of two links to one peer is kept. Both sides apply this rule to the same facts, so
+// they agree.
+// - The peer's session differs: it restarted, and the old link is dead.
+// - The same side dialled both: it lost the old link, or it would not have dialled.
+// - Both sides dialled at once: the link dialled by the lower node id is kept. The links are
+//   swapped, so the peer stays connected throughout.
+
+interface LinkFacts {
+  /** This node dialled. */
+  readonly outbound: boolean;
+  readonly sameSession: boolean;
+}
+
+/**
+ * replace: the peer reconnected; swap: same connection on another link; refuse: keep the current
+ * link.
+ */
+type Settlement = "replace" | "swap" | "refuse";
+
+export function settleDuplicate(
+  current: Pick<LinkFacts, "outbound">,
+  incoming: LinkFacts,
+  selfIsLower: boolean,
+): Settlement {
+  if (!incoming.sameSession || incoming.outbound === current.outbound) return "replace";
+  return incoming.outbound === selfIsLower ? "swap" : "refuse";
 }

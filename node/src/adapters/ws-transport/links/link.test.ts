@@ -8,8 +8,7 @@ import { helloOf } from "../../../../test/raw-peer.ts";
 import { ipGrouping } from "../ip-groups.ts";
 import { DEFAULT_PEER_LIMITS } from "../limits.ts";
 import { type Channel, Link } from "./link.ts";
-import { StrangerRoom } from "./stranger-room.ts";
-import { StrangerWork } from "./untrusted-budget.ts";
+import { StrangerRoom, StrangerWork } from "./untrusted-budget.ts";
 
 class FakeWs extends EventEmitter {
   isPaused = false;

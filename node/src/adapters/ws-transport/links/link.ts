@@ -19,7 +19,7 @@ import type { Hello } from "../handshake/hello.ts";
 import type { IpGroups } from "../ip-groups.ts";
 import { FRAME_COST_BYTES, type PeerLimits } from "../limits.ts";
 import { Outbox } from "./outbox.ts";
-import type { RoomPart, StrangerRoom } from "./stranger-room.ts";
+import type { RoomPart, StrangerRoom } from "./untrusted-budget.ts";
 import { PIECE_MS, type WorkShare } from "./untrusted-budget.ts";
 
 /** The result of the hello exchange: an open socket and the authenticated peer. */

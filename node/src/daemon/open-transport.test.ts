@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { ipGrouping } from "../adapters/ws-transport/ip-groups.ts";
-import { clusterRangesOf } from "./cluster-ranges.ts";
+import { clusterRangesOf } from "./open-transport.ts";
 
 const pod = { isPod: true, addresses: ["::1", "fe80::1", "203.0.113.9", "2001:db8:7:1::9"] };
 const groupsOf = ipGrouping(clusterRangesOf(["10.0.0.0/8"], pod));
