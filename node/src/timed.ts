@@ -13,7 +13,7 @@ import { onOutputLost } from "@timecoin/runtime/standard-output";
 import { DAEMON_EXITS, exitFor } from "@timecoin/sdk/node/daemon-exit-codes";
 import { Command, CommanderError } from "commander";
 import { buildVersion } from "./daemon/build-version.ts";
-import { leaveLastWord } from "./daemon/termination-message.ts";
+import { writeTerminationMessage } from "./daemon/termination-message.ts";
 import { compileCacheDirectory } from "./devnet/compile-cache.ts";
 
 const COMMANDS = ["run", "init", "config", "halt", "chain", "devnet", "help"];
@@ -50,7 +50,7 @@ function report(error: unknown): number {
   if (error instanceof CodedError) {
     process.stderr.write(`error ${error.code}: ${error.message}\nnext: ${error.action}\n`);
     // The pod of a task or of a check reports its whole output instead.
-    if (process.argv[2] === "run") leaveLastWord(error.code);
+    if (process.argv[2] === "run") writeTerminationMessage(error.code);
     return exitFor(error.code, refused);
   }
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);

@@ -23,7 +23,7 @@ import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 import { RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { ListSchema } from "../src/reconcile/gather/validator-list.ts";
 
-const CALL = { signal: new AbortController().signal, takeWaitingPlace: () => undefined };
+const CALL = { signal: new AbortController().signal, takeWaitingSlot: () => undefined };
 
 const atOnce = (error: Error | undefined): void => {
   if (error !== undefined) throw error;

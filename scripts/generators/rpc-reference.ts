@@ -1,7 +1,7 @@
 // docs/reference/rpc.md: every JSON-RPC method of the node.
 
 import { HTTP_LIMITS } from "@timecoin/node/internal/adapters/http/http-server";
-import { ANSWER_LIMITS } from "@timecoin/node/internal/rpc/answer-room";
+import { RESPONSE_LIMITS } from "@timecoin/node/internal/rpc/answer-room";
 import { numberTable } from "@timecoin/node/internal/rpc/error-numbers";
 import type { RpcMethod } from "@timecoin/node/internal/rpc/method";
 import { RPC_METHODS } from "@timecoin/node/internal/rpc/method-table";
@@ -62,9 +62,9 @@ Those of bodies, batches, connections and idle time are keys of the [configurati
 | headers | ${maxHeaders}, ${maxHeaderBytes / 1024} KiB in all |
 | time to the end of the headers, and of the body | ${HTTP_LIMITS.headersTimeoutMs / SECOND_MS} s, ${HTTP_LIMITS.requestTimeoutMs / SECOND_MS} s |
 | an idle connection stays open | \`rpc.idleTimeoutMs\`; ${HTTP_LIMITS.idleTimeoutMs / SECOND_MS} s on the operations and admin ports. A shutdown closes it at once |
-| a client that reads nothing of its answer | ${HTTP_LIMITS.answerTimeoutMs / SECOND_MS} s |
-| one answer, a batch counts as one | ${ANSWER_LIMITS.maxAnswerBytes / MIB} MiB, else \`RPC_ANSWER_TOO_LARGE\` |
-| all answers that wait to be read | ${ANSWER_LIMITS.maxPendingBytes / MIB} MiB, else \`RPC_BUSY\` |
+| a client that reads nothing of its answer | ${HTTP_LIMITS.responseTimeoutMs / SECOND_MS} s |
+| one answer, a batch counts as one | ${RESPONSE_LIMITS.maxResponseBytes / MIB} MiB, else \`RPC_ANSWER_TOO_LARGE\` |
+| all answers that wait to be read | ${RESPONSE_LIMITS.maxPendingBytes / MIB} MiB, else \`RPC_BUSY\` |
 | calls that wait in \`waitfortransaction\` | 256, else \`RPC_BUSY\` |
 
 Calls run one after the other, those of a batch too, client addresses in rotation. They take at most about half

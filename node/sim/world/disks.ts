@@ -4,7 +4,7 @@
 
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Height } from "@timecoin/protocol/types/chain";
-import type { SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
+import type { LastSignature } from "../../src/adapters/signer/sign-guard.ts";
 import type { LastingSigner, Wal } from "../../src/ports.ts";
 import type { CrashKeeps } from "../../test/memory/memory-disk.ts";
 import type { ProcessGate } from "./process-gate.ts";
@@ -25,7 +25,7 @@ export interface OpenDisks {
 export type NewDisks = (
   key: SigningKey,
   genesisHash: Uint8Array,
-  last: SignedPlace | undefined,
+  last: LastSignature | undefined,
 ) => Disks;
 
 export interface Disks {

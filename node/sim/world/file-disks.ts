@@ -7,7 +7,7 @@ import type { Disk } from "../../src/adapters/disk.ts";
 import { openFileWal } from "../../src/adapters/file-wal.ts";
 import { guardKey } from "../../src/adapters/signer/file-signer.ts";
 import { guardNextKey } from "../../src/adapters/signer/next-key.ts";
-import type { SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
+import type { LastSignature } from "../../src/adapters/signer/sign-guard.ts";
 import { asidePath, writeSignState } from "../../src/adapters/signer/sign-state-file.ts";
 import { type CrashKeeps, MemoryDisk } from "../../test/memory/memory-disk.ts";
 import type { Disks, DiskTrouble, OpenDisks, Seen } from "./disks.ts";
@@ -22,7 +22,7 @@ export class FileDisks implements Disks {
   readonly #memory = new MemoryDisk();
   readonly #log = new KeptLog();
   readonly #genesisHash: Uint8Array;
-  readonly #first: SignedPlace | undefined;
+  readonly #first: LastSignature | undefined;
   #key: SigningKey;
   #nextKey: SigningKey | undefined;
   #formerKey: Uint8Array | undefined;
@@ -30,7 +30,7 @@ export class FileDisks implements Disks {
   #forgot = false;
 
   /** @param last what the key signed in blocks that stand already. */
-  constructor(key: SigningKey, genesisHash: Uint8Array, last: SignedPlace | undefined) {
+  constructor(key: SigningKey, genesisHash: Uint8Array, last: LastSignature | undefined) {
     this.#key = key;
     this.#genesisHash = genesisHash;
     this.#first = last;
@@ -95,7 +95,7 @@ export class FileDisks implements Disks {
   }
 
   /** The sign state of a key that is vouched for: durable before anything runs. */
-  #begin(last: SignedPlace | undefined): void {
+  #begin(last: LastSignature | undefined): void {
     const owner = { genesisHash: this.#genesisHash, publicKey: this.#key.publicKey };
     const state = { ...owner, minHeight: 0, last: last ?? ("none" as const) };
     this.#memory.fill(false);

@@ -8,7 +8,7 @@ import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import { buildBlock } from "@timecoin/protocol/ledger/build-block";
 import { type Certificate, type Height, PRECOMMIT } from "@timecoin/protocol/types/chain";
 import type { BlockCommit } from "@timecoin/protocol/types/ledger";
-import type { SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
+import type { LastSignature } from "../../src/adapters/signer/sign-guard.ts";
 import { MemoryStore } from "../../test/memory/memory-store.ts";
 import { type Chain, keyOf } from "./chain.ts";
 import { fakeVerify } from "./keyring.ts";
@@ -33,7 +33,7 @@ export function lastSigned(
   history: readonly BlockCommit[],
   genesisHash: Uint8Array,
   index: number,
-): SignedPlace | undefined {
+): LastSignature | undefined {
   const certificate = history.at(-1)?.certified.certificate;
   const signature = certificate?.signatures[index];
   if (certificate === undefined || signature === undefined) return undefined;

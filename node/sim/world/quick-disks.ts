@@ -5,7 +5,7 @@
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { guardSigning, type SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
+import { guardSigning, type LastSignature } from "../../src/adapters/signer/sign-guard.ts";
 import type { LastingSigner, SignRequest, SignResult, Wal } from "../../src/ports.ts";
 import type { CrashKeeps } from "../../test/memory/memory-disk.ts";
 import type { Disks, DiskTrouble, OpenDisks } from "./disks.ts";
@@ -22,19 +22,19 @@ const emptyLog = (height: Height): HeightLog => ({ height, records: [] });
 export class QuickDisks implements Disks {
   trouble: DiskTrouble;
   lies = false;
-  readonly #first: SignedPlace | undefined;
+  readonly #first: LastSignature | undefined;
   #key: SigningKey;
   #log = emptyLog(0);
   #durable = this.#log;
   #durableCount = 0;
-  #last: SignedPlace | undefined;
+  #last: LastSignature | undefined;
   #isLost = false;
   #minHeight: Height = 0;
   /** Only its sign state is used. */
   #next: QuickDisks | undefined;
 
   /** @param last what the key signed in blocks that stand already. */
-  constructor(key: SigningKey, last?: SignedPlace) {
+  constructor(key: SigningKey, last?: LastSignature) {
     this.#key = key;
     this.#first = last;
     this.#last = last;
@@ -125,7 +125,7 @@ export class QuickDisks implements Disks {
   }
 
   #openSigner(gate: ProcessGate): LastingSigner {
-    const last = (): SignedPlace | undefined => this.#last;
+    const last = (): LastSignature | undefined => this.#last;
     const isLost = (): boolean => this.#isLost && this.#last === undefined;
     const minHeight = (): Height => this.#minHeight;
     return {

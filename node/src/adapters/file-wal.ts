@@ -20,10 +20,10 @@ import { type Disk, type FileNumber, isDiskFull, systemDisk } from "./disk.ts";
 import {
   decodeWal,
   heightMark,
-  newWalRoom,
+  newWalBuffer,
   sizeOfWalRecord,
   WAL_HEADER_BYTES,
-  type WalRoom,
+  type WalBuffer,
   writeWalHeader,
   writeWalRecord,
 } from "./wal-format.ts";
@@ -66,7 +66,7 @@ class FileWal implements FileWalLog {
   /** The durable length of the file. */
   #durableBytes = 0;
   /** Reused buffer: space for a header, then the records that the next sync() writes. */
-  #buffer = newWalRoom(BUFFER_BYTES);
+  #buffer = newWalBuffer(BUFFER_BYTES);
   #endBytes = WAL_HEADER_BYTES;
   #failure: CodedError | undefined;
   #closed = false;
@@ -205,7 +205,7 @@ class FileWal implements FileWalLog {
 
   #drop(): void {
     this.#endBytes = WAL_HEADER_BYTES;
-    if (this.#buffer.bytes.length > MAX_KEPT_BYTES) this.#buffer = newWalRoom(BUFFER_BYTES);
+    if (this.#buffer.bytes.length > MAX_KEPT_BYTES) this.#buffer = newWalBuffer(BUFFER_BYTES);
   }
 
   #closeFile(): void {
@@ -242,8 +242,8 @@ class FileWal implements FileWalLog {
   }
 }
 
-function largerBuffer({ bytes }: WalRoom, sizeBytes: number): WalRoom {
-  const larger = newWalRoom(2 * sizeBytes);
+function largerBuffer({ bytes }: WalBuffer, sizeBytes: number): WalBuffer {
+  const larger = newWalBuffer(2 * sizeBytes);
   larger.bytes.set(bytes);
   return larger;
 }

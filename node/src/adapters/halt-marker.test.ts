@@ -15,7 +15,7 @@ import {
   divergenceMarkerOf,
   haltMarkerOf,
   readHaltMarker,
-  refuseWhereHalted,
+  refuseIfHalted,
   writeHaltMarker,
 } from "./halt-marker.ts";
 
@@ -51,7 +51,7 @@ afterEach(() => {
 
 function refusalOf(directory: string): CodedError | undefined {
   try {
-    refuseWhereHalted(directory);
+    refuseIfHalted(directory);
     return undefined;
   } catch (error) {
     if (error instanceof CodedError) return error;

@@ -139,7 +139,7 @@ export function readHaltMarker(
 }
 
 /** @throws CodedError NODE_HALTED with the marker's summary, if there is a marker. */
-export function refuseWhereHalted(dataDir: string, disk: Disk = systemDisk): void {
+export function refuseIfHalted(dataDir: string, disk: Disk = systemDisk): void {
   const marker = readHaltMarker(dataDir, disk);
   if (marker === undefined) return;
   const path = haltMarkerPath(dataDir);

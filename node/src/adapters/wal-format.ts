@@ -45,18 +45,21 @@ const viewOf = (bytes: Uint8Array): DataView =>
   new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
 /** Two views of the same memory. */
-export interface WalRoom {
+export interface WalBuffer {
   readonly bytes: Uint8Array;
   readonly view: DataView;
 }
 
-export function newWalRoom(sizeBytes: number): WalRoom {
+export function newWalBuffer(sizeBytes: number): WalBuffer {
   const bytes = new Uint8Array(sizeBytes);
   return { bytes, view: viewOf(bytes) };
 }
 
 /** Writes the header to the buffer's first WAL_HEADER_BYTES. */
-export function writeWalHeader({ bytes, view }: WalRoom, { genesisHash, height }: WalHeader): void {
+export function writeWalHeader(
+  { bytes, view }: WalBuffer,
+  { genesisHash, height }: WalHeader,
+): void {
   bytes.set(MAGIC);
   bytes[MAGIC.length] = WAL_VERSION;
   bytes.set(genesisHash, HASH_AT);
@@ -73,7 +76,7 @@ interface WalRecord {
 
 /** Writes a record at `at`, and returns its end offset. */
 export function writeWalRecord(
-  { bytes, view }: WalRoom,
+  { bytes, view }: WalBuffer,
   at: number,
   { payload, durableBytes, isMark = false }: WalRecord,
 ): number {

@@ -29,11 +29,11 @@ import { fail } from "@timecoin/protocol/types/errors";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { FakeNode, RICH, VALIDATOR } from "../../test/fake-node-facts.ts";
-import { Turns } from "../rpc/call-scheduler.ts";
+import { CallScheduler } from "../rpc/call-scheduler.ts";
 import { dispatch } from "../rpc/dispatch.ts";
 import { methodNamed, RPC_METHODS } from "../rpc/method-table.ts";
 import { REQUEST_METHODS } from "../rpc/methods/request-methods.ts";
-import { ANSWER_LIMITS, AnswerRoom } from "../rpc/response-buffer.ts";
+import { RESPONSE_LIMITS, ResponseBuffer } from "../rpc/response-buffer.ts";
 import { QUERIES } from "./commands/query-commands.ts";
 import { runCli } from "./program.ts";
 
@@ -77,8 +77,8 @@ const fakeFetch = (async (url: string, init: { body: string; signal: AbortSignal
     {
       client: "here",
       signal: init.signal,
-      takeWaitingPlace: () => ignore,
-      buffer: new AnswerRoom(ANSWER_LIMITS).open(),
+      takeWaitingSlot: () => ignore,
+      buffer: new ResponseBuffer(RESPONSE_LIMITS).open(),
     },
     {
       facts: node.facts,
@@ -86,7 +86,7 @@ const fakeFetch = (async (url: string, init: { body: string; signal: AbortSignal
       metrics: { count: ignore, gauge: ignore, observe: ignore },
       maxBatch: 1,
       monotonicMs: () => 0,
-      turns: new Turns(() => 0),
+      turns: new CallScheduler(() => 0),
     },
   );
   return new Response(distort(text ?? "", method));

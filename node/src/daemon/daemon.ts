@@ -16,7 +16,7 @@ import { lockDataDir } from "../adapters/data-dir-lock.ts";
 import {
   divergenceMarkerOf,
   haltMarkerOf,
-  refuseWhereHalted,
+  refuseIfHalted,
   writeHaltMarker,
 } from "../adapters/halt-marker.ts";
 import type { LevelStore } from "../adapters/level-store/level-store.ts";
@@ -44,7 +44,7 @@ import { checkOwnKeys, isValidatorOf } from "./keys/own-keys.ts";
 import { seenSigning } from "./keys/seen-signing.ts";
 import { openControl, openOps, openRpc } from "./listeners.ts";
 import { harmDiskAsOrdered, loadFaults } from "./load-faults.ts";
-import { finished, type OpenChain, openChain, sayWhatIsDamaged } from "./open-chain.ts";
+import { finished, logDamage, type OpenChain, openChain } from "./open-chain.ts";
 import { openTransport, protectValidators } from "./open-transport.ts";
 import { CommitListeners, rpcFacts } from "./rpc-facts.ts";
 import { ShutdownSteps } from "./shutdown-steps.ts";
@@ -218,13 +218,13 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   const lock = await lockDataDir(config.dataDir);
   steps.add("data directory lock", () => lock.release());
   checkDataFormats(config.dataDir);
-  refuseWhereHalted(config.dataDir);
+  refuseIfHalted(config.dataDir);
   await harmDiskAsOrdered(options);
   const chain = await openChain(config);
   const held = { store: chain.store };
   steps.add("store", () => finished((done) => held.store.close(done)));
   steps.add("write-ahead log", () => chain.wal.close());
-  sayWhatIsDamaged(chain, log);
+  logDamage(chain, log);
   const trusted = openTrust(config, chain, log);
   checkOwnKeys(config, chain, log);
   const signers = openSigners(options, chain);

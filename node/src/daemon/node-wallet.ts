@@ -28,7 +28,7 @@ import {
 import { readSeedFile } from "../adapters/signer/seed-file.ts";
 import type { Log } from "../ports.ts";
 import { methodNamed } from "../rpc/method-table.ts";
-import type { NodeFacts, NodeWallet, WalletAnswer, WalletRequest } from "../rpc/node-facts.ts";
+import type { NodeFacts, NodeWallet, WalletRequest, WalletResult } from "../rpc/node-facts.ts";
 import { joinedWith } from "./keys/own-keys.ts";
 
 export interface NodeWalletOptions {
@@ -54,7 +54,7 @@ export function nodeWallet(options: NodeWalletOptions): NodeWallet {
 async function requestOnce(
   request: WalletRequest,
   { config, facts, log }: NodeWalletOptions,
-): Promise<WalletAnswer> {
+): Promise<WalletResult> {
   const keys: Keys = {
     payer: keyIn(config.admin.walletKeyFile, "admin.walletKeyFile"),
     validator: validatorKeyOf(config.keys, facts),
@@ -96,7 +96,7 @@ function earlierRequest(
   request: WalletRequest,
   keys: Keys,
   facts: NodeFacts,
-): Omit<WalletAnswer, "publicKey"> | undefined {
+): Omit<WalletResult, "publicKey"> | undefined {
   const { kind } = request;
   const isOwn = (key: Uint8Array): boolean => equalBytes(key, keys.validator.publicKey);
   const member = facts.head().validatorState.members.find((one) => keysOf(one).some(isOwn));
@@ -194,7 +194,7 @@ const ownClient = (facts: NodeFacts): RpcClient => ({
   async call(name, params) {
     const method = methodNamed(name);
     invariant(method !== undefined, `the node has the method ${name}`);
-    const context = { signal: facts.stopping, takeWaitingPlace: () => undefined };
+    const context = { signal: facts.stopping, takeWaitingSlot: () => undefined };
     return await method.call(facts, params, context);
   },
 });

@@ -46,7 +46,7 @@ export async function openChain(config: NodeConfig): Promise<OpenChain> {
 }
 
 /** Logs the damage that opening the chain found. */
-export function sayWhatIsDamaged({ store, wal }: OpenChain, log: Pick<Log, "error">): void {
+export function logDamage({ store, wal }: OpenChain, log: Pick<Log, "error">): void {
   if (store.damage !== undefined) log.error({ code: "STORE_CORRUPT" }, store.damage);
   if (wal.damage !== undefined) {
     const { code, message } = wal.damage;

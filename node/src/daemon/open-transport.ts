@@ -40,7 +40,7 @@ export async function openTransport(options: OpenTransportOptions): Promise<WsTr
     clusterRanges: clusterRangesOf(clusterRanges, hostFacts()),
     dataDir: config.dataDir,
     lookup: faults?.lookup(lookup),
-    isCutOff: faults && ((peerId) => faults.isApart(peerId)),
+    isCutOff: faults && ((peerId) => faults.isPartitioned(peerId)),
     limits,
     clock: systemClock,
     random: systemRandom,

@@ -15,7 +15,7 @@ import { addChainCommands } from "./backup/chain-command.ts";
 import { type Daemon, startDaemon } from "./daemon.ts";
 import { addHaltCommands } from "./halt-command.ts";
 import { initValidator } from "./keys/init-command.ts";
-import { leaveLastWord } from "./termination-message.ts";
+import { writeTerminationMessage } from "./termination-message.ts";
 
 /** Adds `run`, `init`, `config`, `halt` and `chain`; errors are CodedErrors for the caller to print. */
 export function addRunCommands(program: Command): void {
@@ -140,6 +140,6 @@ function exitFatally(log: NodeLog, error: unknown): void {
   const code = error instanceof CodedError ? error.code : "NODE_FATAL";
   const fatal = DAEMON_EXITS.fatal.number;
   log.error({ code, cause: error }, "node exits: it cannot continue safely");
-  leaveLastWord(code);
+  writeTerminationMessage(code);
   process.exit(code === "NODE_FATAL" ? fatal : exitFor(code, fatal));
 }

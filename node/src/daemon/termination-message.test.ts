@@ -2,15 +2,15 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { leaveLastWord } from "./termination-message.ts";
+import { writeTerminationMessage } from "./termination-message.ts";
 
 it("writes the code into the kubelet's file, and creates none if it is missing", () => {
   const folder = mkdtempSync(join(tmpdir(), "last-word-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "termination-log");
-  leaveLastWord("STORE_CORRUPT", file);
+  writeTerminationMessage("STORE_CORRUPT", file);
   expect(existsSync(file)).toBe(false);
   writeFileSync(file, "");
-  leaveLastWord("STORE_CORRUPT", file);
+  writeTerminationMessage("STORE_CORRUPT", file);
   expect(readFileSync(file, "utf8")).toBe("STORE_CORRUPT");
 });

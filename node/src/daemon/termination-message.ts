@@ -5,7 +5,10 @@ import { writeFileSync } from "node:fs";
 import type { ErrorCode } from "@timecoin/protocol/types/errors";
 
 /** Never throws, and never creates the file: outside a pod it does not exist. */
-export function leaveLastWord(code: ErrorCode | "NODE_FATAL", file = "/dev/termination-log"): void {
+export function writeTerminationMessage(
+  code: ErrorCode | "NODE_FATAL",
+  file = "/dev/termination-log",
+): void {
   try {
     writeFileSync(file, code, { flag: "r+" });
   } catch {

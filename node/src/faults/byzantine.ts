@@ -19,7 +19,7 @@ type Behaviour = SpecOf<"byzantine">["behaviour"];
 /** Peers are split into two halves, which can be sent different messages. */
 export type Half = 0 | 1;
 
-export interface LiarOptions {
+export interface ByzantineOptions {
   readonly genesisHash: Uint8Array;
   readonly key: Pick<SigningKey, "sign">;
   readonly clock: Clock;
@@ -50,15 +50,15 @@ const ONES_HASH = new Uint8Array(32).fill(1);
 const isConsensus = (frame: Uint8Array): boolean => ((frame[0] ?? 0) & 0xf0) === 0x10;
 const isStatus = (frame: Uint8Array): boolean => frame[0] === 0x20;
 
-export class Liar {
-  readonly #options: LiarOptions;
+export class Byzantine {
+  readonly #options: ByzantineOptions;
   readonly #specs: readonly SpecOf<"byzantine">[];
   /** By own block and half of the peers: the hash of the block that they were sent instead. */
   readonly #shown = new BoundedMap<string, Uint8Array>(MAX_SHOWN);
   /** Cached, because one frame goes to many peers. */
   readonly #rewritten = new WeakMap<Uint8Array, Partial<Record<Half, Rewritten>>>();
 
-  constructor(options: LiarOptions, specs: readonly SpecOf<"byzantine">[]) {
+  constructor(options: ByzantineOptions, specs: readonly SpecOf<"byzantine">[]) {
     this.#options = options;
     this.#specs = specs;
   }

@@ -70,7 +70,7 @@ describe("faults between two real transports", () => {
       genesisHash: new Uint8Array(32),
       key: undefined,
     });
-    a = await nodes.node(1, { isCutOff: (peerId) => faults.isApart(peerId) });
+    a = await nodes.node(1, { isCutOff: (peerId) => faults.isPartitioned(peerId) });
     b = await nodes.node(2, { peers: [a.address] });
     transport = faults.transport(a.transport);
     events = new AnsweringEvents(transport);

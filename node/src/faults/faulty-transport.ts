@@ -4,13 +4,13 @@
 
 import { isUrgent } from "../adapters/ws-transport/links/outbox.ts";
 import type { Clock, Peer, Transport, TransportEvents } from "../ports.ts";
-import type { Half, Liar } from "./byzantine.ts";
+import type { Byzantine, Half } from "./byzantine.ts";
 import type { Hits } from "./hits.ts";
 import { Lane } from "./lane.ts";
 import { LinkProbe, type MeasuredLink } from "./link-probe.ts";
 import {
-  askersOf,
   CLEAR,
+  causesOf,
   type Direction,
   fits,
   type LinkAct,
@@ -41,7 +41,7 @@ export class FaultyTransport implements Transport {
   readonly #links = new Map<string, FaultyLink>();
   #faults: LinkFaults = { network: [], partition: [] };
   #events: TransportEvents | undefined;
-  #byzantine: Liar | undefined;
+  #byzantine: Byzantine | undefined;
 
   constructor(options: FaultyTransportOptions) {
     this.#options = options;
@@ -57,7 +57,7 @@ export class FaultyTransport implements Transport {
   }
 
   /** Sets what alters this node's outgoing messages; undefined makes it honest. */
-  setByzantine(byzantine: Liar | undefined): void {
+  setByzantine(byzantine: Byzantine | undefined): void {
     this.#byzantine = byzantine;
   }
 
@@ -172,7 +172,7 @@ export class FaultyTransport implements Transport {
     const lane = (direction: Direction, arrive: (frame: Uint8Array) => void): Lane => {
       const { hits } = this.#options;
       const acted = (act: LinkAct): void =>
-        hits.add(askersOf(this.#faults, peer.id, direction, act), act);
+        hits.add(causesOf(this.#faults, peer.id, direction, act), act);
       const passed = (): void => {
         const fitting = this.#faults.network.filter((fault) => fits(fault, peer.id, direction));
         hits.count(fitting, "frames");

@@ -1,6 +1,6 @@
 import { FaultRequestSchema } from "@timecoin/chaos/plan/fault-spec";
 import { expect, it } from "vitest";
-import { CLEAR, isApart, type LinkFaults, rulesOf } from "./link-rules.ts";
+import { CLEAR, isPartitioned, type LinkFaults, rulesOf } from "./link-rules.ts";
 
 const [A, B] = ["aa".repeat(20), "bb".repeat(20)];
 
@@ -29,5 +29,5 @@ it("lets several faults of a link act together", () => {
   expect(rules).toMatchObject({ delayMs: 120, jitterMs: 3, bytesPerSecond: 5_000, isCut: false });
   expect(rules.loss).toBeCloseTo(0.55);
   expect(rulesOf(faults, A, "Ingress").isCut).toBe(true);
-  expect([isApart(faults, A), isApart(faults, B)]).toEqual([true, false]);
+  expect([isPartitioned(faults, A), isPartitioned(faults, B)]).toEqual([true, false]);
 });

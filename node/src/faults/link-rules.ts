@@ -75,7 +75,7 @@ export type LinkAct =
   | "isCut";
 
 /** The faults that cause this effect on this link. */
-export function askersOf(
+export function causesOf(
   faults: LinkFaults,
   peerId: string,
   direction: Direction,
@@ -90,5 +90,5 @@ export function askersOf(
 /**
  * Whether new links are impossible. A handshake needs both directions, so cutting one is enough.
  */
-export const isApart = (faults: LinkFaults, peerId: string): boolean =>
+export const isPartitioned = (faults: LinkFaults, peerId: string): boolean =>
   faults.partition.some((fault) => isFor(fault, peerId));

@@ -7,13 +7,13 @@ import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Express } from "express";
 import type { Clock, Log, Metrics, Transport } from "../ports.ts";
 import { ActiveFaults, type Effects } from "./active-faults.ts";
-import { Liar } from "./byzantine.ts";
+import { Byzantine } from "./byzantine.ts";
 import { type DataFiles, orderHarm } from "./disk-harm.ts";
 import { addFaultRoutes } from "./fault-routes.ts";
 import { FaultyTransport } from "./faulty-transport.ts";
 import { Hits } from "./hits.ts";
 import type { MeasuredLink } from "./link-probe.ts";
-import { isApart, type LinkFaults } from "./link-rules.ts";
+import { isPartitioned, type LinkFaults } from "./link-rules.ts";
 import { type MachinePorts, NodeFaults } from "./node-faults.ts";
 import { RoundNotes } from "./round-notes.ts";
 import { Stress } from "./stress.ts";
@@ -63,8 +63,8 @@ export class Faults {
   }
 
   /** Whether a partition prevents new links to the peer. */
-  isApart(peerId: string): boolean {
-    return isApart(this.#links, peerId);
+  isPartitioned(peerId: string): boolean {
+    return isPartitioned(this.#links, peerId);
   }
 
   /** Wraps the node's transport. */
@@ -140,6 +140,6 @@ export class Faults {
     const { key } = this.#options;
     const isHonest = specs.length === 0 || key === undefined;
     const options = { ...this.#options, hits: this.#hits };
-    this.#transport?.setByzantine(isHonest ? undefined : new Liar({ ...options, key }, specs));
+    this.#transport?.setByzantine(isHonest ? undefined : new Byzantine({ ...options, key }, specs));
   }
 }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { Turns } from "./call-scheduler.ts";
+import { CallScheduler } from "./call-scheduler.ts";
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["setTimeout"] });
@@ -15,7 +15,7 @@ async function someTurns(): Promise<void> {
 
 it("runs short calls one after the other, and after 5 ms lets everything else have its turn", async () => {
   let nowMs = 0;
-  const turns = new Turns(() => nowMs);
+  const turns = new CallScheduler(() => nowMs);
   const ran: string[] = [];
   const all = Array.from({ length: 12 }, () =>
     turns.run(
@@ -43,7 +43,7 @@ it("runs short calls one after the other, and after 5 ms lets everything else ha
 
 it("pauses after a long call as long as the call took, and not after a short one", async () => {
   let nowMs = 0;
-  const turns = new Turns(() => nowMs);
+  const turns = new CallScheduler(() => nowMs);
   const ran: string[] = [];
   const call = (name: string, tookMs: number) =>
     turns.run(
@@ -66,7 +66,7 @@ it("pauses after a long call as long as the call took, and not after a short one
 });
 
 it("lets others have their turn while a call waits, and goes on after one that fails", async () => {
-  const turns = new Turns(() => 0);
+  const turns = new CallScheduler(() => 0);
   let finish = (): void => {};
   const waiting = turns.run(
     "a",
@@ -84,7 +84,7 @@ it("lets others have their turn while a call waits, and goes on after one that f
 });
 
 it("serves clients in rotation, and the calls of each in the order of asking", async () => {
-  const turns = new Turns(() => 0);
+  const turns = new CallScheduler(() => 0);
   const ran: string[] = [];
   const call = (client: string, name: string) =>
     turns.run(client, () => void ran.push(client + name), false);

@@ -11,7 +11,7 @@ const SLICE_MS = 5;
 
 type Start = () => void;
 
-export class Turns {
+export class CallScheduler {
   readonly #cpuMs: () => number;
   /** Queued calls by client; the next client to be served comes first. */
   readonly #waiting = new Map<string, Start[]>();

@@ -9,17 +9,17 @@ import { fail, InvariantError } from "@timecoin/protocol/types/errors";
 import * as fc from "fast-check";
 import { beforeEach, describe, expect, it } from "vitest";
 import { FakeNode, fakeHash, RICH } from "../../test/fake-node-facts.ts";
-import { Turns } from "./call-scheduler.ts";
+import { CallScheduler } from "./call-scheduler.ts";
 import { dispatch } from "./dispatch.ts";
 import { methodNamed, RPC_METHODS } from "./method-table.ts";
 import { MAX_BODY_VALUES } from "./raw-ids.ts";
-import { ANSWER_LIMITS, AnswerRoom } from "./response-buffer.ts";
+import { RESPONSE_LIMITS, ResponseBuffer } from "./response-buffer.ts";
 
 let node: FakeNode;
 let places: number;
 let gone: AbortController;
 let logged: string[];
-let room: AnswerRoom;
+let buffer: ResponseBuffer;
 let nowMs: number;
 const RICH_ADDRESS = addressOf(RICH.publicKey, "testnet");
 
@@ -29,7 +29,7 @@ beforeEach(() => {
   gone = new AbortController();
   logged = [];
   nowMs = 0;
-  room = new AnswerRoom(ANSWER_LIMITS);
+  buffer = new ResponseBuffer(RESPONSE_LIMITS);
 });
 
 const transfer = (n: number): Transaction => ({
@@ -60,8 +60,8 @@ function sendText(body: string): Promise<string | undefined> {
     {
       client: "here",
       signal: gone.signal,
-      buffer: room.open(),
-      takeWaitingPlace: () => (places-- > 0 ? () => places++ : undefined),
+      buffer: buffer.open(),
+      takeWaitingSlot: () => (places-- > 0 ? () => places++ : undefined),
     },
     {
       facts: node.facts,
@@ -74,7 +74,7 @@ function sendText(body: string): Promise<string | undefined> {
       metrics: { count: ignore, gauge: ignore, observe: ignore },
       maxBatch: 3,
       monotonicMs: () => 0,
-      turns: new Turns(() => nowMs),
+      turns: new CallScheduler(() => nowMs),
     },
   );
 }
@@ -164,7 +164,7 @@ describe("JSON-RPC 2.0", () => {
   });
 
   it("bounds a response's size, counting a batch as one", async () => {
-    room = new AnswerRoom({ maxAnswerBytes: 100, maxPendingBytes: 1000 });
+    buffer = new ResponseBuffer({ maxResponseBytes: 100, maxPendingBytes: 1000 });
     const one = { jsonrpc: "2.0", id: 1, method: "getblockcount" };
     expect(await send(JSON.stringify([one, one, one]))).toMatchObject([
       { result: 0 },
@@ -188,8 +188,8 @@ describe("JSON-RPC 2.0", () => {
   });
 
   it("is busy while too many bytes wait to be read", async () => {
-    room = new AnswerRoom({ maxAnswerBytes: 100, maxPendingBytes: 50 });
-    const unread = room.open();
+    buffer = new ResponseBuffer({ maxResponseBytes: 100, maxPendingBytes: 50 });
+    const unread = buffer.open();
     unread.add(50);
     expect(await error("getblockcount")).toEqual([-12, "RPC_BUSY"]);
     unread.end();

@@ -6,7 +6,7 @@
 import { CodedError, type ErrorCode, InvariantError } from "@timecoin/protocol/types/errors";
 import { closest } from "@timecoin/protocol/types/errors/closest";
 import type { Log, Metrics } from "../ports.ts";
-import type { Turns } from "./call-scheduler.ts";
+import type { CallScheduler } from "./call-scheduler.ts";
 import { errorObject, type RpcErrorObject } from "./error-numbers.ts";
 import type { CallContext, RpcMethod } from "./method.ts";
 import { methodNamed, RPC_METHODS } from "./method-table.ts";
@@ -20,7 +20,7 @@ import {
   readRequest,
   type Version,
 } from "./request.ts";
-import type { AnswerPart } from "./response-buffer.ts";
+import type { ResponseShare } from "./response-buffer.ts";
 
 export interface DispatchOptions {
   readonly facts: NodeFacts;
@@ -28,14 +28,14 @@ export interface DispatchOptions {
   readonly metrics: Metrics;
   readonly maxBatch: number;
   readonly monotonicMs: () => number;
-  readonly turns: Turns;
+  readonly turns: CallScheduler;
 }
 
 /** The context of one HTTP request. */
 export interface RequestContext extends CallContext {
   /** Identifies the client; clients are served round-robin. */
   readonly client: string;
-  readonly buffer: AnswerPart;
+  readonly buffer: ResponseShare;
   /** The client sends its batches as 2.0, but expects an array whose responses all have `error`, as in 1.x. */
   readonly readsBatchesAsVersion1?: boolean;
 }

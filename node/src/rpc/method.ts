@@ -14,7 +14,7 @@ export interface CallContext {
   /**
    * Takes a slot for a waiting call. Returns its release function, or undefined if none is free.
    */
-  takeWaitingPlace(): (() => void) | undefined;
+  takeWaitingSlot(): (() => void) | undefined;
 }
 
 export interface RpcMethod {

@@ -72,7 +72,7 @@ export type WalletRequest = { readonly maxFee?: string | undefined } & (
     }
 );
 
-export interface WalletAnswer {
+export interface WalletResult {
   readonly publicKey: string;
   readonly status: "sent" | "pending" | "done";
   readonly txid?: string;
@@ -80,7 +80,7 @@ export interface WalletAnswer {
 
 export interface NodeWallet {
   /** @throws CodedError WALLET_UNUSABLE, NODE_BEHIND, VALIDATOR_*, FUNDS_*, FEE_TOO_HIGH, TX_*. */
-  request(request: WalletRequest): Promise<WalletAnswer>;
+  request(request: WalletRequest): Promise<WalletResult>;
 }
 
 export interface NodeFacts {

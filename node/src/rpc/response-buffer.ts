@@ -2,16 +2,16 @@
 // this buffer; while it is full, other calls get RPC_BUSY. A request's share is released when its
 // response is sent or its client disconnects.
 
-export const ANSWER_LIMITS = {
+export const RESPONSE_LIMITS = {
   /** Per HTTP response: a batch counts as one. */
-  maxAnswerBytes: 8 * 1024 * 1024,
+  maxResponseBytes: 8 * 1024 * 1024,
   maxPendingBytes: 24 * 1024 * 1024,
 };
 
-export type AnswerLimits = Readonly<typeof ANSWER_LIMITS>;
+export type ResponseLimits = Readonly<typeof RESPONSE_LIMITS>;
 
 /** One request's share of the buffer. */
-export interface AnswerPart {
+export interface ResponseShare {
   /** Whether the shared buffer still has space. */
   hasSpace(): boolean;
   /** Returns false, and adds nothing, if the response would become too large. */
@@ -19,21 +19,21 @@ export interface AnswerPart {
   end(): void;
 }
 
-export class AnswerRoom {
-  readonly #limits: AnswerLimits;
+export class ResponseBuffer {
+  readonly #limits: ResponseLimits;
   #usedBytes = 0;
 
-  constructor(limits: AnswerLimits) {
+  constructor(limits: ResponseLimits) {
     this.#limits = limits;
   }
 
-  open(): AnswerPart {
-    const { maxAnswerBytes, maxPendingBytes } = this.#limits;
+  open(): ResponseShare {
+    const { maxResponseBytes, maxPendingBytes } = this.#limits;
     let ownBytes = 0;
     return {
       hasSpace: () => this.#usedBytes < maxPendingBytes,
       add: (sizeBytes) => {
-        if (ownBytes + sizeBytes > maxAnswerBytes) return false;
+        if (ownBytes + sizeBytes > maxResponseBytes) return false;
         ownBytes += sizeBytes;
         this.#usedBytes += sizeBytes;
         return true;

@@ -6,11 +6,11 @@
 
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { type ErrorCode, InvariantError } from "@timecoin/protocol/types/errors";
-import { Turns } from "./call-scheduler.ts";
+import { CallScheduler } from "./call-scheduler.ts";
 import { type DispatchOptions, dispatch, type RequestContext } from "./dispatch.ts";
 import { errorObject } from "./error-numbers.ts";
 import { BodyReader } from "./read-body.ts";
-import { ANSWER_LIMITS, type AnswerLimits, AnswerRoom } from "./response-buffer.ts";
+import { RESPONSE_LIMITS, ResponseBuffer, type ResponseLimits } from "./response-buffer.ts";
 
 export interface RpcAppOptions extends Omit<DispatchOptions, "turns"> {
   readonly maxBodyBytes: number;
@@ -22,7 +22,7 @@ export interface RpcAppOptions extends Omit<DispatchOptions, "turns"> {
   readonly cpuMs: () => number;
   /** Maximum concurrent calls waiting for a transaction; 256 by default. */
   readonly maxWaiting?: number;
-  readonly answerLimits?: AnswerLimits;
+  readonly responseLimits?: ResponseLimits;
   /** Exits the process on a broken invariant. */
   readonly crash: (error: InvariantError) => void;
 }
@@ -81,9 +81,9 @@ export function createRpcApp(options: RpcAppOptions): RequestListener {
   const { maxBodyBytes, log } = options;
   const maxReadingBytes = options.maxReadingBytes ?? MAX_READING_BYTES;
   const bodies = new BodyReader({ maxBodyBytes, maxReadingBytes });
-  const buffer = new AnswerRoom(options.answerLimits ?? ANSWER_LIMITS);
-  const takeWaitingPlace = slots(options.maxWaiting ?? MAX_WAITING);
-  const dispatchOptions = { ...options, turns: new Turns(options.cpuMs) };
+  const buffer = new ResponseBuffer(options.responseLimits ?? RESPONSE_LIMITS);
+  const takeWaitingSlot = slots(options.maxWaiting ?? MAX_WAITING);
+  const dispatchOptions = { ...options, turns: new CallScheduler(options.cpuMs) };
 
   const post = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const gone = new AbortController();
@@ -103,7 +103,7 @@ export function createRpcApp(options: RpcAppOptions): RequestListener {
     const context: RequestContext = {
       client,
       signal: gone.signal,
-      takeWaitingPlace,
+      takeWaitingSlot,
       buffer: share,
       readsBatchesAsVersion1:
         request.headers["user-agent"]?.startsWith(AUTH_SERVICE_PROXY) === true,

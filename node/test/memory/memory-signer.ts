@@ -2,7 +2,7 @@
 // that makes the disk fail. Signing itself is given, so the simulator may use a cheap signature.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { guardSigning, type SignedPlace } from "../../src/adapters/signer/sign-guard.ts";
+import { guardSigning, type LastSignature } from "../../src/adapters/signer/sign-guard.ts";
 import type { LastingSigner, SignRequest, SignResult } from "../../src/ports.ts";
 
 export interface MemorySignerOptions {
@@ -22,7 +22,7 @@ export class MemorySigner implements LastingSigner {
   #minHeight: number;
   /** Nothing before the next signature is known. */
   #isUnknown: boolean;
-  #last: SignedPlace | undefined;
+  #last: LastSignature | undefined;
   #nextCrash: SignCrash | undefined;
 
   constructor(options: MemorySignerOptions) {
@@ -32,7 +32,7 @@ export class MemorySigner implements LastingSigner {
     this.#isUnknown = options.isLost ?? false;
   }
 
-  get last(): SignedPlace | undefined {
+  get last(): LastSignature | undefined {
     return this.#last;
   }
 

@@ -5,7 +5,7 @@
 import { PROTOCOL_VERSION } from "../../src/adapters/ws-transport/handshake/hello.ts";
 import { DEFAULT_PEER_LIMITS } from "../../src/adapters/ws-transport/limits.ts";
 import {
-  StrangerWork,
+  UntrustedWork,
   type WorkShare,
 } from "../../src/adapters/ws-transport/links/untrusted-budget.ts";
 import type { Peer, PeerRole, Transport, TransportEvents } from "../../src/ports.ts";
@@ -46,7 +46,7 @@ export class MemoryTransport implements Transport {
   readonly #hub: MemoryHub;
   readonly #entries = new Map<string, Entry>();
   readonly #points = new Map<string, number>();
-  readonly #work: StrangerWork;
+  readonly #work: UntrustedWork;
   /** What each linked peer may use of the untrusted peers' time. */
   readonly #shares = new Map<string, WorkShare>();
   readonly #bannedUntilMs = new Map<string, number>();
@@ -67,7 +67,7 @@ export class MemoryTransport implements Transport {
     this.#options = options;
     this.#hub = options.hub;
     this.#wanted = new Set(options.peers);
-    this.#work = new StrangerWork(DEFAULT_PEER_LIMITS, options.hub.scheduler.monotonicMs());
+    this.#work = new UntrustedWork(DEFAULT_PEER_LIMITS, options.hub.scheduler.monotonicMs());
   }
 
   start(events: TransportEvents): void {

@@ -1,6 +1,6 @@
 import { Socket } from "node:net";
 import { expect, it } from "vitest";
-import { HttpPlaces } from "./connection-slots.ts";
+import { ConnectionSlots } from "./connection-slots.ts";
 
 it.each([
   ["10.0.0.1", 2],
@@ -8,7 +8,7 @@ it.each([
   ["::ffff:127.0.0.6", 4],
   ["::6", 4],
 ])("of six connections from %s, %i stay open", (address, open) => {
-  const places = new HttpPlaces({ maxConnections: 4, maxPerAddress: 2 });
+  const places = new ConnectionSlots({ maxConnections: 4, maxPerAddress: 2 });
   const sockets = Array.from({ length: 6 }, (_, port) =>
     Object.defineProperties(new Socket(), {
       remoteAddress: { value: address },

@@ -24,7 +24,7 @@ const nameOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddre
 const isSidecar = (address: string): boolean =>
   SIDECAR_ADDRESSES.includes(address.replace(/^::ffff:/, ""));
 
-export class HttpPlaces {
+export class ConnectionSlots {
   readonly #limits: SlotLimits;
   /** Least recently used first. */
   readonly #slots = new Map<string, Slot>();

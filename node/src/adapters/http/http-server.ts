@@ -8,7 +8,7 @@ import { isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { SecureContextOptions } from "node:tls";
 import { createServer } from "@timecoin/runtime/node-http";
-import { HttpPlaces } from "./connection-slots.ts";
+import { ConnectionSlots } from "./connection-slots.ts";
 import { listenError } from "./listen-errors.ts";
 import { OneRequestATurn } from "./one-request-a-turn.ts";
 
@@ -50,7 +50,7 @@ export const HTTP_LIMITS = {
   requestTimeoutMs: 30_000,
   idleTimeoutMs: 5_000,
   /** How long a client may stall while reading a response. */
-  answerTimeoutMs: 30_000,
+  responseTimeoutMs: 30_000,
 } as const;
 
 /** How often slow connections are checked for. */
@@ -113,8 +113,8 @@ function oneRequestATurn(server: Server, event: "connection" | "secureConnection
 
 /** Bounds who holds connections and for how long. */
 function bound(server: Server, options: HttpOptions): void {
-  const { maxConnections, maxPerAddress, answerTimeoutMs } = { ...HTTP_LIMITS, ...options };
-  const slots = new HttpPlaces({ maxConnections, maxPerAddress });
+  const { maxConnections, maxPerAddress, responseTimeoutMs } = { ...HTTP_LIMITS, ...options };
+  const slots = new ConnectionSlots({ maxConnections, maxPerAddress });
   server.maxHeadersCount = HTTP_LIMITS.maxHeaders;
   server.on("connection", (socket) => slots.admit(socket));
   server.prependListener("request", (request, response) => {
@@ -122,7 +122,7 @@ function bound(server: Server, options: HttpOptions): void {
     request.once("end", () => slots.requestRead(socket));
     response.once("prefinish", () => {
       slots.responded(socket);
-      response.setTimeout(answerTimeoutMs);
+      response.setTimeout(responseTimeoutMs);
     });
     // After close(), a keep-alive socket is closed as soon as its response is sent.
     response.once("close", () => {

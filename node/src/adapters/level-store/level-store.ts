@@ -36,7 +36,7 @@ import {
   UtxoRecord,
   unseal,
 } from "./records.ts";
-import { SnapshotShelf } from "./snapshots.ts";
+import { StoreSnapshots } from "./snapshots.ts";
 import { checkSuccession } from "./succession.ts";
 import {
   blockWrites,
@@ -90,7 +90,7 @@ export class LevelStore implements Store {
   #pruning = false;
   /** Separate from the state, because it can advance during a commit. */
   #base: Height;
-  readonly #snapshots: SnapshotShelf;
+  readonly #snapshots: StoreSnapshots;
 
   /** Use openLevelStore. */
   constructor(options: LevelStoreOptions) {
@@ -102,10 +102,10 @@ export class LevelStore implements Store {
     this.#onClosed = options.onClosed;
     this.#onCorrupt = options.onCorrupt;
     this.#base = options.base;
-    this.#snapshots = new SnapshotShelf(options.db);
+    this.#snapshots = new StoreSnapshots(options.db);
   }
 
-  get snapshots(): Snapshots & Pick<SnapshotShelf, "oldestHeight"> {
+  get snapshots(): Snapshots & Pick<StoreSnapshots, "oldestHeight"> {
     return this.#snapshots;
   }
 

@@ -28,7 +28,7 @@ import {
   finishRebuild,
   markName,
   rebuildingName,
-  takePlace,
+  swapInRebuilt,
 } from "./rebuild.ts";
 import {
   corrupt,
@@ -176,7 +176,7 @@ async function rebuild(db: LevelDatabase, state: ChainFound): Promise<void> {
   const path = db.location;
   await writeCopy(db, rebuildingName(path), state);
   await db.close();
-  takePlace(path);
+  swapInRebuilt(path);
 }
 
 /**

@@ -112,7 +112,7 @@ export class BatchWriter {
 }
 
 /** Replaces `directory` with its rebuilt copy. Both databases must be closed. */
-export function takePlace(directory: string): void {
+export function swapInRebuilt(directory: string): void {
   rmSync(damagedName(directory), { recursive: true, force: true });
   renameSync(directory, damagedName(directory));
   finishRebuild(directory);

@@ -74,7 +74,7 @@ export class RestoredDatabase {
     this.#blockCount++;
   }
 
-  /** Completes and closes it. takeRestoredPlace() then swaps it in. */
+  /** Completes and closes it. swapInRestored() then swaps it in. */
   async finish(head: ChainHead): Promise<void> {
     const base = this.#base;
     // With a block missing, no later start could open the database.
@@ -111,7 +111,7 @@ export class RestoredDatabase {
  * between leaves no database there, and the next start removes the leftovers.
  * @throws CodedError STORE_*.
  */
-export function takeRestoredPlace(directory: string): void {
+export function swapInRestored(directory: string): void {
   invariant(existsSync(restoringName(directory)), "a database was restored");
   try {
     if (existsSync(directory)) moveTo(directory, emptyName(directory));

@@ -18,7 +18,7 @@ import { close, commit, initialise, nextCommit, utxosOf } from "../../../test/st
 import { type LevelStore } from "./level-store.ts";
 import { openLevelStore } from "./open.ts";
 import { KEYS } from "./records.ts";
-import { RestoredDatabase, takeRestoredPlace } from "./restored-database.ts";
+import { RestoredDatabase, swapInRestored } from "./restored-database.ts";
 
 const world = ledgerWorld();
 const directories: string[] = [];
@@ -234,7 +234,7 @@ describe("a restored database", () => {
     const { store, directory } = await source();
     const restored = await restore(store, directory);
     await restored.finish(store.head() as ChainHead);
-    takeRestoredPlace(directory);
+    swapInRestored(directory);
     const next = await open(directory);
     expect(next.head()).toEqual(store.head());
     expect([next.base(), next.block(4), next.block(3)]).toEqual([4, store.block(4), undefined]);
@@ -252,9 +252,7 @@ describe("a restored database", () => {
     const restored = await restore(store, directory);
     await restored.finish(store.head() as ChainHead);
     mkdirSync(`${directory}.replaced/in-the-way`, { recursive: true });
-    expect(() => takeRestoredPlace(directory)).toThrow(
-      expect.objectContaining({ code: "STORE_IO" }),
-    );
+    expect(() => swapInRestored(directory)).toThrow(expect.objectContaining({ code: "STORE_IO" }));
     expect((await open(directory)).head()?.height).toBe(0);
   });
 
@@ -290,7 +288,7 @@ describe("a restored database", () => {
     expect(existsSync(`${left}.restoring`)).toBe(false);
     const again = await restore(store, crashed);
     await again.finish(store.head() as ChainHead);
-    takeRestoredPlace(crashed);
+    swapInRestored(crashed);
     expect((await open(crashed)).head()).toEqual(store.head());
   });
 });

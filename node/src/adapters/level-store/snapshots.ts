@@ -24,7 +24,7 @@ interface KeptSnapshot {
   readonly view: StoreView;
 }
 
-export class SnapshotShelf implements Snapshots {
+export class StoreSnapshots implements Snapshots {
   readonly #db: LevelDatabase;
   #kept: readonly KeptSnapshot[] = [];
   #making: Promise<SnapshotManifest | undefined> | undefined;

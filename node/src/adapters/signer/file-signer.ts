@@ -16,7 +16,7 @@ import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import type { LastingSigner, SignPlace, SignRequest, SignResult } from "../../ports.ts";
 import { type Disk, systemDisk } from "../disk.ts";
 import { readSeedFile } from "./seed-file.ts";
-import { guardSigning, type SignedPlace } from "./sign-guard.ts";
+import { guardSigning, type LastSignature } from "./sign-guard.ts";
 import type { SignState } from "./sign-state.ts";
 import {
   asidePath,
@@ -141,7 +141,7 @@ class StateGuardedSigner implements FileSigner {
   }
 }
 
-const lastSignatureOf = ({ last }: SignState): SignedPlace | undefined =>
+const lastSignatureOf = ({ last }: SignState): LastSignature | undefined =>
   last === "none" || last === "unknown" ? undefined : last;
 
 function openState(options: SignStateOptions, publicKey: Uint8Array, disk: Disk): SignState {

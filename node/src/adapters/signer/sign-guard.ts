@@ -5,7 +5,7 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { SignRequest, SignResult } from "../../ports.ts";
 
 /** The last signature that this key released, or may have released. */
-export interface SignedPlace extends SignRequest {
+export interface LastSignature extends SignRequest {
   readonly signature: Uint8Array;
 }
 
@@ -16,7 +16,7 @@ export type GuardVerdict =
 
 /** @param minHeight nothing is signed at or below this height, whatever was signed before. */
 export function guardSigning(
-  last: SignedPlace | undefined,
+  last: LastSignature | undefined,
   minHeight: number,
   request: SignRequest,
 ): GuardVerdict {

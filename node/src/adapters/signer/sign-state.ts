@@ -7,13 +7,13 @@ import { fail, invariant, ok, type Result } from "@timecoin/protocol/types/error
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import * as z from "zod";
 import type { SignStep } from "../../ports.ts";
-import type { SignedPlace } from "./sign-guard.ts";
+import type { LastSignature } from "./sign-guard.ts";
 
 /**
  * What the key signed last. "none": nothing under this genesis. "unknown": an earlier state may
  * have been lost (docs/adr/0015).
  */
-export type LastSigned = SignedPlace | "none" | "unknown";
+export type LastSigned = LastSignature | "none" | "unknown";
 
 export interface SignState {
   /** 32 bytes each: what the signatures are for, and whose they are. */

@@ -39,8 +39,8 @@ export const DEFAULT_PEER_LIMITS = {
    */
   rateBytesPerSec: 5_000_000,
   /** Event loop time per second for the frames of all untrusted peers, and of each one. */
-  strangerWorkMsPerSec: 200,
-  strangerWorkMsPerSecEach: 100,
+  untrustedWorkMsPerSec: 200,
+  untrustedWorkMsPerSecEach: 100,
   /** Learned addresses are dialled until there are this many outbound links. */
   targetPeers: 8,
   /** Dials in progress at one time. */
@@ -51,12 +51,12 @@ export const DEFAULT_PEER_LIMITS = {
   /**
    * The maximum backoff for a few missing protected peers while a validator cannot reach a quorum.
    */
-  maxApartBackoffMs: 1_000,
+  maxNoQuorumBackoffMs: 1_000,
   /** The maximum backoff for untrusted peers. */
-  maxStrangerBackoffMs: 300_000,
+  maxUntrustedBackoffMs: 300_000,
   /** Dials to untrusted peers per second, and their burst. */
-  strangerDialsPerSec: 2,
-  strangerDialsAtOnce: 32,
+  untrustedDialsPerSec: 2,
+  untrustedDialsAtOnce: 32,
   /** Outbound links to untrusted peers in one address group (/16, or /32 for IPv6). */
   maxOutboundOfGroup: 2,
   /** A link that lasts this long resets its address's backoff. */
@@ -66,8 +66,8 @@ export const DEFAULT_PEER_LIMITS = {
   /** Addresses that this node has tried. */
   maxTried: 256,
   /** Addresses accepted from one peer per second, and their burst. */
-  toldPerSec: 16,
-  toldAtOnce: 256,
+  learnedPerSec: 16,
+  learnedAtOnce: 256,
 };
 
 export type PeerLimits = Readonly<typeof DEFAULT_PEER_LIMITS>;

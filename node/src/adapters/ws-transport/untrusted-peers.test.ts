@@ -169,7 +169,7 @@ describe("untrusted peers", () => {
 
   it("that advertise invented addresses cause few dials and no warnings, and are banned", async () => {
     const a = await nodes.listening({
-      limits: { toldAtOnce: 128, toldPerSec: 1, strangerDialsAtOnce: 8 },
+      limits: { learnedAtOnce: 128, learnedPerSec: 1, untrustedDialsAtOnce: 8 },
     });
     const { ws, identity } = await untrusted(a, "127.1.0.1");
     const closed = closeCode(ws);

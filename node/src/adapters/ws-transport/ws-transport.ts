@@ -172,7 +172,7 @@ export class WsTransport implements Transport {
   }
 
   known(): readonly string[] {
-    return this.#addresses.worthTelling();
+    return this.#addresses.addressesToShare();
   }
 
   penalise(peerId: string, points: number, reason: string): void {

@@ -27,13 +27,13 @@ import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { writeNewFile } from "@timecoin/runtime/local-files";
 import { lockDataDir, requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { systemDisk } from "../../adapters/disk.ts";
-import { refuseWhereHalted } from "../../adapters/halt-marker.ts";
+import { refuseIfHalted } from "../../adapters/halt-marker.ts";
 import { copyWithNewIndices, openLevelStore } from "../../adapters/level-store/open.ts";
 import { markName, moveTo } from "../../adapters/level-store/rebuild.ts";
 import {
   removeUnfinished,
   restoringName,
-  takeRestoredPlace,
+  swapInRestored,
 } from "../../adapters/level-store/restored-database.ts";
 import { signStatePath, writeSignState } from "../../adapters/signer/sign-state-file.ts";
 import type { Store } from "../../ports.ts";
@@ -119,7 +119,7 @@ export async function restoreChain(options: ChainCopyOptions): Promise<string> {
       // --last-hash supersedes the pending trusted block, which may be lost with every other copy
       // of the chain.
       if (lastHash !== undefined) forgetTrust(dataDir);
-      return `restored ${wordsOf(found)}`;
+      return `restored ${describeChain(found)}`;
     } catch (error) {
       removeCopy(to);
       throw error;
@@ -200,7 +200,7 @@ async function replaceChain(
     removeUnfinished(target);
     const made = await make(restoringName(target));
     const aside = keepOld === true && existsSync(target) ? setAside(target) : undefined;
-    takeRestoredPlace(target);
+    swapInRestored(target);
     return aside === undefined ? made : `${made}; the old chain is in ${aside}`;
   });
 }
@@ -221,7 +221,7 @@ export async function whileDown(dataDir: string, work: () => Promise<string>): P
   const lock = await lockDataDir(dataDir);
   try {
     checkDataFormats(dataDir);
-    refuseWhereHalted(dataDir);
+    refuseIfHalted(dataDir);
     return await work();
   } finally {
     await lock.release();
@@ -254,7 +254,7 @@ async function copyChecked(
     mkdirSync(to, { recursive: true });
     for (const file of files) copy(join(from, file), join(to, file));
     systemDisk.syncDirectory(to);
-    return wordsOf(await audited(to, genesisFile, check));
+    return describeChain(await audited(to, genesisFile, check));
   } catch (cause) {
     removeCopy(to);
     if (cause instanceof CodedError) throw cause;
@@ -307,8 +307,8 @@ export async function audited(
   }
 }
 
-export const wordsOf = ({ head, base }: Audited): string =>
+export const describeChain = ({ head, base }: Audited): string =>
   `blocks ${base} to ${head.height}; the last has the hash ${toHex(head.blockHash)}`;
 
 const checked = async (directory: string, genesisFile: string): Promise<string> =>
-  wordsOf(await audited(directory, genesisFile));
+  describeChain(await audited(directory, genesisFile));

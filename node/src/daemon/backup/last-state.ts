@@ -9,7 +9,7 @@ import { eachBatch } from "../../adapters/level-store/audit.ts";
 import { openDatabase } from "../../adapters/level-store/reads.ts";
 import { UTXO_RANGE, UtxoRecord, unseal } from "../../adapters/level-store/records.ts";
 import { chainDirectory, readGenesis } from "../open-chain.ts";
-import { audited, type ChainCopyOptions, whileDown, wordsOf } from "./chain-copy.ts";
+import { audited, type ChainCopyOptions, describeChain, whileDown } from "./chain-copy.ts";
 
 /**
  * Two lines of YAML: a comment that names the block, and the list. Bonds return to their owners.
@@ -45,6 +45,6 @@ export async function lastAllocations({
     const allocations = [...sums]
       .toSorted(([a], [b]) => (a < b ? -1 : 1))
       .map(([address, sum]) => ({ address, amount: formatTime(sum) }));
-    return `# ${wordsOf(found)}\n${JSON.stringify(allocations)}`;
+    return `# ${describeChain(found)}\n${JSON.stringify(allocations)}`;
   });
 }

@@ -7,10 +7,7 @@ import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { LevelStore } from "../../adapters/level-store/level-store.ts";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
-import {
-  RestoredDatabase,
-  takeRestoredPlace,
-} from "../../adapters/level-store/restored-database.ts";
+import { RestoredDatabase, swapInRestored } from "../../adapters/level-store/restored-database.ts";
 import { refuseFirstBlock } from "../../driver/state-sync/first-block.ts";
 import type { SnapshotSink, StateSyncOutcome } from "../../driver/state-sync/phase.ts";
 import { StateSync } from "../../driver/state-sync/state-sync.ts";
@@ -64,7 +61,7 @@ export async function joinBySnapshot(options: JoinOptions): Promise<LevelStore> 
     return store;
   }
   await finished((done) => store.close(done));
-  takeRestoredPlace(directory);
+  swapInRestored(directory);
   const restored = await openLevelStore({ directory, genesisHash, audit: config.store.audit });
   log.info({ height: restored.head()?.height, base: restored.base() }, "joined by snapshot");
   return restored;

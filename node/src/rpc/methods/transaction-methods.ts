@@ -232,7 +232,7 @@ async function waitForFinality(
   context: CallContext,
 ): Promise<z.input<typeof FoundTransaction>> {
   const id = fromHex(params.txid, 32);
-  const release = context.takeWaitingPlace();
+  const release = context.takeWaitingSlot();
   if (release === undefined) {
     throw new CodedError("RPC_BUSY", "too many calls are waiting for transactions");
   }

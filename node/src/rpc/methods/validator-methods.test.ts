@@ -9,7 +9,7 @@ import { FakeNode } from "../../../test/fake-node-facts.ts";
 import { methodNamed } from "../method-table.ts";
 import type { NodeFacts } from "../node-facts.ts";
 
-const context = { signal: new AbortController().signal, takeWaitingPlace: () => undefined };
+const context = { signal: new AbortController().signal, takeWaitingSlot: () => undefined };
 
 /** A node after block `height`, whose members have these times. */
 function factsWith(height: number, times: readonly Partial<Member>[]): NodeFacts {

@@ -4,7 +4,7 @@
 // An operating error is a Result or a CodedError with one of these codes. A broken invariant throws
 // InvariantError, which is never caught and ends the process; the write-ahead log makes that safe.
 
-import { FACE_ERRORS } from "./errors/api-errors.ts";
+import { API_ERRORS } from "./errors/api-errors.ts";
 import { CHAIN_ERRORS } from "./errors/chain-errors.ts";
 import { CHAOS_ERRORS } from "./errors/chaos-errors.ts";
 import type { ErrorEntry } from "./errors/error-entry.ts";
@@ -13,7 +13,7 @@ import { shortened } from "./user-text.ts";
 
 export const ERRORS = {
   ...CHAIN_ERRORS,
-  ...FACE_ERRORS,
+  ...API_ERRORS,
   ...LINK_ERRORS,
   ...CHAOS_ERRORS,
 } as const satisfies Record<string, ErrorEntry>;

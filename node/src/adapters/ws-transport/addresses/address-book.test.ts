@@ -6,7 +6,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../../test/memory/virtual-clock.ts";
 import { ipGrouping } from "../ip-groups.ts";
 import { AddressBook, type BookLimits } from "./address-book.ts";
-import { ToldRate, worthTelling } from "./known-addresses.ts";
+import { AdvertisementRate, addressesToShare } from "./known-addresses.ts";
 import { type PeerAddress, parsePeerAddress } from "./peer-address.ts";
 import { SavedAddresses } from "./saved-addresses.ts";
 
@@ -177,7 +177,7 @@ describe("advertised addresses", () => {
     prove(41, "203.0.0.0/16");
     fail(2, 3);
     const shared = (first: number) =>
-      worthTelling(book.entries(), (id) => validators.has(id), first).map((text) =>
+      addressesToShare(book.entries(), (id) => validators.has(id), first).map((text) =>
         Number.parseInt(text.slice(0, 40), 16),
       );
     expect(shared(0)).toEqual([1, 10, 11, 12, 13, 41]);
@@ -188,21 +188,21 @@ describe("advertised addresses", () => {
     for (let i = 1; i <= 3; i++) validators.add(idOf(i));
     for (let i = 1; i <= 3; i++) book.selfAdvertised(addressOf(i), "group");
     const shared = (first: number) =>
-      worthTelling(book.entries(), (id) => validators.has(id), first);
+      addressesToShare(book.entries(), (id) => validators.has(id), first);
     expect(shared(64)).toEqual([2, 3, 1].map((number) => addressOf(number).text));
   });
 });
 
 describe("the rate of advertisements", () => {
   it("accepts a burst, then an honest node's rate indefinitely", () => {
-    const rate = new ToldRate(16, 256);
+    const rate = new AdvertisementRate(16, 256);
     for (let nowMs = 0; nowMs < 3_600_000; nowMs += 5_000) {
       expect(rate.takes("a", 64, nowMs)).toBe(true);
     }
   });
 
   it("accepts no more than the burst and the rate", () => {
-    const rate = new ToldRate(16, 256);
+    const rate = new AdvertisementRate(16, 256);
     let taken = 0;
     for (let i = 0; i < 10_000; i++) if (rate.takes("a", 64, i)) taken += 64;
     expect(taken).toBeLessThanOrEqual(256 + 16 * 10 + 64);

@@ -271,8 +271,8 @@ describe("dialler", () => {
     const { clock, book, validators, dials, succeeds, dialler } = openDialler({
       targetPeers: 64,
       maxDialing: 1_000,
-      strangerDialsPerSec: 2,
-      strangerDialsAtOnce: 10,
+      untrustedDialsPerSec: 2,
+      untrustedDialsAtOnce: 10,
     });
     succeeds.set("all", false);
     dialler.start();
@@ -322,7 +322,7 @@ describe("dialler", () => {
   });
 
   it("dials anchors before other untrusted peers, without delay", () => {
-    const { book, dials, dialler } = openDialler({ strangerDialsAtOnce: 0, targetPeers: 4 });
+    const { book, dials, dialler } = openDialler({ untrustedDialsAtOnce: 0, targetPeers: 4 });
     const about = { source: "teller", group: "g", lastLinkedMs: 5 };
     for (let i = 1; i <= 12; i++) {
       book.restore(addressOf(i), { ...about, isTried: true, isAnchor: i > 8 });

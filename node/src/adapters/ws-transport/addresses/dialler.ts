@@ -2,7 +2,7 @@
 // - Configured peers are always dialled, and a validator dials all other validators. Other peers
 //   are dialled until there are targetPeers outbound links.
 // - Each address backs off exponentially, with jitter, from minBackoffMs up to maxBackoffMs
-//   (maxStrangerBackoffMs for untrusted peers). Only a link that lasts stableAfterMs resets the
+//   (maxUntrustedBackoffMs for untrusted peers). Only a link that lasts stableAfterMs resets the
 //   backoff, so a flapping address is rarely dialled.
 // - When a lost protected peer returns, the other lost ones are dialled at once.
 // - While a validator cannot reach a quorum, one missing link may be halting the chain, so
@@ -30,10 +30,10 @@ export interface DiallerOptions {
     | "maxDialing"
     | "minBackoffMs"
     | "maxBackoffMs"
-    | "maxApartBackoffMs"
-    | "maxStrangerBackoffMs"
-    | "strangerDialsPerSec"
-    | "strangerDialsAtOnce"
+    | "maxNoQuorumBackoffMs"
+    | "maxUntrustedBackoffMs"
+    | "untrustedDialsPerSec"
+    | "untrustedDialsAtOnce"
     | "stableAfterMs"
   >;
   /** This node holds a validator key. */
@@ -74,9 +74,9 @@ export class Dialler {
 
   constructor(options: DiallerOptions) {
     this.#options = options;
-    const { strangerDialsPerSec, strangerDialsAtOnce } = options.limits;
+    const { untrustedDialsPerSec, untrustedDialsAtOnce } = options.limits;
     const nowMs = options.clock.monotonicMs();
-    this.#untrustedDials = new TokenBucket(strangerDialsPerSec, strangerDialsAtOnce, nowMs);
+    this.#untrustedDials = new TokenBucket(untrustedDialsPerSec, untrustedDialsAtOnce, nowMs);
   }
 
   start(): void {
@@ -271,13 +271,13 @@ export class Dialler {
       (entry) => entry.linkedSinceMs === undefined && this.#isProtected(entry),
     );
     const sharedMs = Math.min(limits.maxBackoffMs, missing.length * NO_QUORUM_MS_PER_MISSING_PEER);
-    return Math.max(limits.maxApartBackoffMs, sharedMs);
+    return Math.max(limits.maxNoQuorumBackoffMs, sharedMs);
   }
 
   #postpone(entry: AddressEntry): void {
     const { clock, limits, random, lacksQuorum } = this.#options;
     const sureMs = lacksQuorum() ? this.#noQuorumBackoffMs() : limits.maxBackoffMs;
-    const mostMs = this.#isProtected(entry) ? sureMs : limits.maxStrangerBackoffMs;
+    const mostMs = this.#isProtected(entry) ? sureMs : limits.maxUntrustedBackoffMs;
     const ceilingMs = Math.min(mostMs, limits.minBackoffMs * 2 ** Math.min(entry.failures, 16));
     const [byte = 0] = random.bytes(1);
     entry.nextDialMs = clock.monotonicMs() + ceilingMs * (0.5 + byte / 512);

@@ -29,7 +29,7 @@ export interface KnownAddressesOptions {
 export class KnownAddresses {
   readonly book: AddressBook;
   readonly #options: KnownAddressesOptions;
-  readonly #rate: ToldRate;
+  readonly #rate: AdvertisementRate;
   readonly #saved: SavedAddresses | undefined;
   /** The offset among protected peers for the next advertisement. */
   #introduced = 0;
@@ -45,7 +45,7 @@ export class KnownAddresses {
       groupOfHost: (host) => groupsOf(host).group || host,
     });
     for (const address of options.configured) this.book.configure(address);
-    this.#rate = new ToldRate(limits.toldPerSec, limits.toldAtOnce);
+    this.#rate = new AdvertisementRate(limits.learnedPerSec, limits.learnedAtOnce);
     this.#saved = this.#openSaved();
     protectedPeers.remember(this.#saved?.restore() ?? []);
   }
@@ -77,11 +77,11 @@ export class KnownAddresses {
   }
 
   /** The addresses to advertise to the next peer. */
-  worthTelling(): readonly string[] {
+  addressesToShare(): readonly string[] {
     this.#introduced += MAX_PEER_ADDRESSES;
     const { protectedPeers } = this.#options;
     const isProtected = (peerId: string): boolean => protectedPeers.has(peerId);
-    return worthTelling(this.book.entries(), isProtected, this.#introduced);
+    return addressesToShare(this.book.entries(), isProtected, this.#introduced);
   }
 
   /** Schedules a save. */
@@ -117,7 +117,7 @@ const MAX_PEERS = 1_024;
  * sends up to 64 every five seconds. The budget is kept by node id across reconnects, for the
  * MAX_PEERS most recent ids.
  */
-export class ToldRate {
+export class AdvertisementRate {
   readonly #perSec: number;
   readonly #atOnce: number;
   /** Least recently used first. */
@@ -152,7 +152,7 @@ const FAILURES_TO_HIDE = 3;
  * @param first the starting offset among protected peers; the caller rotates it, as not all may
  * fit.
  */
-export function worthTelling(
+export function addressesToShare(
   entries: Iterable<AddressEntry>,
   isProtected: (peerId: string) => boolean,
   first: number,

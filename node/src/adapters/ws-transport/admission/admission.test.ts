@@ -7,7 +7,7 @@ import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../../test/memory/virtual-clock.ts";
 import { ipGrouping } from "../ip-groups.ts";
 import { DEFAULT_PEER_LIMITS, type PeerLimits } from "../limits.ts";
-import { type Place, placeToGive } from "./eviction.ts";
+import { type Slot, slotToEvict } from "./eviction.ts";
 import { HandshakeRate } from "./handshake-rate.ts";
 import { PendingHandshakes } from "./pending-handshakes.ts";
 import { ProtectedPeers } from "./protected-peers.ts";
@@ -227,13 +227,13 @@ describe("a slot for an untrusted peer", () => {
     score: fc.constantFrom(0, 0, 0, 10, 30),
     connectedAtMs: fc.nat(1_000),
   });
-  const sizeOf = (places: readonly Place[], group: string): number =>
+  const sizeOf = (places: readonly Slot[], group: string): number =>
     places.filter((one) => one.group === group).length;
 
   it("is given up by the largest group, never by a smaller one than the newcomer's", () => {
     fc.assert(
       fc.property(fc.array(place), fc.constantFrom("a", "b", "e"), (places, group) => {
-        const given = placeToGive(places, group);
+        const given = slotToEvict(places, group);
         const bad = places.filter(({ score }) => score >= 25);
         const largest = Math.max(0, ...places.map((one) => sizeOf(places, one.group)));
         if (given === undefined) {
@@ -252,18 +252,18 @@ describe("a slot for an untrusted peer", () => {
   it("is taken from the largest group's youngest link, so that old links stay", () => {
     const crowd = [5, 9, 7].map((connectedAtMs) => ({ group: "a", score: 0, connectedAtMs }));
     const old = { group: "b", score: 0, connectedAtMs: 99 };
-    expect(placeToGive([...crowd, old], "c")).toMatchObject({ group: "a", connectedAtMs: 9 });
-    expect(placeToGive([...crowd, old], "a")).toBeUndefined();
+    expect(slotToEvict([...crowd, old], "c")).toMatchObject({ group: "a", connectedAtMs: 9 });
+    expect(slotToEvict([...crowd, old], "a")).toBeUndefined();
   });
 
   it("of a thousand newcomers of one group never costs another group its links", () => {
-    const places: Place[] = Array.from({ length: 128 }, (_, i) => ({
+    const places: Slot[] = Array.from({ length: 128 }, (_, i) => ({
       group: `honest-${i}`,
       score: 0,
       connectedAtMs: i,
     }));
     for (let i = 0; i < 1_000; i++) {
-      const given = placeToGive(places, "crowd");
+      const given = slotToEvict(places, "crowd");
       if (given === undefined) continue;
       places.splice(places.indexOf(given), 1, {
         group: "crowd",

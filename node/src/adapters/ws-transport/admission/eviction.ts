@@ -2,7 +2,7 @@
 // network gain nothing: the address group with the most links loses one, the worst-scored and then
 // the youngest. So long-lived links stay, and a new link from the largest group is refused.
 
-export interface Place {
+export interface Slot {
   readonly group: string;
   /** Penalty points. */
   readonly score: number;
@@ -13,10 +13,10 @@ export interface Place {
 const BAD_SCORE = 25;
 
 /** The slot that a new link from `group` takes over, or undefined if it is refused. */
-export function placeToGive<P extends Place>(slots: readonly P[], group: string): P | undefined {
+export function slotToEvict<P extends Slot>(slots: readonly P[], group: string): P | undefined {
   const sizes = new Map<string, number>();
   for (const slot of slots) sizes.set(slot.group, (sizes.get(slot.group) ?? 0) + 1);
-  const sizeOf = (slot: Place): number => sizes.get(slot.group) ?? 0;
+  const sizeOf = (slot: Slot): number => sizes.get(slot.group) ?? 0;
   let worst: P | undefined;
   for (const slot of slots) {
     if (worst === undefined || isWorse(slot, worst, sizeOf)) worst = slot;
@@ -26,7 +26,7 @@ export function placeToGive<P extends Place>(slots: readonly P[], group: string)
   return isDeserved ? worst : undefined;
 }
 
-function isWorse(a: Place, b: Place, sizeOf: (slot: Place) => number): boolean {
+function isWorse(a: Slot, b: Slot, sizeOf: (slot: Slot) => number): boolean {
   const [aIsBad, bIsBad] = [a.score >= BAD_SCORE, b.score >= BAD_SCORE];
   if (aIsBad !== bIsBad) return aIsBad;
   if (aIsBad && a.score !== b.score) return a.score > b.score;

@@ -5,11 +5,11 @@
 import { rangeOf } from "@timecoin/protocol/types/ip-range";
 import type { Clock, Peer, TransportEvents } from "../../../ports.ts";
 import { formatPeerAddress, parseHostPort } from "../addresses/peer-address.ts";
-import { type Place, placeToGive } from "../admission/eviction.ts";
+import { type Slot, slotToEvict } from "../admission/eviction.ts";
 import type { CloseReason, LinkEnd } from "../close-code.ts";
 import type { PeerLimits } from "../limits.ts";
 import { type Channel, Link } from "./link.ts";
-import { StrangerRoom, StrangerWork } from "./untrusted-budget.ts";
+import { UntrustedBuffer, UntrustedWork } from "./untrusted-budget.ts";
 
 export type Candidate = Omit<Channel, "ws" | "socket">;
 
@@ -35,8 +35,8 @@ interface Entry {
 
 export class LinkTable {
   readonly #options: LinkTableOptions;
-  readonly #work: StrangerWork;
-  readonly #buffer = new StrangerRoom();
+  readonly #work: UntrustedWork;
+  readonly #buffer = new UntrustedBuffer();
   readonly #entries = new Map<string, Entry>();
   /** Superseded links; a part of #links. */
   readonly #draining = new Set<Link>();
@@ -49,7 +49,7 @@ export class LinkTable {
   constructor(options: LinkTableOptions) {
     this.#options = options;
     this.#events = options.events;
-    this.#work = new StrangerWork(options.limits, options.clock.monotonicMs());
+    this.#work = new UntrustedWork(options.limits, options.clock.monotonicMs());
   }
 
   /** Switches to a new event handler, and replays `connected` for the open links. */
@@ -212,15 +212,15 @@ export class LinkTable {
       return false;
     }
     if (slots.length < maxInbound) return true;
-    const given = placeToGive(slots, ip.group);
+    const given = slotToEvict(slots, ip.group);
     if (given !== undefined) this.#remove(given.entry, "PEER_TOO_MANY");
     return given !== undefined;
   }
 
   /** Inbound links of peers that are neither validators nor configured. */
-  #untrustedSlots(): readonly (Place & { readonly entry: Entry })[] {
+  #untrustedSlots(): readonly (Slot & { readonly entry: Entry })[] {
     const { isProtected, scoreOf } = this.#options;
-    const slots: (Place & { readonly entry: Entry })[] = [];
+    const slots: (Slot & { readonly entry: Entry })[] = [];
     for (const entry of this.#entries.values()) {
       const { channel } = entry.link;
       if (channel.outbound || isProtected(entry.peer.id)) continue;

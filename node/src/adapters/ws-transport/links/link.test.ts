@@ -8,7 +8,7 @@ import { helloOf } from "../../../../test/raw-peer.ts";
 import { ipGrouping } from "../ip-groups.ts";
 import { DEFAULT_PEER_LIMITS } from "../limits.ts";
 import { type Channel, Link } from "./link.ts";
-import { StrangerRoom, StrangerWork } from "./untrusted-budget.ts";
+import { UntrustedBuffer, UntrustedWork } from "./untrusted-budget.ts";
 
 class FakeWs extends EventEmitter {
   isPaused = false;
@@ -26,10 +26,10 @@ class FakeWs extends EventEmitter {
 /** A link whose frames take `workMs` each. */
 function openLink(
   workMs: number,
-  shared?: { clock: VirtualClock; work: StrangerWork; buffer?: StrangerRoom },
+  shared?: { clock: VirtualClock; work: UntrustedWork; buffer?: UntrustedBuffer },
 ) {
   const clock = shared?.clock ?? new VirtualClock();
-  const work = shared?.work ?? new StrangerWork(DEFAULT_PEER_LIMITS, clock.monotonicMs());
+  const work = shared?.work ?? new UntrustedWork(DEFAULT_PEER_LIMITS, clock.monotonicMs());
   const ws = new FakeWs();
   const peer = { isProtected: false };
   const handed: number[] = [];
@@ -50,7 +50,7 @@ function openLink(
     clock,
     limits: DEFAULT_PEER_LIMITS,
     work: work.newShare(clock.monotonicMs()),
-    buffer: shared?.buffer ?? new StrangerRoom(),
+    buffer: shared?.buffer ?? new UntrustedBuffer(),
     isProtected: () => peer.isProtected,
     events: {
       frame: (_, frame) => {
@@ -96,7 +96,7 @@ describe("an untrusted peer's frames", () => {
     fc.assert(
       fc.property(costs, (workMs) => {
         const clock = new VirtualClock();
-        const work = new StrangerWork(DEFAULT_PEER_LIMITS, 0);
+        const work = new UntrustedWork(DEFAULT_PEER_LIMITS, 0);
         const links = workMs.map((ms) => openLink(ms, { clock, work }));
         for (const { receive } of links) for (let i = 0; i < 200; i++) receive(i);
         clock.advance(30_000);
@@ -128,8 +128,8 @@ describe("an untrusted peer's frames", () => {
     const clock = new VirtualClock();
     const shared = {
       clock,
-      work: new StrangerWork(DEFAULT_PEER_LIMITS, 0),
-      buffer: new StrangerRoom(),
+      work: new UntrustedWork(DEFAULT_PEER_LIMITS, 0),
+      buffer: new UntrustedBuffer(),
     };
     const honest = openLink(0, shared);
     const validator = openLink(0, shared);

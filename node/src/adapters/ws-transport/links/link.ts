@@ -19,7 +19,7 @@ import type { Hello } from "../handshake/hello.ts";
 import type { IpGroups } from "../ip-groups.ts";
 import { FRAME_COST_BYTES, type PeerLimits } from "../limits.ts";
 import { Outbox } from "./outbox.ts";
-import type { RoomPart, StrangerRoom } from "./untrusted-budget.ts";
+import type { BufferShare, UntrustedBuffer } from "./untrusted-budget.ts";
 import { PIECE_MS, type WorkShare } from "./untrusted-budget.ts";
 
 /** The result of the hello exchange: an open socket and the authenticated peer. */
@@ -55,7 +55,7 @@ export interface LinkOptions {
   readonly limits: PeerLimits;
   readonly events: LinkEvents;
   readonly work: WorkShare;
-  readonly buffer: StrangerRoom;
+  readonly buffer: UntrustedBuffer;
   /** Whether the peer is protected; if so, its frames are never held. */
   readonly isProtected: () => boolean;
 }
@@ -82,7 +82,7 @@ export class Link {
   readonly #outbox: Outbox;
   readonly #budget: TokenBucket;
   readonly #work: WorkShare;
-  readonly #buffer: RoomPart;
+  readonly #buffer: BufferShare;
   readonly #isProtected: () => boolean;
   /** Frames held because their sender has used up its work budget; the socket is paused. */
   #held: Uint8Array[] = [];

@@ -6,7 +6,7 @@
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { PeerLimits } from "../limits.ts";
 
-type WorkLimits = Pick<PeerLimits, "strangerWorkMsPerSec" | "strangerWorkMsPerSecEach">;
+type WorkLimits = Pick<PeerLimits, "untrustedWorkMsPerSec" | "untrustedWorkMsPerSecEach">;
 
 /** The cost of each chunk of an incomplete frame, which can arrive in thousands of them. */
 export const PIECE_MS = 0.01;
@@ -16,7 +16,7 @@ const MAX_TURN_MS = 10;
 /** Work that comes closer together than this counts as one turn. */
 const TURN_GAP_MS = 2;
 
-export class StrangerWork {
+export class UntrustedWork {
   readonly #limits: WorkLimits;
   readonly #all: TokenBucket;
   #turnMs = 0;
@@ -24,16 +24,16 @@ export class StrangerWork {
 
   constructor(limits: WorkLimits, nowMs: number) {
     this.#limits = limits;
-    const { strangerWorkMsPerSec } = limits;
-    this.#all = new TokenBucket(strangerWorkMsPerSec, BURST_SEC * strangerWorkMsPerSec, nowMs);
+    const { untrustedWorkMsPerSec } = limits;
+    this.#all = new TokenBucket(untrustedWorkMsPerSec, BURST_SEC * untrustedWorkMsPerSec, nowMs);
   }
 
   /** The budget of one untrusted peer. */
   newShare(nowMs: number): WorkShare {
-    const { strangerWorkMsPerSecEach } = this.#limits;
+    const { untrustedWorkMsPerSecEach } = this.#limits;
     const own = new TokenBucket(
-      strangerWorkMsPerSecEach,
-      BURST_SEC * strangerWorkMsPerSecEach,
+      untrustedWorkMsPerSecEach,
+      BURST_SEC * untrustedWorkMsPerSecEach,
       nowMs,
     );
     return {
@@ -78,13 +78,13 @@ interface Part {
   readonly giveUp: () => void;
 }
 
-export class StrangerRoom {
+export class UntrustedBuffer {
   /** The links with bytes in the buffer, longest waiting first. */
   readonly #parts = new Set<Part>();
   #usedBytes = 0;
 
   /** One link's share; `giveUp` drops the link. */
-  newPart(giveUp: () => void): RoomPart {
+  newPart(giveUp: () => void): BufferShare {
     const part: Part = { bytes: 0, giveUp };
     return {
       received: (bytes) => {
@@ -111,7 +111,7 @@ export class StrangerRoom {
   }
 }
 
-export interface RoomPart {
+export interface BufferShare {
   /** Adds received bytes. */
   received(bytes: number): void;
   /** Releases all of this link's bytes. */

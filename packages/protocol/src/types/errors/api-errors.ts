@@ -2,7 +2,7 @@
 
 import { type ErrorEntry, entry } from "./error-entry.ts";
 
-export const FACE_ERRORS = {
+export const API_ERRORS = {
   // configuration and listeners
   CONFIG_INVALID: entry(
     "The configuration has an unknown key or an invalid value.",
