@@ -18,46 +18,51 @@ const CHAOS: Layers = { plan: [], verdict: ["plan"], ".": ["plan", "verdict"] };
 
 /** What the driver may know of the consensus core. Only driver/core holds its state. */
 const CORE_API = ["api", "core-view", "conflict", "tally"].map((file) => `consensus/${file}.ts`);
-const DRIVER_BASE = ["ports", ...CORE_API];
+const DRIVER_BASE = ["ports", "driver/feature.ts", ...CORE_API];
 const driver = (...folders: string[]): string[] => folders.map((folder) => `driver/${folder}`);
-const DRIVER = driver(
-  "chain",
-  "core",
-  "peers",
+const SHARED = driver("chain", "core", "peers");
+const FEATURES = driver(
+  "safety",
   "timing",
-  "watches",
-  "effects",
-  "intake",
-  "state-sync",
+  "gossip",
+  "transactions",
+  "sync",
+  "sync/plan",
+  "sync/snapshots",
 );
+const DRIVER = [...SHARED, ...FEATURES, ...driver("inbound")];
 
 const NODE: Layers = {
   ports: [],
   version: [],
   consensus: [],
   mempool: [],
-  sync: [],
   config: [],
+  "driver/feature.ts": ["ports"],
   "driver/chain": DRIVER_BASE,
   "driver/core": ["ports", "consensus"],
-  "driver/peers": [...DRIVER_BASE, "mempool", "sync", ...driver("chain")],
-  "driver/timing": [...DRIVER_BASE, ...driver("core", "peers")],
-  "driver/watches": [...DRIVER_BASE, ...driver("chain", "core", "peers", "timing")],
-  "driver/effects": [
+  "driver/peers": [...DRIVER_BASE, ...driver("chain")],
+  "driver/safety": [...DRIVER_BASE, ...SHARED],
+  "driver/timing": [...DRIVER_BASE, ...SHARED, ...driver("safety")],
+  "driver/gossip": [
     ...DRIVER_BASE,
     "mempool",
-    ...driver("chain", "core", "peers", "timing", "watches"),
+    ...SHARED,
+    ...driver("safety", "timing", "transactions"),
   ],
-  "driver/intake": [...DRIVER_BASE, ...driver("chain", "peers", "timing", "watches", "effects")],
-  "driver/state-sync": ["ports", ...driver("chain", "peers")],
-  driver: [...DRIVER_BASE, "mempool", "sync", ...DRIVER],
+  "driver/transactions": [...DRIVER_BASE, "mempool", ...SHARED],
+  "driver/sync/plan": [],
+  "driver/sync/snapshots": ["ports", ...driver("chain", "peers")],
+  "driver/sync": [...DRIVER_BASE, ...SHARED, ...driver("safety", "sync/plan")],
+  "driver/inbound": [...DRIVER_BASE, ...driver("peers"), ...FEATURES],
+  driver: [...DRIVER_BASE, "mempool", ...DRIVER],
 
   adapters: ["ports"],
   ops: ["ports", "adapters/metrics.ts"],
   rpc: ["ports"],
   faults: ["ports", "adapters", "ops/admin-body.ts"],
   daemon: [
-    ...["ports", "version", "consensus", "mempool", "sync", "driver", ...DRIVER],
+    ...["ports", "version", "consensus", "mempool", "driver", ...DRIVER],
     ...["adapters", "config", "faults", "ops", "rpc"],
   ],
 

@@ -58,12 +58,12 @@ export const TARGETS: readonly Target[] = [
     "packages/protocol/src/ledger/failed-slots.test.ts",
   ),
   outside("node/src/adapters/signer/sign-guard.ts", "node/src/adapters/signer/file-signer.test.ts"),
-  outside("node/src/driver/watches/sign-hold.ts", "node/src/driver/watches/sign-hold.test.ts"),
-  outside("node/src/driver/watches/new-key.ts", "node/src/driver/watches/new-key.test.ts"),
+  outside("node/src/driver/safety/sign-hold.ts", "node/src/driver/safety/sign-hold.test.ts"),
+  outside("node/src/driver/safety/new-key.ts", "node/src/driver/safety/new-key.test.ts"),
   outside(
-    "node/src/driver/watches/own-past.ts",
-    "node/src/driver/watches/own-past.test.ts",
-    "node/src/driver/watches/lost-memory.test.ts",
+    "node/src/driver/safety/own-signatures.ts",
+    "node/src/driver/safety/own-signatures.test.ts",
+    "node/src/driver/safety/lost-memory.test.ts",
   ),
   outside(
     "packages/protocol/src/ledger/snapshot.ts",
@@ -71,14 +71,14 @@ export const TARGETS: readonly Target[] = [
     "packages/protocol/src/ledger/signer-counts.test.ts",
   ),
   outside(
-    "node/src/driver/state-sync/trusted-links.ts",
-    "node/src/driver/state-sync/liars.test.ts",
-    "node/src/driver/state-sync/state-sync.test.ts",
-    "node/src/driver/state-sync/unreachable-snapshot.test.ts",
+    "node/src/driver/sync/snapshots/trusted-links.ts",
+    "node/src/driver/sync/snapshots/byzantine-peers.test.ts",
+    "node/src/driver/sync/snapshots/state-sync.test.ts",
+    "node/src/driver/sync/snapshots/unreachable-snapshot.test.ts",
   ),
   outside(
-    "node/src/driver/effects/decided-votes.ts",
-    "node/src/driver/effects/decided-votes.test.ts",
+    "node/src/driver/gossip/decided-votes.ts",
+    "node/src/driver/gossip/decided-votes.test.ts",
   ),
 ];
 

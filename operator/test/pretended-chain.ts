@@ -3,7 +3,7 @@
  * on. So a request of a validator meets the very rules that it will meet on a network.
  */
 
-import { WaitingRequests } from "@timecoin/node/internal/driver/peers/transactions/waiting-requests";
+import { WaitingRequests } from "@timecoin/node/internal/driver/transactions/waiting-requests";
 import { Mempool } from "@timecoin/node/internal/mempool/mempool";
 import { methodNamed } from "@timecoin/node/internal/rpc/method-table";
 import type { NodeFacts } from "@timecoin/node/internal/rpc/node-facts";

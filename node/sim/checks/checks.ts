@@ -22,15 +22,15 @@ import { indexOfKey } from "../world/chain.ts";
 import type { Machine } from "../world/machine.ts";
 import { type Counts, Coverage } from "./coverage.ts";
 import { type ChecksOptions, coinsIn, Decisions } from "./decisions.ts";
+import { FoundOut } from "./forgeries.ts";
 import { forkFaults } from "./fork-proof.ts";
-import { FoundOut } from "./found-out.ts";
 import { Genuine } from "./genuine.ts";
-import { OwnWords } from "./own-words.ts";
+import { OwnWords } from "./own-messages.ts";
 import { RoundReasons } from "./round-reasons.ts";
 import { SeenForks } from "./seen-forks.ts";
+import { TrueWords } from "./sent-messages.ts";
 import { ShownProofs } from "./shown-proofs.ts";
 import { hashIn, Signatures, validRoundIn } from "./signatures.ts";
-import { TrueWords } from "./true-words.ts";
 
 /** What a process may die of while its disk is in trouble. */
 const DISK_CODES: ReadonlySet<ErrorCode> = new Set([

@@ -12,7 +12,7 @@ import { drawDeadLinks, silentOnes } from "./dead-links.ts";
 import { drawCulprits } from "./draw-culprits.ts";
 import { drawRoundCuts } from "./draw-round-cuts.ts";
 import type { Death, FaultName, FaultPlan, Partition, Payment, PlanChange } from "./plan.ts";
-import { STRANGER_KINDS } from "./stranger.ts";
+import { STRANGER_KINDS } from "./untrusted-peer.ts";
 import { CALM, FAULT_NAMES, shareOf } from "./weights.ts";
 
 export interface FaultOptions {

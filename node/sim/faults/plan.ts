@@ -6,7 +6,7 @@
 import type { PaymentFault } from "../world/chain.ts";
 import type { DiskTrouble } from "../world/disks.ts";
 import type { CulpritKind } from "./culprit-kinds.ts";
-import type { StrangerKind } from "./stranger.ts";
+import type { StrangerKind } from "./untrusted-peer.ts";
 
 /** A share of the links that is dead for a while. */
 export interface Partition {

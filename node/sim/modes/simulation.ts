@@ -14,7 +14,7 @@ import { type Behaviour, CulpritAdapter } from "../faults/culprit.ts";
 import { drawFaults, type FaultOptions } from "../faults/draw.ts";
 import { type Culprit, type FaultPlan, isJudgedTwice, isSlow, wordsFor } from "../faults/plan.ts";
 import { drawSides, Plot } from "../faults/plot.ts";
-import { Stranger } from "../faults/stranger.ts";
+import { Stranger } from "../faults/untrusted-peer.ts";
 import { type Processors, TimedProcesses } from "../timed/timed-processes.ts";
 import { type Chain, chainOf } from "../world/chain.ts";
 import { historyOf } from "../world/history.ts";

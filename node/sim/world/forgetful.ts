@@ -1,7 +1,7 @@
 // The signer and the hold of a machine that remembers nothing of what its key has signed.
 
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
-import { SignHold } from "../../src/driver/watches/sign-hold.ts";
+import { SignHold } from "../../src/driver/safety/sign-hold.ts";
 import type { LastingSigner } from "../../src/ports.ts";
 
 /** Signs whatever it is asked to, as if nothing had been signed before. */

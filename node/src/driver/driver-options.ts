@@ -19,12 +19,12 @@ import type {
   Transport,
   Wal,
 } from "../ports.ts";
-import type { SyncOptions } from "../sync/planner.ts";
 import type { ChainState } from "./chain/chain-state.ts";
-import type { VoteRelayMode } from "./effects/vote-relay.ts";
-import type { DriverPool } from "./peers/transactions/tx-relay.ts";
+import type { VoteRelayMode } from "./gossip/vote-relay.ts";
+import type { SignHold } from "./safety/sign-hold.ts";
+import type { SyncOptions } from "./sync/plan/planner.ts";
 import type { PacingParams } from "./timing/pacing.ts";
-import type { SignHold } from "./watches/sign-hold.ts";
+import type { DriverPool } from "./transactions/tx-relay.ts";
 
 export interface DriverOptions {
   readonly clock: Clock;
@@ -36,7 +36,7 @@ export interface DriverOptions {
   /** Undefined for a node without a vote. */
   readonly signer: LastingSigner | undefined;
   readonly identity: NodeSigner;
-  /** 64 random bits, new at each start and never 0. They tell an answer from a replay (watches/height-reports.ts). */
+  /** 64 random bits, new at each start and never 0. They tell an answer from a replay (driver/safety/height-reports.ts). */
   readonly startNonce: bigint;
   readonly metrics: Metrics;
   readonly log: Log;

@@ -18,12 +18,12 @@ import type { CoreLoop } from "./core/core-loop.ts";
 import { replayLog } from "./core/replay.ts";
 import type { ConsensusTimers, FiredTimeout } from "./core/timers.ts";
 import type { DriverOptions } from "./driver-options.ts";
-import type { CatchUp } from "./effects/catch-up.ts";
-import type { Effects } from "./effects/effects.ts";
+import type { Effects } from "./effects.ts";
 import type { PeerBook } from "./peers/peer-book.ts";
+import { isKeyNew } from "./safety/new-key.ts";
+import type { Written } from "./sync/block-repair.ts";
+import type { CatchUp } from "./sync/catch-up.ts";
 import { isCurrent } from "./timing/pacing.ts";
-import type { Written } from "./watches/block-repair.ts";
-import { isKeyNew } from "./watches/new-key.ts";
 import { type Course, connectParts, type Intake, type Links, type Watches } from "./wiring.ts";
 
 const TICK_MS = 500;

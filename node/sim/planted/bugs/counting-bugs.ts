@@ -116,7 +116,7 @@ export const COUNTING_BUGS: readonly PlantedBug[] = [
     "votes of the height before count",
     edit("consensus/vote.ts", "  if (vote.height !== state.context.height) return;\n", ""),
     edit(
-      "driver/intake/inbound.ts",
+      "driver/inbound/inbound.ts",
       "this.#votes.late(peer, message.vote);",
       "this.#votes.current(peer, message.vote);",
     ),

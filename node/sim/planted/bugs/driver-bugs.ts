@@ -62,7 +62,7 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
   ),
   bug(
     "the log takes one vote of a validator and no more",
-    edit("driver/core/wal-news.ts", "< MAX_VOTES + VOTES_PER_ROUND * round", "< 1"),
+    edit("driver/core/logged-inputs.ts", "< MAX_VOTES + VOTES_PER_ROUND * round", "< 1"),
   ),
   bug(
     "what is synced is not durable",
@@ -122,53 +122,45 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
   bug(
     "what waits for the hold is signed last first",
     edit(
-      "driver/effects/sign-queue.ts",
+      "driver/safety/sign-queue.ts",
       "for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {",
       "for (let first = this.#waiting.at(-1); first !== undefined; first = this.#waiting.at(-1)) {",
     ),
     edit(
-      "driver/effects/sign-queue.ts",
+      "driver/safety/sign-queue.ts",
       "      this.#waiting.shift();\n      this.#sign(first);",
       "      this.#waiting.pop();\n      this.#sign(first);",
     ),
   ),
   bug(
     "what waits for the hold is signed although its height is over",
-    edit("driver/effects/sign-queue.ts", "    this.#waiting.length = 0;", ""),
+    edit("driver/safety/sign-queue.ts", "    this.#waiting.length = 0;", ""),
   ),
   bug(
     "the hold is not asked",
     edit(
-      "driver/effects/sign-queue.ts",
+      "driver/safety/sign-queue.ts",
       "const refusal = this.#hold.refusal(first.height);",
       "const refusal = undefined;",
     ),
   ),
   bug(
     "the hold of a bad clock never ends",
-    edit(
-      "driver/watches/clock-guard.ts",
-      '      verdict === "off"\n',
-      '      verdict !== "warn"\n',
-    ),
+    edit("driver/safety/clock-guard.ts", '      verdict === "off"\n', '      verdict !== "warn"\n'),
   ),
   bug(
     "nothing is said again",
     edit(
-      "driver/effects/effects.ts",
+      "driver/effects.ts",
       "        return this.#takesRebroadcast() ? this.#rebroadcast(effect) : undefined;",
       "        return;",
     ),
   ),
   bug(
     "why a round was entered is not said again",
+    edit("driver/effects.ts", "    if (roundCertificate !== undefined) {", "    if (false) {"),
     edit(
-      "driver/effects/effects.ts",
-      "    if (roundCertificate !== undefined) {",
-      "    if (false) {",
-    ),
-    edit(
-      "driver/effects/effects.ts",
+      "driver/effects.ts",
       '    if (certificate !== undefined) outbound.toValidators({ type: "certificate", certificate });',
       "",
     ),
@@ -176,7 +168,7 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
   bug(
     "evidence names a validator of another set",
     edit(
-      "driver/effects/evidence-exchange.ts",
+      "driver/gossip/evidence-exchange.ts",
       "const publicKey = chain.validatorsAt(height)[validatorIndex]?.publicKey;",
       "const publicKey = chain.validatorsAt(height + 2)[validatorIndex]?.publicKey;",
     ),
@@ -184,7 +176,7 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
   bug(
     "the first vote of a pair is all that evidence holds",
     edit(
-      "driver/effects/evidence-exchange.ts",
+      "driver/gossip/evidence-exchange.ts",
       "newEvidence(place, statementOf(first), statementOf(second))",
       "newEvidence(place, statementOf(first), statementOf(first))",
     ),
@@ -199,6 +191,6 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
   ),
   bug(
     "nothing is passed on to those who cannot hear it",
-    edit("driver/effects/effects.ts", "    this.#options.forwarding.stoodStill(effect.held);", ""),
+    edit("driver/effects.ts", "    this.#options.forwarding.stoodStill(effect.held);", ""),
   ),
 ];

@@ -59,7 +59,7 @@ export const GATE_BUGS: readonly PlantedBug[] = [
   bug(
     "a proposed block is not judged",
     edit(
-      "driver/intake/proposal-intake.ts",
+      "driver/gossip/proposal-intake.ts",
       "const fault = chain.judge(block, blockHash);",
       "const fault = undefined;",
     ),
@@ -71,19 +71,19 @@ export const GATE_BUGS: readonly PlantedBug[] = [
   bug(
     "a compact proposal takes any transactions",
     edit(
-      "driver/intake/compact-proposals.ts",
+      "driver/gossip/compact-proposals.ts",
       "expected !== undefined && equalBytes(witnessIdOf(tx), expected)",
       "expected !== undefined",
     ),
   ),
   bug(
     "certificates are not taken",
-    edit("driver/intake/certificate-intake.ts", 'feed({ type: "certificate", certificate });', ""),
+    edit("driver/gossip/certificate-intake.ts", 'feed({ type: "certificate", certificate });', ""),
   ),
   bug(
     "round certificates are not taken",
     edit(
-      "driver/intake/certificate-intake.ts",
+      "driver/gossip/certificate-intake.ts",
       'feed({ type: "roundCertificate", certificate });',
       "",
     ),
@@ -123,7 +123,7 @@ export const GATE_BUGS: readonly PlantedBug[] = [
   bug(
     "blocks are not asked for",
     edit(
-      "driver/peers/blocks/block-sync.ts",
+      "driver/sync/block-sync.ts",
       "    for (const range of planRequests(facts)) {",
       "    for (const range of planRequests(facts).slice(0, 0)) {",
     ),
@@ -132,7 +132,7 @@ export const GATE_BUGS: readonly PlantedBug[] = [
     bug(
       "a fork of the height in progress is not seen",
       edit(
-        "driver/watches/fork-watch.ts",
+        "driver/safety/fork-watch.ts",
         "    if (held !== undefined && isConflict(held, certificate)) this.#stop([held], certificate);\n",
         "",
       ),

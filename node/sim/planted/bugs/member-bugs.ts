@@ -102,7 +102,7 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
   ),
   bug(
     "the frames of a joiner are dropped",
-    edit("driver/intake/voter-links.ts", "[...last, ...validators, ...next].map(", "last.map("),
+    edit("driver/peers/voter-links.ts", "[...last, ...validators, ...next].map(", "last.map("),
   ),
   bug(
     "every tier earns the same",

@@ -164,7 +164,7 @@ export const VOTING_BUGS: readonly PlantedBug[] = [
       "if (false) {",
     ),
     edit(
-      "driver/intake/proposal-intake.ts",
+      "driver/gossip/proposal-intake.ts",
       "if (proposerIndex === leaderOf(chain.nextContext(), round)) return true;",
       "return true;",
     ),

@@ -9,7 +9,7 @@ import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import * as z from "zod";
 import { replaceDurably, systemDisk } from "../../adapters/disk.ts";
-import type { TrustedBlock } from "../../driver/state-sync/trusted-links.ts";
+import type { TrustedBlock } from "../../driver/sync/snapshots/trusted-links.ts";
 import type { Log, Store } from "../../ports.ts";
 import { checkTrust, parseTrust } from "./trusted-block.ts";
 

@@ -8,10 +8,10 @@ import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { LevelStore } from "../../adapters/level-store/level-store.ts";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
 import { RestoredDatabase, swapInRestored } from "../../adapters/level-store/restored-database.ts";
-import { refuseFirstBlock } from "../../driver/state-sync/first-block.ts";
-import type { SnapshotSink, StateSyncOutcome } from "../../driver/state-sync/phase.ts";
-import { StateSync } from "../../driver/state-sync/state-sync.ts";
-import type { TrustedBlock } from "../../driver/state-sync/trusted-links.ts";
+import { refuseFirstBlock } from "../../driver/sync/snapshots/first-block.ts";
+import type { SnapshotSink, StateSyncOutcome } from "../../driver/sync/snapshots/phase.ts";
+import { StateSync } from "../../driver/sync/snapshots/state-sync.ts";
+import type { TrustedBlock } from "../../driver/sync/snapshots/trusted-links.ts";
 import type { Clock, Log, Metrics, Peer, Transport } from "../../ports.ts";
 import { chainDirectory, finished, type OpenChain } from "../open-chain.ts";
 

@@ -5,7 +5,7 @@ import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import type { BlockHeader } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { TrustedBlock } from "../../driver/state-sync/trusted-links.ts";
+import type { TrustedBlock } from "../../driver/sync/snapshots/trusted-links.ts";
 import type { Store } from "../../ports.ts";
 
 /** `text`: HEIGHT:HASH, as the configuration's schema checks it. */

@@ -2,7 +2,7 @@
 // changes nothing but memory. A signature waits for the log (persist -> sign -> send), so the log is synced
 // before the first signature of an input. What others can prove for themselves, as a certificate or a decided
 // block, does not wait. There is no await in here, so inputs never interleave. Only an input that changed the
-// state is logged, so that a height that stands still keeps a log of bounded size (wal-news.ts). Where it gets too
+// state is logged, so that a height that stands still keeps a log of bounded size (logged-inputs.ts). Where it gets too
 // large all the same, nothing is signed any more at the height (height-log.ts).
 //
 // Bound: the queue holds what one input's effects feed back (own messages) plus what arrives while a
@@ -16,7 +16,7 @@ import { type ConsensusState, initialState } from "../../consensus/state.ts";
 import { type StepResult, step } from "../../consensus/step.ts";
 import type { Clock, Log, Metrics, Wal } from "../../ports.ts";
 import { HeightLog } from "./height-log.ts";
-import { takeApart, VoteBudget } from "./wal-news.ts";
+import { takeApart, VoteBudget } from "./logged-inputs.ts";
 
 const MAX_QUEUED = 10_000;
 

@@ -5,7 +5,7 @@
 
 import type { Effect, Input, TimedInput } from "../../consensus/api.ts";
 import type { SignPlace } from "../../ports.ts";
-import { signPlaceOf } from "./sign-place.ts";
+import { signPlaceOf } from "./sign-position.ts";
 
 /** Effects that are still due after `inputs`, given what each input's step answered. */
 export class Outstanding {

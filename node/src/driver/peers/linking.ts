@@ -4,7 +4,7 @@
 // - a link that breaks and comes back does not count again;
 // - it ends at most two quietMs after a quorum was linked;
 // - on a chain with blocks it never begins again.
-// Used by reach.ts.
+// Used by reachability.ts.
 
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import type { Clock } from "../../ports.ts";

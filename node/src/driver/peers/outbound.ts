@@ -3,7 +3,7 @@
 
 import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import type { Metrics, Transport } from "../../ports.ts";
-import { OpenQuestions } from "./open-questions.ts";
+import { OpenQuestions } from "./open-requests.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
 import { QueuedProposals } from "./queued-proposals.ts";
 

@@ -1,6 +1,6 @@
 // What a frame costs the node that receives it, in microseconds of its event loop: from the socket through
 // decoding to the end of its handling. One table beside the frame types. The driver's work budget charges by it
-// (driver/intake/work-lane.ts) and, where the work took longer, the time that it took. So a figure need not be
+// (driver/inbound/work-lane.ts) and, where the work took longer, the time that it took. So a figure need not be
 // exact: it says what is charged at least, and in the simulator, where work takes no time, all of it.
 //
 // Measured with `node e2e/bench/parts/frame-costs.ts`, which prints this table beside what it finds. Handling that is

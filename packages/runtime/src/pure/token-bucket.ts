@@ -1,5 +1,5 @@
 // A budget that refills with time: what one peer may make this node receive (ws-transport/links/link.ts) or
-// send (driver/peers/blocks/answer-quota.ts), and what strangers may make it verify (driver/intake/inbound.ts). With
+// send (driver/gossip/response-quota.ts), and what strangers may make it verify (driver/inbound/inbound.ts). With
 // take() it may run into debt, so a large frame passes and what follows waits. Pure; the caller brings the time.
 
 export class TokenBucket {

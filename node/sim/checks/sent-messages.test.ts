@@ -1,0 +1,136 @@
+// That a node which shows something false can be seen, and one that lets itself be lied to.
+
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { type Block, type Certificate, PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
+import type {
+  Proposal,
+  ProposalMessage,
+  RoundCertificate,
+  VoteGroup,
+} from "@timecoin/protocol/types/consensus";
+import { expect, it } from "vitest";
+import { chainOf, keyOf } from "../world/chain.ts";
+import { historyOf } from "../world/history.ts";
+import { FoundOut } from "./forgeries.ts";
+import { Genuine } from "./genuine.ts";
+import { TrueWords } from "./sent-messages.ts";
+
+const chain = chainOf(4);
+const HEIGHT = 5;
+const [A, B] = [1, 2].map((byte) => new Uint8Array(32).fill(byte)) as [Uint8Array, Uint8Array];
+const genuine = () => new Genuine(chain, { setAt: () => chain.set });
+
+const groupOf = (signers: readonly number[], change: Partial<VoteGroup> = {}): VoteGroup => {
+  const said = { type: PREVOTE, round: 0, blockHash: A, ...change } as const;
+  const bytes = voteSignBytes(chain.genesisHash, { ...said, height: HEIGHT });
+  return {
+    ...said,
+    signers: chain.set.map((_, index) => signers.includes(index)),
+    signatures: signers.map((index) => keyOf(chain, index).sign(bytes)),
+    ...change,
+  };
+};
+const certificate = (signers: readonly number[], change: Partial<Certificate> = {}): Message => ({
+  type: "certificate",
+  certificate: { ...groupOf(signers), height: HEIGHT, ...change },
+});
+const why = (kind: RoundCertificate["kind"], ...groups: readonly VoteGroup[]): Message => ({
+  type: "roundCertificate",
+  certificate: { kind, height: HEIGHT, round: 1, groups },
+});
+
+const said = (message: Message): string | undefined => {
+  const reported: string[] = [];
+  new TrueWords(genuine(), (what) => reported.push(what)).says(1, message);
+  return reported[0]?.split(" with ")[1];
+};
+
+it("shows certificates that hold", () => {
+  expect(said(certificate([0, 1, 2]))).toBeUndefined();
+  expect(said(certificate([0, 1]))).toBe("power 2");
+  expect(said(certificate([0, 1, 2], { blockHash: B }))).toBe(
+    "a signature that is not its validator's",
+  );
+});
+
+it("shows why a round may be entered", () => {
+  const nil = { blockHash: B };
+  expect(said(why("noQuorum", groupOf([0, 1]), groupOf([2, 3], nil)))).toBeUndefined();
+  expect(said(why("noQuorum", groupOf([0, 1]), groupOf([2], nil)))).toBe(
+    "3 voters, 2 of them for one value",
+  );
+  const precommits = (signers: readonly number[], blockHash = A) =>
+    groupOf(signers, { type: PRECOMMIT, blockHash });
+  expect(said(why("precommits", precommits([0, 1]), precommits([2], B)))).toBeUndefined();
+  expect(said(why("precommits", precommits([0, 1]), precommits([1], B)))).toBe("a voter twice");
+  expect(said(why("precommits", groupOf([0, 1, 2])))).toBe("votes of round 0");
+  const wider = { ...precommits([0, 1, 2]), signers: [true, true, true, false, false] };
+  expect(said(why("precommits", wider))).toBe("5 bits");
+  expect(said(why("higherVotes", groupOf([0, 1], { round: 1 })))).toBeUndefined();
+  expect(said(why("higherVotes", groupOf([0], { round: 1 })))).toBe(
+    "1 voters, 1 of them for one value",
+  );
+});
+
+it("prevotes only what it was shown a sound proposal of", () => {
+  const machine = { options: { index: 0 } };
+  const [first] = historyOf(chain, 1, 1_700_000_000_000);
+  const block = first?.certified.block as Block;
+  const unsigned = { height: 1, round: 2, validRound: -1, proposerIndex: 3 };
+  const blockHash = blockHashOf(block.header);
+  const proposal: Proposal = { ...unsigned, blockHash, signature: new Uint8Array(64) };
+  const signature = keyOf(chain, 3).sign(proposalSignBytes(chain.genesisHash, proposal));
+  const sound = { proposal: { ...proposal, signature }, block, polc: undefined };
+  const faultsOf = (round: number, ...shown: readonly ProposalMessage[]) => {
+    const reported: string[] = [];
+    const words = new TrueWords(genuine(), (what) => reported.push(what));
+    for (const proposal of shown) words.hears(machine, { type: "proposal", proposal });
+    words.prevotes(machine, { type: PREVOTE, height: 1, round, blockHash });
+    return reported;
+  };
+  expect(faultsOf(2, sound)).toEqual([]);
+  const taken = (round: number) => [
+    `taken: validator 0 prevotes in 1/${round} what nobody proposed well`,
+  ];
+  // Nobody told what it reads.
+  expect(faultsOf(2)).toEqual([]);
+  expect(faultsOf(3, sound)).toEqual(taken(3));
+  expect(faultsOf(2, { ...sound, proposal })).toEqual(taken(2));
+  const otherBody = { ...block, lastCommit: { ...groupOf([0]), height: 0 } };
+  expect(faultsOf(2, { ...sound, block: otherBody })).toEqual(taken(2));
+});
+
+it("refuses whoever lies to it, and follows whoever does not", () => {
+  const machine = { options: { index: 0 }, height: HEIGHT - 1 };
+  const taken = (lie: Message, act: (found: FoundOut) => void = () => undefined) => {
+    const reported: string[] = [];
+    const report = (what: string) => reported.push(what);
+    const found = new FoundOut({ genuine: genuine(), votes: () => true, report });
+    found.enters(machine, { height: HEIGHT, round: 0 });
+    found.hears(machine, { message: lie, peerId: "liar", nowMs: 0 });
+    act(found);
+    found.hears(machine, {
+      message: { type: "getPeers" } as unknown as Message,
+      peerId: "other",
+      nowMs: 9,
+    });
+    return reported;
+  };
+  const TAKEN = ["taken: validator 0 takes a certificate with power 2"];
+  expect(taken(certificate([0, 1, 2]))).toEqual([]);
+  expect(taken(certificate([0, 1]))).toEqual(TAKEN);
+  expect(taken(certificate([0, 1]), (found) => found.punishes(machine, "liar"))).toEqual([]);
+  // Another height's is not new, and neither is what it was shown before.
+  expect(taken(certificate([0, 1], { height: HEIGHT - 1 }))).toEqual([]);
+  expect(
+    taken(certificate([0, 1, 2]), (found) =>
+      found.hears(machine, { message: certificate([0, 1]), peerId: "liar", nowMs: 1 }),
+    ),
+  ).toEqual([]);
+
+  const open = why("noQuorum", groupOf([0, 1]), groupOf([2, 3], { blockHash: B }));
+  expect(taken(open, (found) => found.enters(machine, { height: HEIGHT, round: 1 }))).toEqual([]);
+  expect(taken(open)).toEqual(["taken: validator 0 stays in 5/0, and 1 is open"]);
+});

@@ -1,0 +1,59 @@
+// Answers to validators that lack some transactions of a proposed block: from the blocks that the core
+// holds at the height in progress, or from the last committed one.
+//
+// Bound: answers within a validator's budget (response-quota.ts), each at most a block's bytes; nobody else is
+// answered, as nobody else is sent compact proposals.
+
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import type { BlockTxsRequest } from "@timecoin/protocol/codec/compact-frames";
+import type { Block, Transaction } from "@timecoin/protocol/types/chain";
+import type { CoreView } from "../../consensus/core-view.ts";
+import type { Metrics, Peer, Store } from "../../ports.ts";
+import type { ChainState } from "../chain/chain-state.ts";
+import type { Punish } from "../peers/penalties.ts";
+import type { AnswerQuota } from "./response-quota.ts";
+
+export interface BlockBodiesOptions {
+  readonly chain: ChainState;
+  readonly store: Store;
+  readonly answers: AnswerQuota;
+  readonly metrics: Metrics;
+  readonly punish: Punish;
+  readonly core: Pick<CoreView, "context" | "blockOf">;
+}
+
+export class BlockBodies {
+  readonly #options: BlockBodiesOptions;
+
+  constructor(options: BlockBodiesOptions) {
+    this.#options = options;
+  }
+
+  requested(peer: Peer, request: BlockTxsRequest): void {
+    const { answers, metrics, punish } = this.#options;
+    if (!answers.admits(peer)) {
+      metrics.count("p2p_dropped_total", { reason: "blockTxsQuota" });
+      return;
+    }
+    const block = this.#blockOf(request);
+    const transactions: Transaction[] = [];
+    for (const index of block === undefined ? [] : request.indices) {
+      const tx = block?.transactions[index];
+      if (tx === undefined) {
+        punish(peer, `asked for transaction ${index} of a block that has none there`);
+        return;
+      }
+      transactions.push(tx);
+    }
+    answers.answer(peer, { type: "blockTxs", requestId: request.requestId, transactions });
+  }
+
+  #blockOf({ height, blockHash }: BlockTxsRequest): Block | undefined {
+    const { chain, store, core } = this.#options;
+    const { head } = chain;
+    if (height === head.height && equalBytes(blockHash, head.blockHash)) {
+      return store.block(height)?.block;
+    }
+    return height === core.context.height ? core.blockOf(blockHash) : undefined;
+  }
+}

@@ -1,0 +1,68 @@
+// Certificates from peers: of a quorum for one value, or of why a round may be entered. A certificate that proves what
+// is known already is dropped before its signatures are verified.
+
+import type { Certificate } from "@timecoin/protocol/types/chain";
+import type { RoundCertificate } from "@timecoin/protocol/types/consensus";
+import type { Input } from "../../consensus/api.ts";
+import type { Metrics, Peer } from "../../ports.ts";
+import type { ChainState } from "../chain/chain-state.ts";
+import { refuseCertificate, refuseRoundCertificate } from "../chain/verify-message.ts";
+import { isRefused, type Punish } from "../peers/penalties.ts";
+import type { ForkWatch } from "../safety/fork-watch.ts";
+import type { KnownMessages } from "./known-messages.ts";
+import type { VoteRelay } from "./vote-relay.ts";
+
+export interface CertificateIntakeOptions {
+  readonly chain: ChainState;
+  readonly known: KnownMessages;
+  readonly forks: Pick<ForkWatch, "past" | "current">;
+  readonly votes: Pick<VoteRelay, "learned">;
+  readonly metrics: Metrics;
+  readonly punish: Punish;
+  readonly feed: (input: Input) => void;
+}
+
+export class CertificateIntake {
+  readonly #options: CertificateIntakeOptions;
+
+  constructor(options: CertificateIntakeOptions) {
+    this.#options = options;
+  }
+
+  /** One of a height that is decided, or of a later one: only another block than ours matters. */
+  past(peer: Peer, certificate: Certificate): void {
+    this.#options.forks.past(peer, certificate);
+  }
+
+  /** One of the height in progress. */
+  current(peer: Peer, certificate: Certificate): void {
+    const { chain, known, forks, votes, punish, feed } = this.#options;
+    const isKnown = known.hasCertificate(certificate);
+    if (isKnown) this.#countKnown();
+    else if (isRefused(punish, peer, refuseCertificate(chain.verifyContext, certificate))) return;
+    // A peer that shows a certificate has it, also where it is known here.
+    votes.learned(peer.id, certificate);
+    if (isKnown) return;
+    forks.current(certificate);
+    feed({ type: "certificate", certificate });
+    known.proved(certificate);
+  }
+
+  /** A round certificate of the height in progress. */
+  round(peer: Peer, certificate: RoundCertificate): void {
+    const { chain, known, punish, feed } = this.#options;
+    if (known.hasRoundCertificate(certificate)) {
+      this.#countKnown();
+      return;
+    }
+    if (isRefused(punish, peer, refuseRoundCertificate(chain.verifyContext, certificate))) return;
+    // A certificate that moves the round may bring votes of rounds that are kept only from then on.
+    const isWhole = !known.isAhead(certificate);
+    feed({ type: "roundCertificate", certificate });
+    if (isWhole) known.proved(certificate);
+  }
+
+  #countKnown(): void {
+    this.#options.metrics.count("p2p_dropped_total", { reason: "known" });
+  }
+}

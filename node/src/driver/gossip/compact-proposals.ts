@@ -1,0 +1,260 @@
+// Rebuilds blocks from compact proposals. Transactions come from the pool. Missing ones are requested from a peer that
+// sent the proposal. After a deadline the node asks the other senders, and validators that voted for the block. A link
+// may work in one direction only, so a peer that cannot hear the request is asked last.
+//
+// A block is complete when every id has its transaction. The ids match the header's txRoot, so it is the leader's
+// block. It is then handled like a whole proposal. An incomplete block is never handed on or voted for, and no peer is
+// punished for it. A peer that sends other transactions than those requested loses its link.
+//
+// Bounds:
+// - Two proposals per round, for rounds near the current one. Two are enough to convict a leader that signs more. The
+//   bound is per round, so one leader cannot use up the places of another.
+// - MAX_ASKS requests per proposal, and MAX_BLOCK_BYTES of transactions per block.
+// - An answer counts once, and only from the peer that was asked, with the id of the request. It may be late.
+
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import type { Round, Transaction } from "@timecoin/protocol/types/chain";
+import type { Proposal, ProposalMessage } from "@timecoin/protocol/types/consensus";
+import { MAX_BLOCK_BYTES } from "@timecoin/protocol/types/limits";
+import type { CoreView } from "../../consensus/core-view.ts";
+import type { Clock, Metrics, Peer, Timer } from "../../ports.ts";
+import type { Outbound } from "../peers/outbound.ts";
+import type { PeerBook } from "../peers/peer-book.ts";
+import type { Punish } from "../peers/penalties.ts";
+import type { Reach } from "../peers/reachability.ts";
+import type { Warnings } from "../peers/warnings.ts";
+import type { TxPool } from "../transactions/tx-relay.ts";
+import { RECENT_ROUNDS } from "./known-messages.ts";
+import type { ProposalIntake } from "./proposal-intake.ts";
+
+const MAX_PER_ROUND = 2;
+const MAX_ASKS = 10;
+
+interface Pending {
+  /** Its block still without transactions. */
+  readonly message: ProposalMessage;
+  readonly witnessIds: readonly Uint8Array[];
+  readonly found: (Transaction | undefined)[];
+  /** The places in `found` that the pool could not fill. */
+  readonly missing: readonly number[];
+  /** The peers that showed it, by id, the first one first: asked before others. */
+  readonly senders: Set<string>;
+  /** Asked since everybody had been asked. */
+  readonly asked: Set<string>;
+  asks: number;
+  /** The peer that may answer, by request id. */
+  readonly open: Map<number, string>;
+  timer: Timer | undefined;
+}
+
+export interface CompactProposalsOptions {
+  readonly clock: Clock;
+  readonly pool: Pick<TxPool, "get">;
+  readonly peers: PeerBook;
+  readonly outbound: Pick<Outbound, "to">;
+  readonly metrics: Metrics;
+  readonly warnings: Warnings;
+  readonly core: Pick<CoreView, "round" | "isDecided" | "keeps" | "blockOf" | "votersFor">;
+  /** How long a peer has to answer before another is asked: part of T_propose. */
+  readonly answerMs: () => number;
+  readonly punish: Punish;
+  /** Whether this peer hears this node and is heard by it. */
+  readonly reach: Pick<Reach, "isMutual">;
+  /** Takes a proposal with its whole block, or that one is given up. */
+  readonly intake: () => Pick<ProposalIntake, "complete" | "gaveUp">;
+}
+
+export class CompactProposals {
+  readonly #options: CompactProposalsOptions;
+  readonly #pending = new Set<Pending>();
+  #requestId = 0;
+
+  constructor(options: CompactProposalsOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * A proposal of the height in progress, verified but for its transactions, from its round's leader, for
+   * which there is room.
+   */
+  received(peer: Peer, message: ProposalMessage, witnessIds: readonly Uint8Array[]): void {
+    const { pool, core } = this.#options;
+    for (const old of this.#pending) {
+      if (old.message.proposal.round < core.round - RECENT_ROUNDS) this.#drop(old, "late");
+    }
+    const found = witnessIds.map((id) => pool.get(toHex(id))?.tx);
+    const missing = [...found.keys()].filter((index) => found[index] === undefined);
+    const pending: Pending = {
+      message,
+      witnessIds,
+      found,
+      missing,
+      senders: new Set([peer.id]),
+      asked: new Set(),
+      asks: 0,
+      open: new Map(),
+      timer: undefined,
+    };
+    this.#pending.add(pending);
+    if (this.#isHeld(pending)) return;
+    if (missing.length === 0) this.#finish(pending, "pool");
+    else this.#ask(pending);
+  }
+
+  /** An answer; only that of an open request counts. */
+  answered(peer: Peer, requestId: number, transactions: readonly Transaction[]): void {
+    const { metrics, punish } = this.#options;
+    const pending = [...this.#pending].find(({ open }) => open.get(requestId) === peer.id);
+    if (pending === undefined) {
+      metrics.count("p2p_dropped_total", { reason: "unsolicited" });
+      return;
+    }
+    pending.open.delete(requestId);
+    const { missing, found } = pending;
+    const isWhole = transactions.length === missing.length;
+    if (isWhole && transactions.every((tx, i) => isThatOf(pending, missing[i], tx))) {
+      for (const [i, index] of missing.entries()) found[index] = transactions[i];
+      this.#finish(pending, "asked");
+      return;
+    }
+    // Nothing at all is an honest answer: the block is not held there.
+    if (transactions.length > 0) punish(peer, "other transactions than those asked for");
+    this.#ask(pending);
+  }
+
+  disconnected(peer: Peer): void {
+    for (const pending of this.#pending) {
+      const lost = [...pending.open].filter(([, peerId]) => peerId === peer.id);
+      for (const [requestId] of lost) pending.open.delete(requestId);
+      if (lost.length > 0) this.#ask(pending);
+    }
+  }
+
+  /** The height is over, or the node stops: nothing of it is wanted any more. */
+  clear(): void {
+    for (const pending of this.#pending) this.#drop(pending, "late");
+  }
+
+  /**
+   * Whether this very proposal waits for its transactions already. The peer that shows it is asked at once
+   * where nobody has been asked who can answer.
+   */
+  awaits(peer: Peer, { round, signature }: Proposal): boolean {
+    const pending = this.#ofRound(round).find(({ message }) =>
+      equalBytes(message.proposal.signature, signature),
+    );
+    if (pending === undefined) return false;
+    const { reach } = this.#options;
+    const isAsked = [...pending.asked].some((id) => reach.isMutual(id));
+    pending.senders.add(peer.id);
+    if (!isAsked && reach.isMutual(peer.id)) this.#ask(pending);
+    return true;
+  }
+
+  #ofRound(round: Round): readonly Pending[] {
+    return [...this.#pending].filter(({ message }) => message.proposal.round === round);
+  }
+
+  /** Whether another proposal of this round may wait. */
+  hasRoom({ round }: Proposal): boolean {
+    const { core } = this.#options;
+    const isWanted = !core.isDecided && core.keeps(round);
+    return isWanted && this.#ofRound(round).length < MAX_PER_ROUND;
+  }
+
+  /** Asks the next peer, and another one later should it not have answered. */
+  #ask(pending: Pending): void {
+    const { clock, outbound, answerMs } = this.#options;
+    pending.timer?.cancel();
+    if (this.#isHeld(pending)) return;
+    if (pending.asks >= MAX_ASKS) {
+      this.#drop(pending, "incomplete");
+      return;
+    }
+    pending.asks++;
+    const peerId = this.#nextPeer(pending);
+    if (peerId !== undefined) {
+      const requestId = (this.#requestId + 1) % 2 ** 32;
+      this.#requestId = requestId;
+      const { height, blockHash } = pending.message.proposal;
+      const request = { requestId, height, blockHash, indices: pending.missing };
+      pending.open.set(requestId, peerId);
+      outbound.to(peerId, { type: "getBlockTxs", request });
+    }
+    pending.timer = clock.startTimer(answerMs(), () => this.#ask(pending));
+  }
+
+  /** The block came another way: as a whole proposal, or in another round. */
+  #isHeld(pending: Pending): boolean {
+    const { core, intake } = this.#options;
+    const { message } = pending;
+    const block = core.blockOf(message.proposal.blockHash);
+    if (block === undefined) return false;
+    this.#drop(pending, "held");
+    intake().complete({ ...message, block });
+    return true;
+  }
+
+  /**
+   * First the peers that showed it, then those that have voted for the block, and those that cannot hear the question
+   * last; all over again where all were asked.
+   */
+  #nextPeer(pending: Pending): string | undefined {
+    const { peers, reach } = this.#options;
+    const holders = [...pending.senders, ...this.#votersFor(pending)];
+    const present = holders.filter((id) => peers.get(id) !== undefined);
+    const linked = [
+      ...present.filter((id) => reach.isMutual(id)),
+      ...present.filter((id) => !reach.isMutual(id)),
+    ];
+    const next = linked.find((id) => !pending.asked.has(id));
+    if (next !== undefined) {
+      pending.asked.add(next);
+      return next;
+    }
+    pending.asked.clear();
+    const [first] = linked;
+    if (first !== undefined) pending.asked.add(first);
+    return first;
+  }
+
+  #votersFor({ message }: Pending): readonly string[] {
+    const { peers, core } = this.#options;
+    const voters: ReadonlySet<number | undefined> = core.votersFor(message.proposal.blockHash);
+    const linked = peers.validators().filter(({ validatorIndex }) => voters.has(validatorIndex));
+    return linked.map(({ peer }) => peer.id);
+  }
+
+  #finish(pending: Pending, result: "pool" | "asked"): void {
+    const { intake, warnings } = this.#options;
+    const [senderId = ""] = pending.senders;
+    const transactions = pending.found.filter((tx) => tx !== undefined);
+    const sizeBytes = transactions.reduce((sum, tx) => sum + transactionSizeBytes(tx), 0);
+    const { height, round } = pending.message.proposal;
+    if (sizeBytes > MAX_BLOCK_BYTES) {
+      const fields = { height, round, sizeBytes };
+      warnings.warn(senderId, fields, "compact proposal of more than a block's bytes");
+      this.#drop(pending, "incomplete");
+      return;
+    }
+    this.#drop(pending, result);
+    const { message } = pending;
+    intake().complete({ ...message, block: { ...message.block, transactions } });
+  }
+
+  #drop(pending: Pending, result: "pool" | "asked" | "held" | "late" | "incomplete"): void {
+    pending.timer?.cancel();
+    if (result === "late" || result === "incomplete")
+      this.#options.intake().gaveUp(pending.message.proposal);
+    this.#pending.delete(pending);
+    this.#options.metrics.count("consensus_compact_proposals_total", { result });
+  }
+}
+
+const isThatOf = ({ witnessIds }: Pending, index: number | undefined, tx: Transaction): boolean => {
+  const expected = index === undefined ? undefined : witnessIds[index];
+  return expected !== undefined && equalBytes(witnessIdOf(tx), expected);
+};

@@ -1,0 +1,84 @@
+// Votes from peers. Those of the height in progress go to the core; a late one of the height decided last
+// may complete the commit certificate or contradict what its signer said before the decision. What can say
+// nothing more is dropped before its signature is verified.
+
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
+import type { Vote } from "@timecoin/protocol/types/consensus";
+import type { Input } from "../../consensus/api.ts";
+import type { Metrics, Peer } from "../../ports.ts";
+import type { ChainState } from "../chain/chain-state.ts";
+import { refuseVote, type VerifyContext } from "../chain/verify-message.ts";
+import { isRefused, type Punish } from "../peers/penalties.ts";
+import type { Timing } from "../timing/timing.ts";
+import type { EvidenceExchange } from "./evidence-exchange.ts";
+import type { KnownMessages } from "./known-messages.ts";
+
+export interface VoteIntakeOptions {
+  readonly chain: ChainState;
+  readonly timing: Pick<Timing, "heardVote">;
+  readonly known: KnownMessages;
+  readonly exchange: Pick<EvidenceExchange, "isLateNews" | "noteLate">;
+  readonly metrics: Metrics;
+  readonly punish: Punish;
+  readonly feed: (input: Input) => void;
+}
+
+export class VoteIntake {
+  readonly #options: VoteIntakeOptions;
+
+  constructor(options: VoteIntakeOptions) {
+    this.#options = options;
+  }
+
+  /** A vote of the height in progress. */
+  current(peer: Peer, vote: Vote): void {
+    const { chain, known, exchange, feed } = this.#options;
+    const isDecided = known.isDecided;
+    const isNews = isDecided
+      ? chain.wantsPrecommit(vote) || exchange.isLateNews(vote)
+      : !known.hasVote(vote);
+    if (!isNews) {
+      this.#count(vote, "known");
+      return;
+    }
+    const isTaken = this.#isTaken(peer, vote, chain.verifyContext);
+    this.#count(vote, isTaken ? "taken" : "refused");
+    if (!isTaken) return;
+    chain.notePrecommit(vote);
+    // Decided and not yet written: the core takes no more of this height.
+    if (isDecided) {
+      exchange.noteLate(vote);
+      return;
+    }
+    feed({ type: "vote", vote });
+    known.contradicted(vote);
+  }
+
+  /** The height is decided, but its certificate may gain a signer, and a validator that votes twice is found out. */
+  late(peer: Peer, vote: Vote): void {
+    const { chain, exchange } = this.#options;
+    const { type, blockHash } = vote;
+    const isOfBlock = type === PRECOMMIT && equalBytes(blockHash, chain.head.blockHash);
+    const completes = isOfBlock && chain.wantsPrecommit(vote);
+    if (!completes && !exchange.isLateNews(vote)) return;
+    if (!this.#isTaken(peer, vote, chain.contextAt(vote.height))) return;
+    if (completes) chain.notePrecommit(vote);
+    exchange.noteLate(vote);
+  }
+
+  #isTaken(peer: Peer, vote: Vote, context: VerifyContext): boolean {
+    const { punish, timing } = this.#options;
+    if (isRefused(punish, peer, refuseVote(context, vote))) return false;
+    const signer = context.validators[vote.validatorIndex];
+    // Of a validator with a link of its own the round trips say more.
+    const isPassedOn = signer !== undefined && !equalBytes(signer.nodeKey, peer.nodeKey);
+    if (isPassedOn) timing.heardVote(vote, signer.publicKey);
+    return true;
+  }
+
+  #count({ type }: Vote, result: "known" | "refused" | "taken"): void {
+    const name = type === PREVOTE ? "prevote" : "precommit";
+    this.#options.metrics.count("consensus_votes_total", { type: name, result });
+  }
+}

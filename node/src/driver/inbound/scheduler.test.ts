@@ -1,0 +1,74 @@
+import { encodeFrame } from "@timecoin/protocol/codec/frames";
+import { expect, it } from "vitest";
+import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
+import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
+import type { Peer } from "../../ports.ts";
+import { WorkOrder } from "./scheduler.ts";
+
+const PEER: Peer = {
+  id: "p",
+  nodeKey: new Uint8Array(32),
+  role: "full",
+  address: "p@host:1",
+  version: 1,
+  outbound: false,
+  connectedAtMs: 0,
+};
+
+function charged(isVoter: boolean, frame: Uint8Array, isAsked = false) {
+  const charges: (readonly [string, number])[] = [];
+  const order = new WorkOrder({
+    clock: new VirtualClock(),
+    voters: { has: () => isVoter },
+    questions: { answered: () => isAsked },
+    transport: {
+      penalise: (_id, points) => charges.push(["load", points]),
+      accuse: (_id, points) => charges.push(["lie", points]),
+      workWaitMs: () => 0,
+      worked: () => undefined,
+    },
+    metrics: new RecordedMetrics(),
+    handle: () => undefined,
+  });
+  order.frame(PEER, frame);
+  return charges;
+}
+
+const ANSWER = encodeFrame({ type: "blocks", requestId: 1, blocks: [] });
+
+it("an answer that nobody asked for counts as a lie, of strangers only", () => {
+  expect(charged(false, ANSWER)).toEqual([["lie", 5]]);
+  expect(charged(true, ANSWER)).toEqual([]);
+  expect(charged(false, ANSWER, true)).toEqual([]);
+});
+
+it("a frame of consensus that is not looked at counts as next to nothing", () => {
+  expect(charged(false, Uint8Array.of(0x10))).toEqual([["load", 0.01]]);
+});
+
+it.each([true, false])("nobody waits for a stranger that is held; a validator: %s", (isVoter) => {
+  const clock = new VirtualClock();
+  const handled: string[] = [];
+  const order = new WorkOrder({
+    clock,
+    voters: { has: ({ id }) => isVoter && id === "other" },
+    questions: { answered: () => false },
+    transport: {
+      penalise: () => undefined,
+      accuse: () => undefined,
+      workWaitMs: () => 0,
+      worked: () => undefined,
+    },
+    metrics: new RecordedMetrics(),
+    handle: ({ id }) => void handled.push(id),
+  });
+  const frame = encodeFrame({ type: "txIds", witnessIds: [new Uint8Array(32)] });
+  order.inVain(PEER, 500, 0);
+  order.frame(PEER, frame);
+  clock.advance(10);
+  order.frame({ ...PEER, id: "other" }, frame);
+  clock.advance(1);
+  expect(handled).toEqual(["other"]);
+  clock.advance(500);
+  expect(handled).toEqual(["other", "p"]);
+});

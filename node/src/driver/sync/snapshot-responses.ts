@@ -1,0 +1,48 @@
+// Answers to nodes that join by snapshot (docs/adr/0025). A chunk is read in the background; its sender is charged
+// for it when it is sent. Called by the intake's work lanes, so what strangers ask for waits for its turn.
+
+import { chunkCostMs } from "@timecoin/protocol/codec/frame-costs";
+import type { ChunkRequest, GetSnapshotMessage } from "@timecoin/protocol/codec/snapshot-frames";
+import type { Metrics, Peer, Snapshots, Transport } from "../../ports.ts";
+import type { Outbound } from "../peers/outbound.ts";
+import { type AnswerRoomOptions, hasRoom } from "./block-responses.ts";
+
+export interface SnapshotAnswersOptions extends AnswerRoomOptions {
+  /** Undefined: this node makes none. */
+  readonly snapshots: Snapshots | undefined;
+  readonly transport: Pick<Transport, "queuedBytes" | "worked">;
+  readonly outbound: Pick<Outbound, "to">;
+  readonly metrics: Pick<Metrics, "count">;
+}
+
+export class SnapshotAnswers {
+  readonly #options: SnapshotAnswersOptions;
+
+  constructor(options: SnapshotAnswersOptions) {
+    this.#options = options;
+  }
+
+  asked({ id }: Peer, { requestId, maxHeight }: GetSnapshotMessage): void {
+    if (!this.#hasRoom(id)) return;
+    const manifest = this.#options.snapshots?.newest(maxHeight);
+    this.#options.outbound.to(id, { type: "snapshot", requestId, manifest });
+  }
+
+  askedChunk({ id }: Peer, { requestId, height, index }: ChunkRequest): void {
+    const { snapshots, transport, outbound } = this.#options;
+    if (!this.#hasRoom(id)) return;
+    const answer = (found?: Uint8Array): void => {
+      const records = found ?? new Uint8Array(0);
+      transport.worked(id, chunkCostMs(records.length));
+      outbound.to(id, { type: "snapshotChunk", requestId, records });
+    };
+    if (snapshots === undefined) answer();
+    else snapshots.chunk(height, index, answer);
+  }
+
+  #hasRoom(peerId: string): boolean {
+    const isRoom = hasRoom(this.#options, peerId);
+    if (!isRoom) this.#options.metrics.count("p2p_dropped_total", { reason: "answerRoom" });
+    return isRoom;
+  }
+}

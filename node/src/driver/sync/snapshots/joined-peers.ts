@@ -1,0 +1,238 @@
+// The peers of a node that joins: what they say of themselves, and the one question that each may have open. A
+// peer that fails is asked less: after each failure it rests a little longer.
+
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { encodeManifest } from "@timecoin/protocol/codec/snapshot-frames";
+import { sha256 } from "@timecoin/protocol/crypto/hash";
+import { validatorsHashOf } from "@timecoin/protocol/crypto/ids";
+import type { BlockHeader, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
+import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
+import type { Clock, Peer, Transport } from "../../../ports.ts";
+import { RACE_MS } from "./phase.ts";
+
+/** The first version of the peer protocol with snapshots. */
+const SNAPSHOT_VERSION = 2;
+const REST_MS = 500;
+const MAX_REST_MS = 10_000;
+/** Peers that are remembered because their snapshot did not come. */
+const MAX_SET_ASIDE = 1_000;
+
+export interface Offer {
+  readonly manifest: SnapshotManifest;
+  /** The same for the same manifest. */
+  readonly key: string;
+}
+
+export type Question =
+  | { readonly kind: "snapshot"; readonly maxHeight: Height }
+  | { readonly kind: "blocks"; readonly fromHeight: Height; readonly count: number }
+  /** `height` of the snapshot, `key` of the offer whose chunk it is. */
+  | {
+      readonly kind: "chunk";
+      readonly height: Height;
+      readonly key: string;
+      readonly index: number;
+    };
+
+interface OpenQuestion {
+  readonly question: Question;
+  readonly requestId: number;
+  readonly askedAtMs: number;
+  readonly untilMs: number;
+}
+
+export class JoinedPeer {
+  readonly peer: Peer;
+  /** As it says; undefined before it has said anything. */
+  claim: { readonly height: Height; readonly baseHeight: Height } | undefined;
+  /** "none": it has no snapshot that serves; undefined: it has not answered. */
+  offer: Offer | "none" | undefined;
+  /** It has another block at the trusted height. */
+  disagrees = false;
+  open: OpenQuestion | undefined;
+  failures = 0;
+  /** Its last answer was late. */
+  isSlow = false;
+  restsUntilMs = 0;
+
+  constructor(peer: Peer) {
+    this.peer = peer;
+    // An older program would not know the question, and close the link.
+    this.offer = peer.version < SNAPSHOT_VERSION ? "none" : undefined;
+  }
+}
+
+export class JoinedPeers {
+  readonly #clock: Pick<Clock, "monotonicMs">;
+  readonly #transport: Pick<Transport, "send">;
+  readonly #isOfGenesis: (peer: Peer) => boolean;
+  /** The validators of the trusted block, once they are known. */
+  #validators: ValidatorSet | undefined;
+  /** Ids of the validators whose late offer has changed the choice. Each may do that once. */
+  readonly #overbidders = new Set<string>();
+  readonly #peers = new Map<string, JoinedPeer>();
+  /** Ids of peers whose snapshot did not come, also of those that have left. */
+  readonly #setAside = new Set<string>();
+  #nextId = 1;
+
+  constructor(options: {
+    readonly clock: Pick<Clock, "monotonicMs">;
+    readonly transport: Pick<Transport, "send">;
+    readonly isValidator: (peer: Peer) => boolean;
+  }) {
+    this.#clock = options.clock;
+    this.#transport = options.transport;
+    this.#isOfGenesis = options.isValidator;
+  }
+
+  all(): readonly JoinedPeer[] {
+    return [...this.#peers.values()];
+  }
+
+  get(peerId: string): JoinedPeer | undefined {
+    return this.#peers.get(peerId);
+  }
+
+  connected(peer: Peer): void {
+    this.#peers.set(peer.id, new JoinedPeer(peer));
+  }
+
+  /** What it was asked and did not answer. */
+  disconnected(peerId: string): Question | undefined {
+    const open = this.#peers.get(peerId)?.open;
+    this.#peers.delete(peerId);
+    return open?.question;
+  }
+
+  /** Those that may be asked now: validators first, then the most reliable. */
+  free(): readonly JoinedPeer[] {
+    const nowMs = this.#clock.monotonicMs();
+    return this.all()
+      .filter(({ open, restsUntilMs }) => open === undefined && restsUntilMs <= nowMs)
+      .sort((a, b) => this.#rankOf(a) - this.#rankOf(b));
+  }
+
+  /** Of the trusted block. Until those are known, of the genesis, although it may have left or been ejected since. */
+  isValidator(peer: Peer): boolean {
+    const isIt = ({ nodeKey }: ValidatorSet[number]) => equalBytes(nodeKey, peer.nodeKey);
+    return this.#validators?.some(isIt) ?? this.#isOfGenesis(peer);
+  }
+
+  /** An offered manifest is unproven, but a set in it that has the hash of the trusted header is that block's set. */
+  learnValidators({ validatorsHash }: BlockHeader): void {
+    for (const { offer } of this.all()) {
+      if (this.#validators !== undefined) return;
+      if (typeof offer !== "object") continue;
+      const { nextValidators } = offer.manifest.validatorState;
+      if (equalBytes(validatorsHashOf(nextValidators), validatorsHash))
+        this.#validators = nextValidators;
+    }
+  }
+
+  /** The height of a snapshot above `height` that a validator offers, if it has not changed the choice before. */
+  overbid(height: Height): Height | undefined {
+    for (const one of this.all()) {
+      const { peer, offer, disagrees } = one;
+      if (typeof offer !== "object" || offer.manifest.height <= height || disagrees) continue;
+      if (!this.isValidator(peer) || this.isSetAside(one) || this.#overbidders.has(peer.id))
+        continue;
+      this.#overbidders.add(peer.id);
+      return offer.manifest.height;
+    }
+    return undefined;
+  }
+
+  #rankOf({ peer, failures, isSlow }: JoinedPeer): number {
+    return failures + (isSlow ? 1 : 0) + (this.isValidator(peer) ? 0 : 1);
+  }
+
+  /**
+   * Of peers that offer a snapshot those whose offers count: none that was set aside where there are others, and of
+   * these the validators where there are any. So no number of strangers outvotes a validator.
+   */
+  preferred(offering: readonly JoinedPeer[]): readonly JoinedPeer[] {
+    const others = someOrAll(offering, (peer) => !this.isSetAside(peer));
+    return someOrAll(others, ({ peer }) => this.isValidator(peer));
+  }
+
+  /** False where the link does not take the question. */
+  ask(to: JoinedPeer, question: Question, timeoutMs: number): boolean {
+    const requestId = this.#nextId++;
+    const frame = encodeFrame(messageOf(question, requestId));
+    if (!this.#transport.send(to.peer.id, frame)) return false;
+    const askedAtMs = this.#clock.monotonicMs();
+    to.open = { question, requestId, askedAtMs, untilMs: askedAtMs + timeoutMs };
+    return true;
+  }
+
+  /** The question that this answers; undefined: it was not asked for, or came too late. */
+  answered(from: JoinedPeer, kind: Question["kind"], requestId: number): Question | undefined {
+    const { open } = from;
+    if (open?.requestId !== requestId || open.question.kind !== kind) return undefined;
+    from.open = undefined;
+    from.isSlow = this.#clock.monotonicMs() - open.askedAtMs >= RACE_MS;
+    return open.question;
+  }
+
+  /** Questions that have waited too long; each counts as a failure. */
+  overdue(): readonly Question[] {
+    const nowMs = this.#clock.monotonicMs();
+    return this.all().flatMap((from) => {
+      const { open } = from;
+      if (open === undefined || open.untilMs > nowMs) return [];
+      from.open = undefined;
+      this.failed(from);
+      return [open.question];
+    });
+  }
+
+  /** Everybody is asked anew. */
+  forgetOffers(): void {
+    for (const one of this.all()) if (one.peer.version >= SNAPSHOT_VERSION) one.offer = undefined;
+  }
+
+  isSetAside({ peer }: JoinedPeer): boolean {
+    return this.#setAside.has(peer.id);
+  }
+
+  /** What these peers offered did not come: others are preferred from now on. */
+  setAside(ids: Iterable<string>): void {
+    for (const id of ids) this.#setAside.add(id);
+    for (const oldest of this.#setAside) {
+      if (this.#setAside.size <= MAX_SET_ASIDE) break;
+      this.#setAside.delete(oldest);
+    }
+  }
+
+  failed(from: JoinedPeer): void {
+    from.failures++;
+    const restMs = Math.min(MAX_REST_MS, REST_MS * from.failures);
+    from.restsUntilMs = this.#clock.monotonicMs() + restMs;
+  }
+}
+
+function messageOf(question: Question, requestId: number): Message {
+  switch (question.kind) {
+    case "snapshot":
+      return { type: "getSnapshot", requestId, maxHeight: question.maxHeight };
+    case "blocks":
+      return { type: "getBlocks", request: { requestId, ...question } };
+    case "chunk":
+      return { type: "getSnapshotChunk", request: { requestId, ...question } };
+  }
+}
+
+function someOrAll(
+  peers: readonly JoinedPeer[],
+  isWanted: (peer: JoinedPeer) => boolean,
+): readonly JoinedPeer[] {
+  const some = peers.filter(isWanted);
+  return some.length > 0 ? some : peers;
+}
+
+export const offerOf = (manifest: SnapshotManifest): Offer => ({
+  manifest,
+  key: toHex(sha256(encodeManifest(manifest))),
+});

@@ -1,0 +1,78 @@
+// The requests of validators among the transactions that wait (docs/reference/protocol.md#membership). A block takes one
+// request of a key, so one of each key waits: else whoever may ask once could fill the pool and every leader's
+// selection with requests that never pay a fee. What the next block would refuse leaves at once, on every node.
+//
+// Bound: two keys for each request that waits.
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { refuseRequest } from "@timecoin/protocol/ledger/block-members";
+import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
+import type { LedgerParams } from "@timecoin/protocol/ledger/params";
+import type { IdentifiedTx } from "@timecoin/protocol/ledger/validate-transaction";
+import type { HashHex } from "@timecoin/protocol/types/chain";
+import type { MemberRequest } from "@timecoin/protocol/types/member-request";
+import type { Mempool } from "../../mempool/mempool.ts";
+import type { MempoolEntry } from "../../mempool/rate-order.ts";
+import type { Store } from "../../ports.ts";
+
+export interface WaitingRequestsOptions {
+  readonly mempool: Pick<Mempool, "get" | "has" | "remove">;
+  readonly store: Pick<Store, "head" | "utxo">;
+  readonly params: LedgerParams;
+}
+
+function keysOf(request: MemberRequest): HashHex[] {
+  const { publicKey } = request;
+  if (request.kind === "register") return [publicKey, request.nodeKey].map(toHex);
+  return (request.kind === "rotate" ? [publicKey, request.newKey] : [publicKey]).map(toHex);
+}
+
+export class WaitingRequests {
+  readonly #options: WaitingRequestsOptions;
+  /** By each key that is in one. The mempool may have dropped it since. */
+  readonly #waiting = new Map<HashHex, MempoolEntry>();
+
+  constructor(options: WaitingRequestsOptions) {
+    this.#options = options;
+  }
+
+  /** Why a transaction may not wait for what it asks. That it is well made and signed is for the mempool to say. */
+  refuse({ tx, witnessId }: IdentifiedTx): string | undefined {
+    const { payload } = tx.body;
+    const request = payload.length === 0 ? undefined : requestIn(payload);
+    // A caller that sends the very same transaction again learns that it waits.
+    if (request?.ok !== true || this.#options.mempool.has(toHex(witnessId))) return undefined;
+    return keysOf(request.value).some((key) => this.#waits(this.#waiting.get(key)))
+      ? "another request of this key waits for a block already"
+      : this.#refusal(request.value);
+  }
+
+  /** A transaction has entered the pool. */
+  admitted(entry: MempoolEntry): void {
+    if (entry.request === undefined) return;
+    for (const key of keysOf(entry.request)) this.#waiting.set(key, entry);
+  }
+
+  /** A block is final: takes out what the next one would refuse, with all that stands on it. */
+  committed(): readonly MempoolEntry[] {
+    const removed: MempoolEntry[] = [];
+    for (const [key, entry] of this.#waiting) {
+      if (this.#waits(entry)) {
+        if (entry.request === undefined || this.#refusal(entry.request) === undefined) continue;
+        removed.push(...this.#options.mempool.remove(entry.id));
+      }
+      this.#waiting.delete(key);
+    }
+    return removed;
+  }
+
+  #waits(entry: MempoolEntry | undefined): boolean {
+    return entry !== undefined && this.#options.mempool.get(entry.id) === entry;
+  }
+
+  #refusal(request: MemberRequest): string | undefined {
+    const { store, params } = this.#options;
+    const head = store.head();
+    return head === undefined ? undefined : refuseRequest(request, { head, view: store, params });
+  }
+}

@@ -1,0 +1,92 @@
+// The mempool as the driver and the relay use it: over the store's outputs and the chain's height. What
+// enters and leaves is measured here, so that no way in or out is forgotten.
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
+import { type LedgerParams, maxBlockBytesOf } from "@timecoin/protocol/ledger/params";
+import type { IdentifiedTx } from "@timecoin/protocol/ledger/validate-transaction";
+import type { Block, HashHex, Height, Round } from "@timecoin/protocol/types/chain";
+import { fail, ok } from "@timecoin/protocol/types/errors";
+import type { Mempool } from "../../mempool/mempool.ts";
+import type { MempoolEntry } from "../../mempool/rate-order.ts";
+import type { Clock, Metrics, Store } from "../../ports.ts";
+import type { DriverPool } from "./tx-relay.ts";
+import { WaitingRequests } from "./waiting-requests.ts";
+
+export interface WaitingTransactionsOptions {
+  readonly mempool: Mempool;
+  readonly store: Store;
+  readonly params: LedgerParams;
+  readonly clock: Clock;
+  readonly metrics: Metrics;
+  readonly verifyAhead?: DriverPool["verifyAhead"];
+}
+
+/** Of those that the block of `height` could have taken, the oldest. */
+function passedOver(mempool: Mempool, height: Height, limit: number): readonly HashHex[] {
+  const ids: HashHex[] = [];
+  for (const { id, admittedHeight } of mempool.entries()) {
+    // In the order of arrival. What came while the last block was being made may have been too late for it.
+    if (ids.length >= limit || admittedHeight > height - 2) break;
+    ids.push(id);
+  }
+  return ids;
+}
+
+export function waitingTransactions(options: WaitingTransactionsOptions): DriverPool {
+  const { mempool, store, params, clock, metrics } = options;
+  const requests = new WaitingRequests(options);
+  /** When an entry came; it lives as long as the entry does. */
+  const arrivedAtMs = new WeakMap<MempoolEntry, number>();
+  const evicted = (reason: string, entries: readonly MempoolEntry[]): void => {
+    if (entries.length > 0) metrics.count("mempool_evicted_total", { reason }, entries.length);
+  };
+  const measure = (): void => {
+    metrics.gauge("mempool_txs", mempool.size);
+    metrics.gauge("mempool_bytes", mempool.sizeBytes);
+  };
+  const measureFinality = (entry: MempoolEntry): void => {
+    const startedAtMs = arrivedAtMs.get(entry);
+    if (startedAtMs === undefined) return;
+    metrics.observe("finality_seconds", (clock.monotonicMs() - startedAtMs) / 1_000);
+  };
+  return {
+    get size() {
+      return mempool.size;
+    },
+    has: (witnessId: HashHex) => mempool.has(witnessId),
+    get: (witnessId: HashHex) => mempool.get(witnessId),
+    verifyAhead: options.verifyAhead,
+    admit(identified: IdentifiedTx) {
+      const refusal = requests.refuse(identified);
+      if (refusal !== undefined) return fail("TX_MEMBERSHIP", refusal);
+      const admitted = mempool.admit(identified, store, store.head()?.height ?? 0);
+      if (!admitted.ok) return fail(admitted.code, admitted.reason);
+      const { entry } = admitted.value;
+      arrivedAtMs.set(entry, clock.monotonicMs());
+      requests.admitted(entry);
+      evicted("fee", admitted.value.evicted);
+      measure();
+      return ok(entry);
+    },
+    ids: (limit: number) => [...mempool.entries()].slice(0, limit).map(({ id }) => id),
+    passedOver: (limit: number) => passedOver(mempool, store.head()?.height ?? 0, limit),
+    select: (round: Round) => mempool.select(maxBlockBytesOf(params, round), params.maxBlockTxs),
+    committed({ txids, head }: AppliedBlock, block: Block) {
+      const transactions = block.transactions.map((tx, i) => ({
+        txid: txids[i] ?? new Uint8Array(0),
+        inputs: tx.body.inputs,
+      }));
+      const removal = mempool.removeCommitted(transactions, head.height);
+      for (const entry of removal.committed) measureFinality(entry);
+      evicted("conflict", removal.conflicting);
+      evicted("age", removal.expired);
+      evicted("invalid", requests.committed());
+      measure();
+    },
+    drop(witnessIds: readonly Uint8Array[]) {
+      for (const witnessId of witnessIds) evicted("invalid", mempool.remove(toHex(witnessId)));
+      measure();
+    },
+  };
+}
