@@ -59,17 +59,17 @@ export const EQUIVALENTS: readonly Equivalent[] = [
     reason: "adoptPolka asks for the quorum itself; asking here spares the search for the block",
   },
   {
-    id: `${EVIDENCE} accuseLeader: round.equivocated -> false`,
+    id: `${EVIDENCE} reportDoubleProposal: round.equivocated -> false`,
     reason:
       "its one caller, receiveSecond, has returned where the round is known to be equivocated",
   },
   {
-    id: `${EVIDENCE} accuseLeader: return; -> ;`,
+    id: `${EVIDENCE} reportDoubleProposal: return; -> ;`,
     reason:
       "its one caller, receiveSecond, has returned where the round is known to be equivocated",
   },
   { id: `${SETTLE} prevoteProposal: true -> false`, reason: RULE_FIRED },
-  { id: `${SETTLE} showPolc: true -> false`, reason: RULE_FIRED },
+  { id: `${SETTLE} broadcastPolc: true -> false`, reason: RULE_FIRED },
   {
     id: `${APPLY} countSigners: i < certificate.signers.length -> i <= certificate.signers.length`,
     reason: NO_SIGNER,

@@ -22,13 +22,13 @@ import { indexOfKey } from "../world/chain.ts";
 import type { Machine } from "../world/machine.ts";
 import { type Counts, Coverage } from "./coverage.ts";
 import { type ChecksOptions, coinsIn, Decisions } from "./decisions.ts";
-import { FoundOut } from "./forgeries.ts";
+import { Forgeries } from "./forgeries.ts";
 import { forkFaults } from "./fork-proof.ts";
 import { Genuine } from "./genuine.ts";
-import { OwnWords } from "./own-messages.ts";
+import { OwnMessages } from "./own-messages.ts";
 import { RoundReasons } from "./round-reasons.ts";
 import { SeenForks } from "./seen-forks.ts";
-import { TrueWords } from "./sent-messages.ts";
+import { SentMessages } from "./sent-messages.ts";
 import { ShownProofs } from "./shown-proofs.ts";
 import { hashIn, Signatures, validRoundIn } from "./signatures.ts";
 
@@ -60,9 +60,9 @@ export class Checks {
   readonly #signatures: Signatures;
   readonly #reasons: RoundReasons;
   readonly #shown: ShownProofs;
-  readonly #words: OwnWords;
-  readonly #trueWords: TrueWords;
-  readonly #found: FoundOut;
+  readonly #words: OwnMessages;
+  readonly #sentMessages: SentMessages;
+  readonly #found: Forgeries;
   readonly #forks: SeenForks;
   readonly #options: ChecksOptions;
   readonly #heights = new Map<Machine, Height>();
@@ -90,13 +90,13 @@ export class Checks {
     const { genesisHash } = chain;
     const setAt = (height: Height) => this.decisions.setAt(height);
     this.#forks = new SeenForks({ genesisHash, setAt, report });
-    this.#words = new OwnWords({ chain, culprits, report });
+    this.#words = new OwnMessages({ chain, culprits, report });
     const genuine = new Genuine(chain, this.decisions);
     this.#shown = new ShownProofs({ culprits, decisions: this.decisions, genuine, report });
-    this.#trueWords = new TrueWords(genuine, report);
+    this.#sentMessages = new SentMessages(genuine, report);
     const votes = (peerId: string, height: Height) =>
       this.decisions.votersAt(height).includes(chain.nodeIds.indexOf(peerId));
-    this.#found = new FoundOut({ genuine, votes, report });
+    this.#found = new Forgeries({ genuine, votes, report });
     this.#reasons = new RoundReasons((height) => this.decisions.votersAt(height), report);
   }
 
@@ -139,13 +139,13 @@ export class Checks {
     if (isHonest) this.#words.signs(machine, request, hashIn(signBytes));
     if (isHonest && step === 1) this.#shown.proposes(machine, request, validRoundIn(signBytes));
     if (isHonest && step === 1)
-      this.#trueWords.proposes(machine, { height, round, blockHash: hashIn(signBytes) });
+      this.#sentMessages.proposes(machine, { height, round, blockHash: hashIn(signBytes) });
     if (step === 1) return;
     const type = step === 2 ? PREVOTE : PRECOMMIT;
     const vote = { type, height, round, blockHash: hashIn(signBytes) } as const;
     this.#reasons.votes(index, vote);
     if (isHonest) this.#shown.votes(machine, vote);
-    if (isHonest && type === PREVOTE) this.#trueWords.prevotes(machine, vote);
+    if (isHonest && type === PREVOTE) this.#sentMessages.prevotes(machine, vote);
   }
 
   /** An honest node reads a message from peer `from`. With f + 1 faulty, messages are checked only for a fork. */
@@ -155,8 +155,8 @@ export class Checks {
     this.#found.hears(machine, { message, peerId: from, nowMs: nowMsOf(machine) });
     const { chain, culprits } = this.#options;
     const sender = chain.nodeIds.indexOf(from);
-    if (sender !== -1 && !culprits.has(sender)) this.#trueWords.says(sender, message);
-    this.#trueWords.hears(machine, message);
+    if (sender !== -1 && !culprits.has(sender)) this.#sentMessages.says(sender, message);
+    this.#sentMessages.hears(machine, message);
     this.#shown.hears(machine, message);
     if (message.type === "evidence") this.#words.hears(machine, toHex(message.evidence.publicKey));
   }
@@ -246,7 +246,7 @@ export class Checks {
     if (!this.isHonest(machine)) return;
     if (message === "newRound") this.#enters(machine, fields as { height: number; round: number });
     else if (message === "invalidProposal" && this.#options.mayFork !== true)
-      this.#words.refuses(machine, fields as Parameters<OwnWords["refuses"]>[1]);
+      this.#words.refuses(machine, fields as Parameters<OwnMessages["refuses"]>[1]);
     else if (message === "not signing") this.coverage.count("signHolds");
     else if (message === "signing")
       this.#shown.waited(machine, (fields as { height: Height }).height);
@@ -294,13 +294,13 @@ export class Checks {
   }
 
   /** A link was closed for a breach of the protocol: never between honest validators. */
-  punishes(machine: Machine, peerId: string, reason: string): void {
+  bans(machine: Machine, peerId: string, reason: string): void {
     const { chain, culprits } = this.#options;
     const peer = chain.nodeIds.indexOf(peerId);
-    this.#found.punishes(machine, peerId);
+    this.#found.bans(machine, peerId);
     // On two sides of a fork each other's blocks are false.
     if (!this.isHonest(machine) || peer === -1 || culprits.has(peer) || this.isForked) return;
-    this.report(`punished: validator ${machine.options.index} refuses honest ${peer}: ${reason}`);
+    this.report(`banned: validator ${machine.options.index} refuses honest ${peer}: ${reason}`);
   }
 
   /** A round may be entered only if an honest node can have left the previous one. */

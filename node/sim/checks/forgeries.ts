@@ -37,22 +37,22 @@ interface Heard {
   open: { readonly round: Round; readonly atMs: number };
 }
 
-export interface FoundOutOptions {
+export interface ForgeriesOptions {
   readonly genuine: Genuine;
   /** Whether a peer votes at a height. Messages of other peers are ignored. */
   readonly votes: (peerId: string, height: Height) => boolean;
   readonly report: (what: string) => void;
 }
 
-export class FoundOut {
-  readonly #options: FoundOutOptions;
+export class Forgeries {
+  readonly #options: ForgeriesOptions;
   readonly #heard = new Map<Judged, Heard>();
   /** What is wrong with the last certificate that a machine has read. */
   readonly #lies = new Map<Judged, string>();
   /** The peers that a machine has refused once: frames of that link may still be on their way. */
   readonly #refused = new Map<Judged, Set<string>>();
 
-  constructor(options: FoundOutOptions) {
+  constructor(options: ForgeriesOptions) {
     this.#options = options;
   }
 
@@ -70,7 +70,7 @@ export class FoundOut {
   }
 
   /** It closes a link and refuses the peer. */
-  punishes(machine: Judged, peerId: string): void {
+  bans(machine: Judged, peerId: string): void {
     this.#refused.set(machine, (this.#refused.get(machine) ?? new Set()).add(peerId));
     this.#lies.delete(machine);
   }

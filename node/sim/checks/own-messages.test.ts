@@ -5,7 +5,7 @@ import type { Block } from "@timecoin/protocol/types/chain";
 import type { Evidence } from "@timecoin/protocol/types/evidence";
 import { expect, it } from "vitest";
 import { chainOf, keyOf } from "../world/chain.ts";
-import { OwnWords } from "./own-messages.ts";
+import { OwnMessages } from "./own-messages.ts";
 
 const chain = chainOf(4);
 const CULPRIT = 3;
@@ -27,10 +27,10 @@ const blockOf = (proposer: number, height: number, convicted: readonly number[] 
   return { header, evidence: evidence as Evidence[], transactions: [] } as unknown as Block;
 };
 
-function judge(act: (words: OwnWords) => void): readonly string[] {
+function judge(act: (words: OwnMessages) => void): readonly string[] {
   const reported: string[] = [];
   const report = (what: string) => reported.push(what);
-  act(new OwnWords({ chain, culprits: new Set([CULPRIT]), report }));
+  act(new OwnMessages({ chain, culprits: new Set([CULPRIT]), report }));
   return reported;
 }
 

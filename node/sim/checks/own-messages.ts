@@ -19,7 +19,7 @@ const WAITS_AFTER_LEARNED = 10;
 /** A block may be stamped too far from another validator's clock, and its maker be honest. */
 const UNTIMELY = "stamped ";
 
-export interface OwnWordsOptions {
+export interface OwnMessagesOptions {
   readonly chain: Chain;
   readonly culprits: ReadonlySet<number>;
   readonly report: (what: string) => void;
@@ -49,8 +49,8 @@ interface Accused {
   readonly height: Height;
 }
 
-export class OwnWords {
-  readonly #options: OwnWordsOptions;
+export class OwnMessages {
+  readonly #options: OwnMessagesOptions;
   /** By height and round: the block that an honest leader proposed. */
   readonly #proposed = new Map<string, Uint8Array>();
   /** The highest height that a machine signed at before its disk was lost, and now. */
@@ -67,7 +67,7 @@ export class OwnWords {
   >();
   readonly #convicted = new Set<string>();
 
-  constructor(options: OwnWordsOptions) {
+  constructor(options: OwnMessagesOptions) {
     this.#options = options;
   }
 

@@ -13,9 +13,9 @@ import type {
 import { expect, it } from "vitest";
 import { chainOf, keyOf } from "../world/chain.ts";
 import { historyOf } from "../world/history.ts";
-import { FoundOut } from "./forgeries.ts";
+import { Forgeries } from "./forgeries.ts";
 import { Genuine } from "./genuine.ts";
-import { TrueWords } from "./sent-messages.ts";
+import { SentMessages } from "./sent-messages.ts";
 
 const chain = chainOf(4);
 const HEIGHT = 5;
@@ -43,7 +43,7 @@ const why = (kind: RoundCertificate["kind"], ...groups: readonly VoteGroup[]): M
 
 const said = (message: Message): string | undefined => {
   const reported: string[] = [];
-  new TrueWords(genuine(), (what) => reported.push(what)).says(1, message);
+  new SentMessages(genuine(), (what) => reported.push(what)).says(1, message);
   return reported[0]?.split(" with ")[1];
 };
 
@@ -85,7 +85,7 @@ it("prevotes only what it was shown a sound proposal of", () => {
   const sound = { proposal: { ...proposal, signature }, block, polc: undefined };
   const faultsOf = (round: number, ...shown: readonly ProposalMessage[]) => {
     const reported: string[] = [];
-    const words = new TrueWords(genuine(), (what) => reported.push(what));
+    const words = new SentMessages(genuine(), (what) => reported.push(what));
     for (const proposal of shown) words.hears(machine, { type: "proposal", proposal });
     words.prevotes(machine, { type: PREVOTE, height: 1, round, blockHash });
     return reported;
@@ -104,10 +104,10 @@ it("prevotes only what it was shown a sound proposal of", () => {
 
 it("refuses whoever lies to it, and follows whoever does not", () => {
   const machine = { options: { index: 0 }, height: HEIGHT - 1 };
-  const taken = (lie: Message, act: (found: FoundOut) => void = () => undefined) => {
+  const taken = (lie: Message, act: (found: Forgeries) => void = () => undefined) => {
     const reported: string[] = [];
     const report = (what: string) => reported.push(what);
-    const found = new FoundOut({ genuine: genuine(), votes: () => true, report });
+    const found = new Forgeries({ genuine: genuine(), votes: () => true, report });
     found.enters(machine, { height: HEIGHT, round: 0 });
     found.hears(machine, { message: lie, peerId: "liar", nowMs: 0 });
     act(found);
@@ -121,7 +121,7 @@ it("refuses whoever lies to it, and follows whoever does not", () => {
   const TAKEN = ["taken: validator 0 takes a certificate with power 2"];
   expect(taken(certificate([0, 1, 2]))).toEqual([]);
   expect(taken(certificate([0, 1]))).toEqual(TAKEN);
-  expect(taken(certificate([0, 1]), (found) => found.punishes(machine, "liar"))).toEqual([]);
+  expect(taken(certificate([0, 1]), (found) => found.bans(machine, "liar"))).toEqual([]);
   // Another height's is not new, and neither is what it was shown before.
   expect(taken(certificate([0, 1], { height: HEIGHT - 1 }))).toEqual([]);
   expect(

@@ -17,7 +17,7 @@ interface Judged {
   readonly options: { readonly index: number };
 }
 
-export class TrueWords {
+export class SentMessages {
   readonly #genuine: Genuine;
   readonly #report: (what: string) => void;
   /** What is wrong with a message, if anything is. */

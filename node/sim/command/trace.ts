@@ -30,9 +30,9 @@ export function traced(
       line(machine, `COMMITS ${head.height}: ${showCertificate(certified.certificate)}`);
       events.committed(machine, certified, head);
     },
-    punished(machine, peerId, reason) {
+    banned(machine, peerId, reason) {
       line(machine, `REFUSES ${peerId.slice(0, 6)}: ${reason}`);
-      events.punished(machine, peerId, reason);
+      events.banned(machine, peerId, reason);
     },
     heard(machine, message, from) {
       const shown = showMessage(message);

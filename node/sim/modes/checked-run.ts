@@ -131,8 +131,8 @@ export abstract class CheckedRun implements MachineEvents {
     this.checks.decisions.decides(place, certified, head);
   }
 
-  punished(machine: Machine, peerId: string, reason: string): void {
-    this.#all?.punishes(machine, peerId, reason);
+  banned(machine: Machine, peerId: string, reason: string): void {
+    this.#all?.bans(machine, peerId, reason);
   }
 
   asked(machine: Machine, frame: Uint8Array): void {

@@ -28,7 +28,7 @@ import {
 } from "../world/machine.ts";
 import { EPOCH_MS, MachineClock } from "../world/machine-clock.ts";
 import { newRng, type Rng } from "../world/rng.ts";
-import { roundPlaceOf } from "../world/round-cuts.ts";
+import { roundPositionOf } from "../world/round-cuts.ts";
 import { type ProcessLinks, TwinLinks } from "../world/twin-links.ts";
 import {
   CheckedRun,
@@ -127,7 +127,7 @@ export class Simulation extends CheckedRun {
     this.links = new Links(plan, this.#rng, {
       nodeIds: chain.nodeIds,
       nowMs: () => time.monotonicMs(),
-      placeOf: (frame) => roundPlaceOf(reader.tryRead(frame)),
+      placeOf: (frame) => roundPositionOf(reader.tryRead(frame)),
     });
     const world = { chain, time, reader, links: this.links, ...options.processors };
     this.timed = options.mode === "timed" ? new TimedProcesses(world) : undefined;

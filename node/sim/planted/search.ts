@@ -12,14 +12,14 @@ const HEIGHTS = 8;
 const MODES = ["fast", "whole"] as const;
 
 /** Where a search goes on: its seeds begin at `seed`, and so many runs of it are done. */
-export interface SearchPlace {
+export interface SearchPosition {
   readonly seed: number;
   readonly runs: number;
 }
 
 export interface Trial {
   readonly name: string;
-  readonly from: SearchPlace;
+  readonly from: SearchPosition;
   readonly budgetCpuSeconds: number;
   /** No bound but the CPU time if it is undefined. */
   readonly maxRuns?: number;
@@ -40,7 +40,7 @@ export interface TrialResult {
 
 /** One seed a run: at another size, or in the other mode, it brings much the same faults once more. */
 export function* runsFrom(
-  place: SearchPlace,
+  place: SearchPosition,
   bug: Pick<PlantedBug, "faulty" | "members">,
 ): Generator<RunRequest, never> {
   const { seed } = place;

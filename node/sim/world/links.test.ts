@@ -8,7 +8,7 @@ import type { FaultPlan, Partition } from "../faults/plan.ts";
 import { Links } from "./links.ts";
 import { delayInRegions } from "./regions.ts";
 import { newRng } from "./rng.ts";
-import { roundPlaceOf } from "./round-cuts.ts";
+import { roundPositionOf } from "./round-cuts.ts";
 
 const NODES = 5;
 const nodeIds = Array.from({ length: NODES }, (_, index) => `v${index}`);
@@ -35,7 +35,7 @@ function linksWith(change: Partial<FaultPlan>, nowMs = 0): Links {
   return new Links(plan, newRng(1), {
     nodeIds,
     nowMs: () => nowMs,
-    placeOf: (sent) => roundPlaceOf(decodeFrame(sent)),
+    placeOf: (sent) => roundPositionOf(decodeFrame(sent)),
   });
 }
 

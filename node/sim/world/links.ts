@@ -7,7 +7,7 @@ import { PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { type FaultPlan, isApart, type Partition } from "../faults/plan.ts";
 import { delayInRegions } from "./regions.ts";
 import type { Rng } from "./rng.ts";
-import { isCutOff, type RoundPlace } from "./round-cuts.ts";
+import { isCutOff, type RoundPosition } from "./round-cuts.ts";
 
 /** Delay of a late frame in link delays, which is what makes TCP wait: a segment sent again. */
 const STRAGGLER_FACTOR = 6;
@@ -23,7 +23,7 @@ interface World {
   readonly nodeIds: readonly string[];
   readonly nowMs: () => number;
   /** Which step of which round a frame is about; undefined: none. */
-  readonly placeOf: (frame: Uint8Array) => RoundPlace | undefined;
+  readonly placeOf: (frame: Uint8Array) => RoundPosition | undefined;
 }
 
 export class Links {

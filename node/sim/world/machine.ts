@@ -56,7 +56,7 @@ export interface MachineEvents {
   refused(machine: Machine, reason: string): void;
   committed(machine: Machine, certified: CertifiedBlock, head: ChainHead): void;
   /** It closed a link and refuses the peer from now on. */
-  punished(machine: Machine, peerId: string, reason: string): void;
+  banned(machine: Machine, peerId: string, reason: string): void;
   /** It asks a peer for a proposal whose block it lacks. */
   asked(machine: Machine, frame: Uint8Array): void;
   /** A frame was read that came from this peer. */
@@ -221,7 +221,7 @@ export class Machine {
       store: gatedStore(store, gate, { disks: this.disks, clock: processClock }),
       wal,
       transport: gatedTransport(corrupt?.(links) ?? links, gate, {
-        punished: (peerId, reason) => events.punished(this, peerId, reason),
+        banned: (peerId, reason) => events.banned(this, peerId, reason),
         asked: (frame) => events.asked(this, frame),
         came: (peerId, frame) => events.heard && reader.came(frame, peerId),
       }),

@@ -31,7 +31,7 @@ export function gatedStore(
 
 interface LinkEvents {
   /** It refuses a peer from now on. */
-  punished(peerId: string, reason: string): void;
+  banned(peerId: string, reason: string): void;
   /** It asks a peer for a proposal. */
   asked(frame: Uint8Array): void;
   /** A peer's frame has arrived. */
@@ -62,7 +62,7 @@ export function gatedTransport(
       return transport.send(peerId, frame);
     },
     disconnect(peerId, reason, banMs) {
-      if (banMs > 0) events.punished(peerId, reason);
+      if (banMs > 0) events.banned(peerId, reason);
       transport.disconnect(peerId, reason, banMs);
     },
   });

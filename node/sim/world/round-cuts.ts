@@ -8,7 +8,7 @@ import type { Vote } from "@timecoin/protocol/types/consensus";
 import { isNil } from "../../src/consensus/tally.ts";
 import type { RoundCut } from "../faults/plan.ts";
 
-export interface RoundPlace {
+export interface RoundPosition {
   readonly height: number;
   readonly round: number;
   /** A polka is a thing of its own among prevotes, and so is what is said for nil. */
@@ -16,7 +16,7 @@ export interface RoundPlace {
 }
 
 /** Of proposals, votes, and certificates of a round's votes; undefined for everything else. */
-export function roundPlaceOf(message: Message | undefined): RoundPlace | undefined {
+export function roundPositionOf(message: Message | undefined): RoundPosition | undefined {
   switch (message?.type) {
     case "proposal":
     case "compactProposal": {
@@ -42,7 +42,7 @@ export function roundPlaceOf(message: Message | undefined): RoundPlace | undefin
 function placeOfVotes(
   { type, height, round, blockHash }: Pick<Vote, "type" | "height" | "round" | "blockHash">,
   as: readonly "polc"[],
-): RoundPlace {
+): RoundPosition {
   if (type !== PREVOTE) return { height, round, steps: ["precommit"] };
   const nil = isNil(blockHash) ? (["nil"] as const) : [];
   return { height, round, steps: ["prevote", ...as, ...nil] };
@@ -51,7 +51,7 @@ function placeOfVotes(
 /** Does one of the cuts swallow what is said at this place, on the way from × nodes + to? */
 export const isCutOff = (
   cuts: readonly RoundCut[],
-  { height, round, steps }: RoundPlace,
+  { height, round, steps }: RoundPosition,
   way: number,
 ): boolean =>
   cuts.some(

@@ -148,7 +148,7 @@ export type Effect =
       readonly held: HeldMessages;
     }
   /**
-   * STILL_ROUNDS rounds have failed and another has begun, so some validators may not hear each other. A rebroadcast
+   * STALLED_ROUNDS rounds have failed and another has begun, so some validators may not hear each other. A rebroadcast
    * implies the same.
    */
   | { readonly type: "standsStill"; readonly height: Height; readonly round: Round }

@@ -7,7 +7,7 @@ import type { Certificate } from "@timecoin/protocol/types/chain";
 import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { Effect } from "./api.ts";
-import { accuseVoter } from "./evidence.ts";
+import { reportDoubleVote } from "./evidence.ts";
 import { startRound } from "./rounds.ts";
 import { type ConsensusState, isKept, roundOf } from "./state.ts";
 import { addVote, isNil, signersPower, type Tally, valueOf, voteIn } from "./tally.ts";
@@ -72,7 +72,7 @@ function countSigners(
     const vote = voteIn(certificate, i);
     if (vote === undefined) continue;
     const first = addVote(tally, vote, state.context.validators[i]?.power ?? 0, Infinity);
-    if (first !== undefined) accuseVoter(tally, first, vote, out);
+    if (first !== undefined) reportDoubleVote(tally, first, vote, out);
     noteAhead(state, i, vote.round);
   }
 }

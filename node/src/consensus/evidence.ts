@@ -9,7 +9,7 @@ import type { RoundState } from "./state.ts";
 import type { Tally } from "./tally.ts";
 
 /** Reports a double vote, once for each validator, round and type. */
-export function accuseVoter(tally: Tally, first: Vote, second: Vote, out: Effect[]): void {
+export function reportDoubleVote(tally: Tally, first: Vote, second: Vote, out: Effect[]): void {
   tally.accused ??= new Set();
   if (tally.accused.has(second.validatorIndex)) return;
   tally.accused.add(second.validatorIndex);
@@ -18,7 +18,7 @@ export function accuseVoter(tally: Tally, first: Vote, second: Vote, out: Effect
 }
 
 /** Reports the leader's second, different proposal, once per round. */
-export function accuseLeader(
+export function reportDoubleProposal(
   round: RoundState,
   first: ProposalMessage,
   second: ProposalMessage,

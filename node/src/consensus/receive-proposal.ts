@@ -15,7 +15,7 @@ import {
 import type { Proposal, ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { Effect, Input } from "./api.ts";
 import { applyCertificate } from "./apply-certificate.ts";
-import { accuseLeader } from "./evidence.ts";
+import { reportDoubleProposal } from "./evidence.ts";
 import { isAwaited } from "./fetch-polka.ts";
 import { adoptWaitingPolka } from "./lock.ts";
 import { type ConsensusState, candidateOf, isKept, type RoundState, roundOf } from "./state.ts";
@@ -73,7 +73,7 @@ function receiveSecond(
   const { message } = input;
   if (first === undefined || round.equivocated || isSame(first.proposal, message.proposal)) return;
   state.changed = true;
-  accuseLeader(round, first, message, out);
+  reportDoubleProposal(round, first, message, out);
   // Others may have seen this one first: its block can still gather a quorum.
   holdBlock(state, input);
 }

@@ -25,7 +25,7 @@ import { countVote } from "./vote.ts";
  * More failed rounds than one silent leader explains. Rounds can keep failing before T_rebroadcast: in a ring of
  * four, each node sees a quorum of votes, but no two see the same.
  */
-export const STILL_ROUNDS = 2;
+export const STALLED_ROUNDS = 2;
 
 /** Paper lines 11-13 and 20-21. Enters `round`, above the current one (or 0 at the start of a height). */
 export function startRound(
@@ -43,7 +43,7 @@ export function startRound(
   const { height } = state.context;
   out.push({ type: "note", name: "newRound", height, round, reason: entry.type });
   if (round > 0) announce(state, out);
-  if (round >= STILL_ROUNDS) out.push({ type: "standsStill", height, round });
+  if (round >= STALLED_ROUNDS) out.push({ type: "standsStill", height, round });
   const proposeMs = timeoutMs(state, "propose", round);
   const againMs = rebroadcastMs(state, round);
   out.push({ type: "startTimeout", height, round, step: "propose", delayMs: proposeMs });
@@ -75,7 +75,7 @@ function announce(state: ConsensusState, out: Effect[]): void {
   } else if (entry.type === "votes" && entry.isOwn && state.context.self !== undefined) {
     out.push({ type: "broadcastRoundCertificate", certificate: entry.certificate });
   }
-  const isDue = state.validRound > state.polcSentRound || state.round >= STILL_ROUNDS;
+  const isDue = state.validRound > state.polcSentRound || state.round >= STALLED_ROUNDS;
   const polc = isDue ? polcOf(state) : undefined;
   if (polc === undefined) return;
   state.polcSentRound = state.validRound;

@@ -27,7 +27,7 @@ function fire(state: ConsensusState, round: RoundState, out: Effect[]): boolean 
   return (
     prevoteProposal(state, round, out) ||
     precommitPolka(state, round, out) ||
-    showPolc(state, round, out) ||
+    broadcastPolc(state, round, out) ||
     leaveOnNilPolka(state, round, out) ||
     leaveWithoutQuorum(state, round, out) ||
     awaitPrevotes(state, round, out) ||
@@ -65,7 +65,7 @@ export function precommitPolka(state: ConsensusState, round: RoundState, out: Ef
  * (docs/reference/protocol.md#saying-again). A validator that lacks it may lead next, or need it to leave an older
  * lock.
  */
-function showPolc(state: ConsensusState, round: RoundState, out: Effect[]): boolean {
+function broadcastPolc(state: ConsensusState, round: RoundState, out: Effect[]): boolean {
   const { lock, context } = state;
   const isLocker = state.step === "precommit" && lock?.round === round.round;
   if (!isLocker || state.polcSentRound >= round.round || context.self === undefined) return false;

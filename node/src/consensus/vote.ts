@@ -7,7 +7,7 @@ import { PRECOMMIT, PREVOTE, type VoteType } from "@timecoin/protocol/types/chai
 import type { Vote } from "@timecoin/protocol/types/consensus";
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { Effect } from "./api.ts";
-import { accuseVoter } from "./evidence.ts";
+import { reportDoubleVote } from "./evidence.ts";
 import { adoptPolka } from "./lock.ts";
 import { type Candidate, type ConsensusState, isKept, type RoundState, roundOf } from "./state.ts";
 import { addVote, type Tally } from "./tally.ts";
@@ -100,7 +100,7 @@ export function countVote(state: ConsensusState, vote: Vote, out: Effect[]): voi
   const power = state.context.validators[vote.validatorIndex]?.power ?? 0;
   if (tally.votes[vote.validatorIndex] === undefined) state.changed = true;
   const first = addVote(tally, vote, power, state.quorumPower);
-  if (first !== undefined) accuseVoter(tally, first, vote, out);
+  if (first !== undefined) reportDoubleVote(tally, first, vote, out);
   else noteQuorum(state, round, tally);
   noteAhead(state, vote.validatorIndex, vote.round);
 }

@@ -14,7 +14,7 @@ import { isSmall, proposalFrame } from "./gossip/proposal-frame.ts";
 import type { VoteRelay } from "./gossip/vote-relay.ts";
 import { allToAllMs } from "./peers/all-to-all.ts";
 import type { Outbound } from "./peers/outbound.ts";
-import type { Reach } from "./peers/reachability.ts";
+import type { Reachability } from "./peers/reachability.ts";
 import type { SignHold } from "./safety/sign-hold.ts";
 import { SignQueue } from "./safety/sign-queue.ts";
 import type { Signing } from "./safety/signing.ts";
@@ -41,8 +41,8 @@ export interface EffectsOptions {
   /** Proposals with so many bytes of transactions are sent compact. */
   readonly compactFromBytes: number;
   readonly exchange: EvidenceExchange;
-  readonly reach: Pick<Reach, "stoodStill" | "isLinking">;
-  readonly forwarding: Pick<Forwarding, "stoodStill">;
+  readonly reach: Pick<Reachability, "onStall" | "isLinking">;
+  readonly forwarding: Pick<Forwarding, "onStall">;
   readonly feed: (input: Input) => void;
   readonly decide: (certified: CertifiedBlock, blockHash: Uint8Array) => void;
 }
@@ -92,7 +92,7 @@ export class Effects {
       case "broadcastRoundCertificate":
         return outbound.toValidators({ type: "roundCertificate", certificate: effect.certificate });
       case "standsStill":
-        return this.#options.reach.stoodStill();
+        return this.#options.reach.onStall();
       case "rebroadcast":
         return this.#takesRebroadcast() ? this.#rebroadcast(effect) : undefined;
       case "fetchBlock":
@@ -103,7 +103,7 @@ export class Effects {
         this.#signs.clear();
         return this.#options.decide(effect.certified, effect.blockHash);
       case "evidence":
-        return this.#options.exchange.accuse(effect);
+        return this.#options.exchange.reportEquivocation(effect);
       case "note":
         return this.#note(effect);
     }
@@ -172,8 +172,8 @@ export class Effects {
     if (roundCertificate !== undefined) {
       outbound.toValidators({ type: "roundCertificate", certificate: roundCertificate });
     }
-    reach.stoodStill();
-    this.#options.forwarding.stoodStill(effect.held);
+    reach.onStall();
+    this.#options.forwarding.onStall(effect.held);
   }
 
   #note({ name, height, round, reason }: Extract<Effect, { type: "note" }>): void {

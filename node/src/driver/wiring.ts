@@ -18,15 +18,15 @@ import { EvidenceExchange } from "./gossip/evidence-exchange.ts";
 import { Forwarding } from "./gossip/forwarding.ts";
 import { KnownMessages } from "./gossip/known-messages.ts";
 import { ProposalFetch } from "./gossip/proposal-fetch.ts";
-import { AnswerQuota } from "./gossip/response-quota.ts";
+import { ResponseQuota } from "./gossip/response-quota.ts";
 import { VoteRelay } from "./gossip/vote-relay.ts";
 import { Inbound } from "./inbound/inbound.ts";
-import { WorkOrder } from "./inbound/scheduler.ts";
+import { InboundScheduler } from "./inbound/scheduler.ts";
 import { PeerMessages, type PeerMessagesOptions } from "./peers/heartbeat.ts";
 import { Outbound } from "./peers/outbound.ts";
 import { PeerBook } from "./peers/peer-book.ts";
 import { penalties } from "./peers/penalties.ts";
-import { Reach } from "./peers/reachability.ts";
+import { Reachability } from "./peers/reachability.ts";
 import { VoterLinks } from "./peers/voter-links.ts";
 import { Warnings } from "./peers/warnings.ts";
 import { ClockGuard } from "./safety/clock-guard.ts";
@@ -34,7 +34,7 @@ import { haltOnDivergence } from "./safety/divergence-halt.ts";
 import { ForkWatch } from "./safety/fork-watch.ts";
 import { haltOnFork } from "./safety/halt.ts";
 import { HeightReports } from "./safety/height-reports.ts";
-import { OwnPast } from "./safety/own-signatures.ts";
+import { OwnSignatures } from "./safety/own-signatures.ts";
 import { Signing } from "./safety/signing.ts";
 import { Standstill } from "./safety/standstill.ts";
 import { BlockRepair, type Written } from "./sync/block-repair.ts";
@@ -42,14 +42,14 @@ import { BlockSync } from "./sync/block-sync.ts";
 import { CatchUp } from "./sync/catch-up.ts";
 import { HeightClaims } from "./sync/height-claims.ts";
 import { PrunedPeers } from "./sync/pruned-peers.ts";
-import { SnapshotAnswers } from "./sync/snapshot-responses.ts";
+import { SnapshotResponses } from "./sync/snapshot-responses.ts";
 import { guardedClock } from "./timing/guarded-clock.ts";
 import { isCurrent, Pace } from "./timing/pacing.ts";
 import { Timing } from "./timing/timing.ts";
 import { TxRelay } from "./transactions/tx-relay.ts";
 
 /** A share of the round's T_propose: how long a peer has for the transactions that a compact proposal lacks. */
-const ANSWER_SHARE = 1 / 3;
+const RESPONSE_SHARE = 1 / 3;
 
 /** What the parts call the driver for. */
 export interface DriverCalls {
@@ -97,14 +97,14 @@ function openLinks(options: DriverOptions) {
   const peers = new PeerBook(chain.validators, chain.validatorsAt(chain.head.height + 2));
   const outbound = new Outbound(transport, peers, metrics);
   const warnings = new Warnings({ clock, log });
-  const reach = new Reach({ clock, chain, peers, outbound });
+  const reach = new Reachability({ clock, chain, peers, outbound });
   return {
     peers,
     outbound,
     warnings,
     reach,
-    punish: penalties({ transport, metrics, warnings }),
-    answers: new AnswerQuota({ clock, peers, outbound }),
+    penalize: penalties({ transport, metrics, warnings }),
+    quota: new ResponseQuota({ clock, peers, outbound }),
     forwarding: new Forwarding({ chain, outbound, metrics, reach, compactFromBytes }),
   };
 }
@@ -112,7 +112,7 @@ function openLinks(options: DriverOptions) {
 /** What keeps the key and the chain safe beside consensus. */
 function openWatches(options: DriverOptions, links: Links, written: Written) {
   const { clock, chain, store, signer, identity, startNonce, hold, metrics, log } = options;
-  const { peers, outbound, punish, reach, warnings } = links;
+  const { peers, outbound, penalize, reach, warnings } = links;
   const onFork = (found: ForkFound): never => haltOnFork(found, { log, record: options.onFork });
   const { precisionMs } = options.consensus;
   const voters = () => chain.nextContext();
@@ -121,8 +121,8 @@ function openWatches(options: DriverOptions, links: Links, written: Written) {
   const clocks = new ClockGuard({ clock, peers, hold, metrics, log, precisionMs, voters });
   const offsetMs = () => clocks.offsetMs;
   const watches = {
-    reports: new HeightReports({ clock, log, chain, peers, outbound, punish, reach, ...own }),
-    past: new OwnPast({ chain, signer, hold, log }),
+    reports: new HeightReports({ clock, log, chain, peers, outbound, penalize, reach, ...own }),
+    past: new OwnSignatures({ chain, signer, hold, log }),
     forks: new ForkWatch({
       clock,
       chain,
@@ -130,13 +130,13 @@ function openWatches(options: DriverOptions, links: Links, written: Written) {
       peers,
       outbound,
       metrics,
-      punish,
+      penalize,
       warnings,
       onFork,
     }),
     repair: new BlockRepair({ clock, log, metrics, chain, store, peers, outbound, written }),
     clocks,
-    heights: new HeightClaims({ clock, chain, peers, precisionMs, offsetMs, punish }),
+    heights: new HeightClaims({ clock, chain, peers, precisionMs, offsetMs, penalize }),
     standstill: new Standstill({ clock, log, chain, hold, emptyBlockIntervalMs }),
     pruned: new PrunedPeers({ clock, log, chain, peers }),
   };
@@ -159,14 +159,14 @@ function openCourse(
 ) {
   const { chain, transport, metrics, log, evidence, consensus, adaptive, pacing } = options;
   const { clock, core, timers } = made;
-  const { peers, outbound, reach, warnings, answers } = made.links;
+  const { peers, outbound, reach, warnings, quota } = made.links;
   const floor = { proposeMs: consensus.timeoutProposeMs, voteMs: consensus.timeoutVoteMs };
   const mode = options.voteRelay;
   return {
     timing: new Timing({ clock, adaptive, floor, metrics }),
     pace: new Pace({ clock, pacing, timers, core }),
     votes: new VoteRelay({ clock, mode, peers, outbound, reach, metrics, core }),
-    proposals: new ProposalFetch({ peers, outbound, answers, metrics, core }),
+    proposals: new ProposalFetch({ peers, outbound, quota, metrics, core }),
     exchange: new EvidenceExchange({
       chain,
       evidence,
@@ -193,13 +193,13 @@ interface Made {
 
 function openCatchUp(options: DriverOptions, { loop, links, watches }: Made): CatchUp {
   const { clock, chain, hold } = options;
-  const { peers, outbound, punish } = links;
+  const { peers, outbound, penalize } = links;
   const { forks } = watches;
   const sync = new BlockSync({ clock, outbound, peers }, options.sync);
   const feed = (input: Input) => loop.feed(input);
   const onDivergence = (found: Divergence): never =>
     haltOnDivergence(found, { log: options.log, record: options.onDivergence });
-  return new CatchUp({ chain, hold, peers, sync, feed, forks, punish, onDivergence });
+  return new CatchUp({ chain, hold, peers, sync, feed, forks, penalize, onDivergence });
 }
 
 function openEffects(
@@ -241,7 +241,7 @@ function openIntake(
 ) {
   const { clock, chain, pool, hold, metrics } = options;
   const { loop, links, course, watches } = made;
-  const { peers, outbound, warnings, punish, reach } = links;
+  const { peers, outbound, warnings, penalize, reach } = links;
   const { timing, pace, votes, exchange } = course;
   const { forks } = watches;
   const core = loop.view;
@@ -254,8 +254,8 @@ function openIntake(
     metrics,
     warnings,
     core,
-    answerMs: () => core.proposeMs * ANSWER_SHARE,
-    punish,
+    responseMs: () => core.proposeMs * RESPONSE_SHARE,
+    penalize,
     reach,
     intake: () => inbound.proposals,
   });
@@ -270,7 +270,7 @@ function openIntake(
     forks,
     timing,
     metrics,
-    punish,
+    penalize,
     known,
     voters,
     votes,
@@ -292,13 +292,13 @@ function openWork(
   { clock, loop, links, course }: Made,
   { voters, inbound }: { readonly voters: VoterLinks; readonly inbound: () => Inbound },
 ) {
-  const { peers, outbound, punish, forwarding } = links;
-  const order = new WorkOrder({
+  const { peers, outbound, penalize, forwarding } = links;
+  const order = new InboundScheduler({
     clock,
     voters,
     transport,
     metrics,
-    questions: outbound.questions,
+    requests: outbound.requests,
     handle: (peer, frame) => forwarding.from(peer.id, () => inbound().frame(peer, frame)),
   });
   const relay = new TxRelay({
@@ -309,7 +309,7 @@ function openWork(
     peers,
     pool,
     metrics,
-    punish,
+    penalize,
     inVain: (peer, holdMs, points) => order.inVain(peer, holdMs, points),
     isFinal: (txid) => store.transaction(txid) !== undefined,
     isCurrent: () => isCurrent(pacing, clock.nowMs() - chain.head.timestampMs),
@@ -324,7 +324,7 @@ function openMessages(
   made: Pick<PeerMessagesOptions, "catchUp" | "compact" | "relay"> & Pick<DriverCalls, "compared">,
 ): PeerMessages {
   const { clock, store, snapshots, transport, chain, pool, log, metrics } = options;
-  const { peers, outbound, punish, answers, reach, forwarding } = links;
+  const { peers, outbound, penalize, quota, reach, forwarding } = links;
   const core = loop.view;
   return new PeerMessages({
     clock,
@@ -345,8 +345,8 @@ function openMessages(
     repair: watches.repair,
     clocks: watches.clocks,
     compact: made.compact,
-    bodies: new BlockBodies({ chain, store, answers, metrics, punish, core }),
-    snapshots: new SnapshotAnswers({ snapshots, peers, transport, outbound, metrics }),
+    bodies: new BlockBodies({ chain, store, quota, metrics, penalize, core }),
+    snapshots: new SnapshotResponses({ snapshots, peers, transport, outbound, metrics }),
     proposals: course.proposals,
     reach,
     forwarding,

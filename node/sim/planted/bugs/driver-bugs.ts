@@ -177,8 +177,8 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
     "the first vote of a pair is all that evidence holds",
     edit(
       "driver/gossip/evidence-exchange.ts",
-      "newEvidence(place, statementOf(first), statementOf(second))",
-      "newEvidence(place, statementOf(first), statementOf(first))",
+      "newEvidence(slot, statementOf(first), statementOf(second))",
+      "newEvidence(slot, statementOf(first), statementOf(first))",
     ),
   ),
   bug(

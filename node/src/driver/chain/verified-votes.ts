@@ -25,7 +25,7 @@ export interface Signed {
 }
 
 type Entry = Omit<Signed, "validatorIndex"> & Pick<VoteBody, "blockHash">;
-/** By validator index, then by `placeOf`. */
+/** By validator index, then by `slotOf`. */
 type OfHeight = Map<number, BoundedMap<number, Entry>>;
 
 export class VerifiedVotes {
@@ -37,7 +37,7 @@ export class VerifiedVotes {
   }
 
   has(body: VoteBody, { validatorIndex, signature, publicKey }: Signed): boolean {
-    const known = this.#byHeight.get(body.height)?.get(validatorIndex)?.get(placeOf(body));
+    const known = this.#byHeight.get(body.height)?.get(validatorIndex)?.get(slotOf(body));
     return (
       known !== undefined &&
       equalBytes(known.signature, signature) &&
@@ -51,8 +51,8 @@ export class VerifiedVotes {
     const { height, blockHash } = body;
     if (height < this.#headHeight || height > this.#headHeight + 1) return;
     const votes = this.#votesOf(height, validatorIndex);
-    const place = placeOf(body);
-    votes.set(place, { blockHash, signature, publicKey });
+    const slot = slotOf(body);
+    votes.set(slot, { blockHash, signature, publicKey });
   }
 
   /** A block was committed at `height`. */
@@ -70,4 +70,4 @@ export class VerifiedVotes {
   }
 }
 
-const placeOf = ({ type, round }: VoteBody): number => 2 * round + (type & 1);
+const slotOf = ({ type, round }: VoteBody): number => 2 * round + (type & 1);

@@ -16,7 +16,7 @@ import { type ConsensusState, initialState } from "../../consensus/state.ts";
 import { type StepResult, step } from "../../consensus/step.ts";
 import type { Clock, Log, Metrics, Wal } from "../../ports.ts";
 import { HeightLog } from "./height-log.ts";
-import { takeApart, VoteBudget } from "./logged-inputs.ts";
+import { splitInput, VoteBudget } from "./logged-inputs.ts";
 
 const MAX_QUEUED = 10_000;
 
@@ -101,7 +101,7 @@ export class CoreLoop {
   }
 
   #handle({ nowMs, input }: TimedInput): void {
-    for (const part of takeApart(this.view, input)) this.#take({ nowMs, input: part });
+    for (const part of splitInput(this.view, input)) this.#take({ nowMs, input: part });
   }
 
   #take(timed: TimedInput): void {

@@ -7,9 +7,9 @@ import { CoreView } from "../../consensus/core-view.ts";
 import { votesOf } from "../../consensus/round-certificate.ts";
 import type { ConsensusState } from "../../consensus/state.ts";
 import { step } from "../../consensus/step.ts";
-import { takeApart, VoteBudget } from "./logged-inputs.ts";
+import { splitInput, VoteBudget } from "./logged-inputs.ts";
 
-describe("takeApart", () => {
+describe("splitInput", () => {
   const after = (state: ConsensusState, inputs: readonly Input[]) =>
     inputs.reduce((at, given) => step(at, { nowMs: 1_000, input: given }).state, state);
 
@@ -24,7 +24,7 @@ describe("takeApart", () => {
         } catch {
           return;
         }
-        const taken = takeApart(new CoreView(() => parts), given);
+        const taken = splitInput(new CoreView(() => parts), given);
         const isMoot = given.type === "roundCertificate" && given.certificate.round <= parts.round;
         expect(taken).toEqual(isMoot ? taken : [given]);
         expect(taken.some((part) => part.type === "roundCertificate")).toBe(

@@ -18,7 +18,7 @@ const VOTES_PER_ROUND = 8;
  * The inputs that take the place of `input`: a round certificate that does not move the round is only
  * its votes, each worth no more than if it had come alone, and the quorums among them.
  */
-export function takeApart(core: CoreView, input: Input): readonly Input[] {
+export function splitInput(core: CoreView, input: Input): readonly Input[] {
   if (input.type !== "roundCertificate" || input.certificate.round > core.round) return [input];
   const { groups, height } = input.certificate;
   return groups.flatMap((group): readonly Input[] =>

@@ -5,7 +5,7 @@
 
 import type { Effect, Input, TimedInput } from "../../consensus/api.ts";
 import type { SignPlace } from "../../ports.ts";
-import { signPlaceOf } from "./sign-position.ts";
+import { signPositionOf } from "./sign-position.ts";
 
 /** Effects that are still due after `inputs`, given what each input's step answered. */
 export class Outstanding {
@@ -46,7 +46,7 @@ export class Outstanding {
     }
     for (const effect of effects) {
       if (effect.type === "signVote" || effect.type === "signProposal") {
-        this.#asked.add(placeKey(signPlaceOf(effect)));
+        this.#asked.add(positionKey(signPositionOf(effect)));
       }
       const key = dueKey(effect);
       if (key !== undefined) this.#due.set(key, effect);
@@ -58,7 +58,7 @@ export class Outstanding {
    * so a log that is whole does; where it does not, locks may be missing from it.
    */
   covers(last: SignPlace): boolean {
-    return this.#asked.has(placeKey(last));
+    return this.#asked.has(positionKey(last));
   }
 
   /** What must still be done, in the order in which it came up. */
@@ -85,7 +85,7 @@ export function replayLog(
   return outstanding;
 }
 
-const placeKey = ({ height, round, step }: SignPlace): string => `${height}/${round}/${step}`;
+const positionKey = ({ height, round, step }: SignPlace): string => `${height}/${round}/${step}`;
 const timeoutKey = (height: number, round: number, step: string): string =>
   `timeout/${height}/${round}/${step}`;
 const voteKey = (height: number, round: number, type: number): string =>

@@ -8,7 +8,7 @@ import type { SignPlace } from "../../ports.ts";
 export type SignVote = Extract<Effect, { type: "signVote" }>;
 export type SignProposal = Extract<Effect, { type: "signProposal" }>;
 
-export function signPlaceOf(effect: SignVote | SignProposal): SignPlace {
+export function signPositionOf(effect: SignVote | SignProposal): SignPlace {
   const { height, round } = effect;
   if (effect.type === "signProposal") return { height, round, step: 1 };
   return { height, round, step: effect.voteType === PREVOTE ? 2 : 3 };

@@ -10,15 +10,15 @@ import type { Block, Transaction } from "@timecoin/protocol/types/chain";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Metrics, Peer, Store } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import type { Punish } from "../peers/penalties.ts";
-import type { AnswerQuota } from "./response-quota.ts";
+import type { Penalize } from "../peers/penalties.ts";
+import type { ResponseQuota } from "./response-quota.ts";
 
 export interface BlockBodiesOptions {
   readonly chain: ChainState;
   readonly store: Store;
-  readonly answers: AnswerQuota;
+  readonly quota: ResponseQuota;
   readonly metrics: Metrics;
-  readonly punish: Punish;
+  readonly penalize: Penalize;
   readonly core: Pick<CoreView, "context" | "blockOf">;
 }
 
@@ -30,8 +30,8 @@ export class BlockBodies {
   }
 
   requested(peer: Peer, request: BlockTxsRequest): void {
-    const { answers, metrics, punish } = this.#options;
-    if (!answers.admits(peer)) {
+    const { quota, metrics, penalize } = this.#options;
+    if (!quota.admits(peer)) {
       metrics.count("p2p_dropped_total", { reason: "blockTxsQuota" });
       return;
     }
@@ -40,12 +40,12 @@ export class BlockBodies {
     for (const index of block === undefined ? [] : request.indices) {
       const tx = block?.transactions[index];
       if (tx === undefined) {
-        punish(peer, `asked for transaction ${index} of a block that has none there`);
+        penalize(peer, `asked for transaction ${index} of a block that has none there`);
         return;
       }
       transactions.push(tx);
     }
-    answers.answer(peer, { type: "blockTxs", requestId: request.requestId, transactions });
+    quota.respond(peer, { type: "blockTxs", requestId: request.requestId, transactions });
   }
 
   #blockOf({ height, blockHash }: BlockTxsRequest): Block | undefined {

@@ -7,7 +7,7 @@ import type { Input } from "../../consensus/api.ts";
 import type { Metrics, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { refuseCertificate, refuseRoundCertificate } from "../chain/verify-message.ts";
-import { isRefused, type Punish } from "../peers/penalties.ts";
+import { isRefused, type Penalize } from "../peers/penalties.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
 import type { KnownMessages } from "./known-messages.ts";
 import type { VoteRelay } from "./vote-relay.ts";
@@ -18,7 +18,7 @@ export interface CertificateIntakeOptions {
   readonly forks: Pick<ForkWatch, "past" | "current">;
   readonly votes: Pick<VoteRelay, "learned">;
   readonly metrics: Metrics;
-  readonly punish: Punish;
+  readonly penalize: Penalize;
   readonly feed: (input: Input) => void;
 }
 
@@ -36,10 +36,10 @@ export class CertificateIntake {
 
   /** One of the height in progress. */
   current(peer: Peer, certificate: Certificate): void {
-    const { chain, known, forks, votes, punish, feed } = this.#options;
+    const { chain, known, forks, votes, penalize, feed } = this.#options;
     const isKnown = known.hasCertificate(certificate);
     if (isKnown) this.#countKnown();
-    else if (isRefused(punish, peer, refuseCertificate(chain.verifyContext, certificate))) return;
+    else if (isRefused(penalize, peer, refuseCertificate(chain.verifyContext, certificate))) return;
     // A peer that shows a certificate has it, also where it is known here.
     votes.learned(peer.id, certificate);
     if (isKnown) return;
@@ -50,12 +50,12 @@ export class CertificateIntake {
 
   /** A round certificate of the height in progress. */
   round(peer: Peer, certificate: RoundCertificate): void {
-    const { chain, known, punish, feed } = this.#options;
+    const { chain, known, penalize, feed } = this.#options;
     if (known.hasRoundCertificate(certificate)) {
       this.#countKnown();
       return;
     }
-    if (isRefused(punish, peer, refuseRoundCertificate(chain.verifyContext, certificate))) return;
+    if (isRefused(penalize, peer, refuseRoundCertificate(chain.verifyContext, certificate))) return;
     // A certificate that moves the round may bring votes of rounds that are kept only from then on.
     const isWhole = !known.isAhead(certificate);
     feed({ type: "roundCertificate", certificate });

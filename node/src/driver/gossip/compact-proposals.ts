@@ -9,7 +9,7 @@
 // Bounds:
 // - Two proposals per round, for rounds near the current one. Two are enough to convict a leader that signs more. The
 //   bound is per round, so one leader cannot use up the places of another.
-// - MAX_ASKS requests per proposal, and MAX_BLOCK_BYTES of transactions per block.
+// - MAX_REQUESTS requests per proposal, and MAX_BLOCK_BYTES of transactions per block.
 // - An answer counts once, and only from the peer that was asked, with the id of the request. It may be late.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
@@ -23,15 +23,15 @@ import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Metrics, Peer, Timer } from "../../ports.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
-import type { Punish } from "../peers/penalties.ts";
-import type { Reach } from "../peers/reachability.ts";
+import type { Penalize } from "../peers/penalties.ts";
+import type { Reachability } from "../peers/reachability.ts";
 import type { Warnings } from "../peers/warnings.ts";
 import type { TxPool } from "../transactions/tx-relay.ts";
 import { RECENT_ROUNDS } from "./known-messages.ts";
 import type { ProposalIntake } from "./proposal-intake.ts";
 
 const MAX_PER_ROUND = 2;
-const MAX_ASKS = 10;
+const MAX_REQUESTS = 10;
 
 interface Pending {
   /** Its block still without transactions. */
@@ -59,10 +59,10 @@ export interface CompactProposalsOptions {
   readonly warnings: Warnings;
   readonly core: Pick<CoreView, "round" | "isDecided" | "keeps" | "blockOf" | "votersFor">;
   /** How long a peer has to answer before another is asked: part of T_propose. */
-  readonly answerMs: () => number;
-  readonly punish: Punish;
+  readonly responseMs: () => number;
+  readonly penalize: Penalize;
   /** Whether this peer hears this node and is heard by it. */
-  readonly reach: Pick<Reach, "isMutual">;
+  readonly reach: Pick<Reachability, "isMutual">;
   /** Takes a proposal with its whole block, or that one is given up. */
   readonly intake: () => Pick<ProposalIntake, "complete" | "gaveUp">;
 }
@@ -106,7 +106,7 @@ export class CompactProposals {
 
   /** An answer; only that of an open request counts. */
   answered(peer: Peer, requestId: number, transactions: readonly Transaction[]): void {
-    const { metrics, punish } = this.#options;
+    const { metrics, penalize } = this.#options;
     const pending = [...this.#pending].find(({ open }) => open.get(requestId) === peer.id);
     if (pending === undefined) {
       metrics.count("p2p_dropped_total", { reason: "unsolicited" });
@@ -121,7 +121,7 @@ export class CompactProposals {
       return;
     }
     // Nothing at all is an honest answer: the block is not held there.
-    if (transactions.length > 0) punish(peer, "other transactions than those asked for");
+    if (transactions.length > 0) penalize(peer, "other transactions than those asked for");
     this.#ask(pending);
   }
 
@@ -159,7 +159,7 @@ export class CompactProposals {
   }
 
   /** Whether another proposal of this round may wait. */
-  hasRoom({ round }: Proposal): boolean {
+  hasCapacity({ round }: Proposal): boolean {
     const { core } = this.#options;
     const isWanted = !core.isDecided && core.keeps(round);
     return isWanted && this.#ofRound(round).length < MAX_PER_ROUND;
@@ -167,10 +167,10 @@ export class CompactProposals {
 
   /** Asks the next peer, and another one later should it not have answered. */
   #ask(pending: Pending): void {
-    const { clock, outbound, answerMs } = this.#options;
+    const { clock, outbound, responseMs } = this.#options;
     pending.timer?.cancel();
     if (this.#isHeld(pending)) return;
-    if (pending.asks >= MAX_ASKS) {
+    if (pending.asks >= MAX_REQUESTS) {
       this.#drop(pending, "incomplete");
       return;
     }
@@ -184,7 +184,7 @@ export class CompactProposals {
       pending.open.set(requestId, peerId);
       outbound.to(peerId, { type: "getBlockTxs", request });
     }
-    pending.timer = clock.startTimer(answerMs(), () => this.#ask(pending));
+    pending.timer = clock.startTimer(responseMs(), () => this.#ask(pending));
   }
 
   /** The block came another way: as a whole proposal, or in another round. */

@@ -10,7 +10,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Effect } from "../../consensus/api.ts";
 import type { CountedVotes } from "../../consensus/core-view.ts";
-import { accuseVoter } from "../../consensus/evidence.ts";
+import { reportDoubleVote } from "../../consensus/evidence.ts";
 import type { RoundState } from "../../consensus/state.ts";
 import { addVote, newTally } from "../../consensus/tally.ts";
 import { DecidedVotes } from "./decided-votes.ts";
@@ -86,9 +86,9 @@ describe("DecidedVotes", () => {
     const first = vote(3, { type, blockHash: before });
     const second = vote(3, { type, blockHash: after });
     const held = decidedWith(first);
-    expect(held.isNews(second)).toBe(true);
+    expect(held.isNew(second)).toBe(true);
     expect(held.take(second)).toEqual({ first, second });
-    expect(held.isNews(second)).toBe(false);
+    expect(held.isNew(second)).toBe(false);
     expect(held.take(second)).toBeUndefined();
     expect(held.take({ ...second, blockHash: new Uint8Array(32).fill(99) })).toBeUndefined();
   });
@@ -99,9 +99,9 @@ describe("DecidedVotes", () => {
       vote(3, { type: PREVOTE }),
       vote(3, { type: PREVOTE, blockHash: NIL }),
     ];
-    expect(held.isNews(first)).toBe(true);
+    expect(held.isNew(first)).toBe(true);
     expect(held.take(first)).toBeUndefined();
-    expect(held.isNews(first)).toBe(false);
+    expect(held.isNew(first)).toBe(false);
     expect(held.take(second)).toEqual({ first, second });
   });
 
@@ -116,11 +116,11 @@ describe("DecidedVotes", () => {
     const second = vote(2, { round: 3, blockHash: OTHER });
     expect(held.take(vote(3, { round: 3 }))).toBeUndefined();
     expect(held.take(second)).toEqual({ first: vote(2, { round: 3 }), second });
-    expect(held.isNews(vote(2, { round: 2, blockHash: OTHER }))).toBe(false);
+    expect(held.isNew(vote(2, { round: 2, blockHash: OTHER }))).toBe(false);
   });
 
   it("knows nothing at the beginning of the chain", () => {
-    expect(new DecidedVotes(undefined).isNews(vote(0, { height: 0 }))).toBe(false);
+    expect(new DecidedVotes(undefined).isNew(vote(0, { height: 0 }))).toBe(false);
   });
 
   it("compares the certificate that decides with what the core counted", () => {
@@ -144,7 +144,7 @@ describe("DecidedVotes", () => {
     round.precommits.accused = new Set([3]);
     const held = new DecidedVotes(undefined);
     expect(held.decided(certified(certificateBy([0, 1, 2])), counted(round))).toEqual([]);
-    expect(held.isNews(vote(3))).toBe(false);
+    expect(held.isNew(vote(3))).toBe(false);
   });
 
   it("leaves the core's tally as it is", () => {
@@ -171,7 +171,7 @@ describe("DecidedVotes", () => {
   it("keeps no round that the core had not seen, and no index beyond the set", () => {
     const held = decidedWith();
     for (const changed of [{ round: 1 }, { round: 2 ** 31 - 1 }, { validatorIndex: COUNT }]) {
-      expect(held.isNews(vote(3, changed))).toBe(false);
+      expect(held.isNew(vote(3, changed))).toBe(false);
       held.take(vote(3, changed));
       expect(held.take(vote(3, { ...changed, blockHash: NIL }))).toBeUndefined();
     }
@@ -180,7 +180,7 @@ describe("DecidedVotes", () => {
   it("forgets a height with the next decision", () => {
     const held = decidedWith(vote(3));
     held.decided(certified(certificateBy([0, 1, 2], { height: 6 })), []);
-    expect(held.isNews(vote(3, { blockHash: NIL }))).toBe(false);
+    expect(held.isNew(vote(3, { blockHash: NIL }))).toBe(false);
     expect(held.take(vote(3, { blockHash: NIL }))).toBeUndefined();
     const at6 = { height: 6, blockHash: NIL };
     expect(held.take(vote(0, at6))).toEqual({
@@ -208,7 +208,7 @@ describe("DecidedVotes", () => {
           const tally = each.type === PREVOTE ? round?.prevotes : round?.precommits;
           const first = tally && addVote(tally, each, 1, 3);
           const said: Effect[] = [];
-          if (tally && first) accuseVoter(tally, first, each, said);
+          if (tally && first) reportDoubleVote(tally, first, each, said);
           // The core has named those who contradicted themselves before the decision.
           if (said.length > 0) named.push(keyOf(each));
         }

@@ -27,7 +27,7 @@ export interface DoubleVote {
 }
 
 /** All votes of one round and type. */
-interface Place {
+interface Slot {
   /** By validator index: the first vote of each. */
   readonly votes: (Vote | undefined)[];
   /** Validators that were reported here. */
@@ -36,7 +36,7 @@ interface Place {
 
 export class DecidedVotes {
   #height: Height = 0;
-  readonly #places = new Map<string, Place>();
+  readonly #slots = new Map<string, Slot>();
 
   /** `lastCommit` is the certificate of the head that the node starts with, if there is one. */
   constructor(lastCommit: Certificate | undefined) {
@@ -56,38 +56,37 @@ export class DecidedVotes {
     const { lastCommit } = block;
     const before = lastCommit?.height === this.#height ? this.#compareSigners(lastCommit) : [];
     this.#height = certificate.height;
-    this.#places.clear();
-    for (const votes of counted) this.#places.set(keyOf(votes.type, votes.round), placeOf(votes));
+    this.#slots.clear();
+    for (const votes of counted) this.#slots.set(keyOf(votes.type, votes.round), slotOf(votes));
     return [...before, ...this.#compareSigners(certificate)];
   }
 
   /** Whether a vote, verified or not, could be one that take() keeps or that contradicts another. */
-  isNews({ type, height, round, validatorIndex: index, blockHash }: Vote): boolean {
+  isNew({ type, height, round, validatorIndex: index, blockHash }: Vote): boolean {
     if (height !== this.#height) return false;
-    const place = this.#places.get(keyOf(type, round));
-    if (place === undefined || index >= place.votes.length || place.accused.has(index))
-      return false;
-    const known = place.votes[index];
+    const slot = this.#slots.get(keyOf(type, round));
+    if (slot === undefined || index >= slot.votes.length || slot.accused.has(index)) return false;
+    const known = slot.votes[index];
     return known === undefined || !equalBytes(known.blockHash, blockHash);
   }
 
   /** Takes a verified vote; the other vote of its validator that it contradicts, once for each place. */
   take(vote: Vote): DoubleVote | undefined {
-    const place = this.#places.get(keyOf(vote.type, vote.round));
-    if (place === undefined || !this.isNews(vote)) return undefined;
-    const first = place.votes[vote.validatorIndex];
+    const slot = this.#slots.get(keyOf(vote.type, vote.round));
+    if (slot === undefined || !this.isNew(vote)) return undefined;
+    const first = slot.votes[vote.validatorIndex];
     if (first !== undefined) {
-      place.accused.add(vote.validatorIndex);
+      slot.accused.add(vote.validatorIndex);
       return { first, second: vote };
     }
-    place.votes[vote.validatorIndex] = vote;
+    slot.votes[vote.validatorIndex] = vote;
     return undefined;
   }
 
   #compareSigners(certificate: Certificate): readonly DoubleVote[] {
     const { type, round, signers } = certificate;
     const key = keyOf(type, round);
-    if (!this.#places.has(key)) this.#places.set(key, newPlace(signers.length));
+    if (!this.#slots.has(key)) this.#slots.set(key, newSlot(signers.length));
     return signers.flatMap((_, index) => {
       const vote = voteIn(certificate, index);
       const double = vote === undefined ? undefined : this.take(vote);
@@ -98,13 +97,13 @@ export class DecidedVotes {
 
 const keyOf = (type: VoteType, round: Round): string => `${type}/${round}`;
 
-const newPlace = (validatorCount: number): Place => ({
+const newSlot = (validatorCount: number): Slot => ({
   votes: slots<Vote | undefined>(validatorCount, undefined),
   accused: new Set(),
 });
 
 /** A copy: what was counted is the core's. */
-const placeOf = ({ votes, accused }: CountedVotes): Place => ({
+const slotOf = ({ votes, accused }: CountedVotes): Slot => ({
   votes: votes.slice(),
   accused: new Set(accused),
 });

@@ -35,7 +35,7 @@ export interface EvidenceExchangeOptions {
 }
 
 /** Two messages of one validator for one place. */
-type Accusation = Omit<Extract<Effect, { type: "evidence" }>, "type">;
+type Equivocation = Omit<Extract<Effect, { type: "evidence" }>, "type">;
 
 export class EvidenceExchange {
   readonly #options: EvidenceExchangeOptions;
@@ -59,9 +59,9 @@ export class EvidenceExchange {
   }
 
   /** Two verified messages of one validator exclude each other: the core saw them, or late votes show it. */
-  accuse({ validatorIndex, kind, first, second }: Accusation): void {
+  reportEquivocation({ validatorIndex, kind, first, second }: Equivocation): void {
     const { chain, warnings, metrics } = this.#options;
-    const { height, round } = placeOf(first);
+    const { height, round } = slotOf(first);
     metrics.count("evidence_total", { type: kind });
     const publicKey = chain.validatorsAt(height)[validatorIndex]?.publicKey;
     invariant(publicKey !== undefined, "who is accused was a validator of that height");
@@ -74,8 +74,8 @@ export class EvidenceExchange {
       );
       return;
     }
-    const place = { kind, publicKey, height, round };
-    const evidence = newEvidence(place, statementOf(first), statementOf(second));
+    const slot = { kind, publicKey, height, round };
+    const evidence = newEvidence(slot, statementOf(first), statementOf(second));
     warnings.error(
       validator,
       { kind, validator, height, round },
@@ -86,18 +86,18 @@ export class EvidenceExchange {
 
   /** A block is decided and about to be committed; `counted` is what the core knows of its height. */
   decided(certified: CertifiedBlock, counted: readonly CountedVotes[]): void {
-    for (const double of this.#votes.decided(certified, counted)) this.#accuseVoter(double);
+    for (const double of this.#votes.decided(certified, counted)) this.#reportDoubleVote(double);
   }
 
   /** Whether a vote of the height decided last is worth verifying: known ones and far rounds are not. */
-  isLateNews(vote: Vote): boolean {
-    return this.#votes.isNews(vote);
+  isNewLateVote(vote: Vote): boolean {
+    return this.#votes.isNew(vote);
   }
 
   /** A verified vote; one that is not of the height decided last changes nothing. */
   noteLate(vote: Vote): void {
     const double = this.#votes.take(vote);
-    if (double !== undefined) this.#accuseVoter(double);
+    if (double !== undefined) this.#reportDoubleVote(double);
   }
 
   /** A peer's evidence; why the peer must go, where it proves nothing. */
@@ -149,10 +149,10 @@ export class EvidenceExchange {
     metrics.gauge("jailed_validators", chain.ejected.length);
   }
 
-  #accuseVoter({ first, second }: DoubleVote): void {
+  #reportDoubleVote({ first, second }: DoubleVote): void {
     const { type, validatorIndex } = second;
     const kind = type === PREVOTE ? "doublePrevote" : "doublePrecommit";
-    this.accuse({ validatorIndex, kind, first, second });
+    this.reportEquivocation({ validatorIndex, kind, first, second });
   }
 
   #admit(evidence: Evidence): "new" | "known" | "EVIDENCE_FALSE" | "EVIDENCE_UNFIT" {
@@ -174,7 +174,7 @@ export class EvidenceExchange {
 
 const isVote = (message: Vote | ProposalMessage): message is Vote => "validatorIndex" in message;
 
-const placeOf = (message: Vote | ProposalMessage): { height: number; round: number } =>
+const slotOf = (message: Vote | ProposalMessage): { height: number; round: number } =>
   isVote(message) ? message : message.proposal;
 
 function statementOf(message: Vote | ProposalMessage): SignedStatement {

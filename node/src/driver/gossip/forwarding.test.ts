@@ -31,7 +31,7 @@ const starAround =
 /** A network whose links can change shape while it runs; standing links stay, and carry nothing. */
 class ShapedNetwork {
   readonly network: DriverNetwork;
-  readonly #places = new Map<string, number>();
+  readonly #slots = new Map<string, number>();
   #shape: Shape = mesh;
 
   constructor(validators: number, more: Partial<DriverNetworkOptions> = {}) {
@@ -41,7 +41,7 @@ class ShapedNetwork {
       delayMs: (from, to, frame) => this.#delayMs(from, to, frame),
     });
     for (const [place, { options }] of this.network.nodes.entries()) {
-      this.#places.set(options.id, place);
+      this.#slots.set(options.id, place);
     }
   }
 
@@ -50,7 +50,7 @@ class ShapedNetwork {
   }
 
   #delayMs(from: string, to: string, frame: Uint8Array | undefined): number | undefined {
-    const [a, b] = [this.#places.get(from) ?? 0, this.#places.get(to) ?? 0];
+    const [a, b] = [this.#slots.get(from) ?? 0, this.#slots.get(to) ?? 0];
     const isDial = frame === undefined;
     return this.#shape(a, b) || (isDial && this.#shape(b, a)) ? 2 : undefined;
   }

@@ -16,7 +16,7 @@ import type { Metrics, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerState } from "../peers/peer-book.ts";
-import type { Reach } from "../peers/reachability.ts";
+import type { Reachability } from "../peers/reachability.ts";
 import { proposalFrame } from "./proposal-frame.ts";
 
 /** A validator has voted recently where it voted in the height in progress or in the one before. */
@@ -26,7 +26,7 @@ export interface ForwardingOptions {
   readonly chain: ChainState;
   readonly outbound: Pick<Outbound, "to">;
   readonly metrics: Metrics;
-  readonly reach: Reach;
+  readonly reach: Reachability;
   /** Proposals with so many bytes of transactions are sent compact. */
   readonly compactFromBytes: number;
 }
@@ -88,7 +88,7 @@ export class Forwarding {
   }
 
   /** The height stands still in a round of which others have said this. */
-  stoodStill(held: HeldMessages): void {
+  onStall(held: HeldMessages): void {
     this.#held = held;
     this.#answered.clear();
     this.#heldHeight = this.#options.chain.head.height + 1;

@@ -34,7 +34,7 @@ interface KnownVote {
 }
 
 interface KnownRound {
-  /** By `placeOf`. */
+  /** By `slotOf`. */
   readonly votes: Map<number, KnownVote>;
   readonly proposals: Proposal[];
 }
@@ -152,15 +152,15 @@ export class KnownMessages {
   }
 
   #voteAt({ round, type }: VoteBody, validatorIndex: number): KnownVote | undefined {
-    return this.#rounds.get(round)?.votes.get(placeOf(type, validatorIndex));
+    return this.#rounds.get(round)?.votes.get(slotOf(type, validatorIndex));
   }
 
   #addVote({ type, height, round, validatorIndex, blockHash }: Vote): void {
     if (height !== this.#height) return;
     if (this.#core.keeps(round)) {
       const { votes } = this.#roundOf(round);
-      const place = placeOf(type, validatorIndex);
-      if (!votes.has(place)) votes.set(place, { blockHash, contradicted: false });
+      const slot = slotOf(type, validatorIndex);
+      if (!votes.has(slot)) votes.set(slot, { blockHash, contradicted: false });
     } else if (round > (this.#beyond.get(validatorIndex) ?? -1)) {
       this.#beyond.set(validatorIndex, round);
     }
@@ -193,7 +193,7 @@ export class KnownMessages {
   }
 }
 
-const placeOf = (type: number, validatorIndex: number): number => 2 * validatorIndex + (type & 1);
+const slotOf = (type: number, validatorIndex: number): number => 2 * validatorIndex + (type & 1);
 
 const isSame = (a: Proposal, b: Proposal): boolean =>
   a.validRound === b.validRound && equalBytes(a.blockHash, b.blockHash);

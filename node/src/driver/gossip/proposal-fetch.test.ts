@@ -12,7 +12,7 @@ import { CoreView } from "../../consensus/core-view.ts";
 import { initialState, roundOf } from "../../consensus/state.ts";
 import { PeerBook } from "../peers/peer-book.ts";
 import { ProposalFetch } from "./proposal-fetch.ts";
-import { AnswerQuota } from "./response-quota.ts";
+import { ResponseQuota } from "./response-quota.ts";
 
 const PROPOSAL = 0x10;
 const VOTE = 0x11;
@@ -90,11 +90,11 @@ describe("a request for a proposal", () => {
     const asked = 200;
     for (let i = 0; i < asked; i++) for (const by of [peer, stranger]) by.send(a, ask(blockHash));
     network.run(20);
-    const answers = peer.heard.filter(({ type }) => type === "proposal");
+    const quota = peer.heard.filter(({ type }) => type === "proposal");
     // The burst, in answers that count for the least, and one of debt; what is not held costs nothing.
     const burst = (4 * 1024 * 1024) / (32 * 1024) + 1;
-    expect(answers.length).toBe(burst);
-    expect(answers[0]).toEqual({ type: "proposal", proposal: network.proposalOf(block, 0) });
+    expect(quota.length).toBe(burst);
+    expect(quota[0]).toEqual({ type: "proposal", proposal: network.proposalOf(block, 0) });
     expect(stranger.heard.filter(({ type }) => type === "proposal")).toEqual([]);
     expect(a.metrics.value("p2p_dropped_total", { reason: "proposalQuota" })).toBe(
       2 * asked - burst,
@@ -131,7 +131,7 @@ describe("a request for a proposal", () => {
     const fetch = new ProposalFetch({
       peers,
       outbound,
-      answers: new AnswerQuota({ clock: network.clock, peers, outbound }),
+      quota: new ResponseQuota({ clock: network.clock, peers, outbound }),
       metrics: network.at(0).metrics,
       core: new CoreView(() => state),
     });

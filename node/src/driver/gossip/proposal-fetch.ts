@@ -13,14 +13,14 @@ import type { CoreView } from "../../consensus/core-view.ts";
 import type { Metrics, Peer } from "../../ports.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
-import type { AnswerQuota } from "./response-quota.ts";
+import type { ResponseQuota } from "./response-quota.ts";
 
 const ASKED = 3;
 
 export interface ProposalFetchOptions {
   readonly peers: PeerBook;
   readonly outbound: Pick<Outbound, "to">;
-  readonly answers: AnswerQuota;
+  readonly quota: ResponseQuota;
   readonly metrics: Metrics;
   readonly core: Pick<CoreView, "context" | "prevotersFor" | "proposalOf">;
 }
@@ -54,12 +54,12 @@ export class ProposalFetch {
 
   /** A peer lacks the block of this hash: it gets a proposal of it, where one is held. */
   requested(peer: Peer, height: Height, blockHash: Uint8Array): void {
-    const { answers, metrics, core } = this.#options;
-    if (!answers.admits(peer)) {
+    const { quota, metrics, core } = this.#options;
+    if (!quota.admits(peer)) {
       metrics.count("p2p_dropped_total", { reason: "proposalQuota" });
       return;
     }
     const proposal = height === core.context.height ? core.proposalOf(blockHash) : undefined;
-    if (proposal !== undefined) answers.answer(peer, { type: "proposal", proposal });
+    if (proposal !== undefined) quota.respond(peer, { type: "proposal", proposal });
   }
 }

@@ -19,7 +19,7 @@ import {
   refuseCompactProposal,
   refuseProposal,
 } from "../chain/verify-message.ts";
-import { isRefused, type Punish } from "../peers/penalties.ts";
+import { isRefused, type Penalize } from "../peers/penalties.ts";
 import type { Warnings } from "../peers/warnings.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
 import type { Timing } from "../timing/timing.ts";
@@ -31,13 +31,13 @@ type CompactProposal = Extract<Message, { type: "compactProposal" }>;
 export interface ProposalIntakeOptions {
   readonly clock: Clock;
   readonly chain: ChainState;
-  readonly timing: Pick<Timing, "validated" | "awaitsProposal" | "proposalCame">;
+  readonly timing: Pick<Timing, "validated" | "awaitsProposal" | "proposalArrived">;
   readonly known: KnownMessages;
-  readonly compact: Pick<CompactProposals, "awaits" | "hasRoom" | "received">;
+  readonly compact: Pick<CompactProposals, "awaits" | "hasCapacity" | "received">;
   readonly forks: Pick<ForkWatch, "past">;
   readonly metrics: Metrics;
   readonly warnings: Warnings;
-  readonly punish: Punish;
+  readonly penalize: Penalize;
   readonly feed: (input: Input) => void;
 }
 
@@ -50,12 +50,12 @@ export class ProposalIntake {
 
   /** One of the height in progress, with its block. */
   whole(peer: Peer, message: ProposalMessage): void {
-    const { chain, punish } = this.#options;
+    const { chain, penalize } = this.#options;
     if (!this.#isWanted(peer, message.proposal)) {
       this.past(peer, message);
       return;
     }
-    if (isRefused(punish, peer, refuseProposal(chain.verifyContext, message))) return;
+    if (isRefused(penalize, peer, refuseProposal(chain.verifyContext, message))) return;
     this.#noteParent(peer, message);
     this.complete(message);
   }
@@ -65,7 +65,7 @@ export class ProposalIntake {
    * @param witnessIds of a compact proposal.
    */
   past(peer: Peer, message: ProposalMessage, witnessIds?: readonly Uint8Array[]): void {
-    const { chain, punish, timing } = this.#options;
+    const { chain, penalize, timing } = this.#options;
     const { proposal } = message;
     const context = chain.contextAt(proposal.height);
     const signer = context.validators[proposal.proposerIndex];
@@ -74,23 +74,23 @@ export class ProposalIntake {
       witnessIds === undefined
         ? refuseProposal(context, message)
         : refuseCompactProposal(context, message, witnessIds);
-    if (!isRefused(punish, peer, refusal)) this.#came(proposal);
+    if (!isRefused(penalize, peer, refusal)) this.#arrived(proposal);
   }
 
   /** One of the height in progress, whose block lacks its transactions. */
   compact(peer: Peer, { proposal: message, witnessIds }: CompactProposal): void {
-    const { chain, compact, punish } = this.#options;
+    const { chain, compact, penalize } = this.#options;
     const { proposal } = message;
     if (!this.#isWanted(peer, proposal)) {
       this.past(peer, message, witnessIds);
       return;
     }
-    if (compact.awaits(peer, proposal) || !compact.hasRoom(proposal)) {
+    if (compact.awaits(peer, proposal) || !compact.hasCapacity(proposal)) {
       this.#drop("compactProposal");
       return;
     }
     const refusal = refuseCompactProposal(chain.verifyContext, message, witnessIds);
-    if (isRefused(punish, peer, refusal)) return;
+    if (isRefused(penalize, peer, refusal)) return;
     this.#noteParent(peer, message);
     compact.received(peer, message, witnessIds);
   }
@@ -98,7 +98,7 @@ export class ProposalIntake {
   /** A verified proposal of the round's leader, with its whole block: judges it and hands it on. */
   complete(message: ProposalMessage): void {
     const { warnings, feed } = this.#options;
-    this.#came(message.proposal);
+    this.#arrived(message.proposal);
     const { proposerIndex, height, round } = message.proposal;
     const blockHash = toHex(message.proposal.blockHash);
     const fault = this.#judge(message, blockHash);
@@ -111,13 +111,13 @@ export class ProposalIntake {
 
   /** It is given up: it took at least so long. */
   gaveUp(proposal: Proposal): void {
-    this.#came(proposal);
+    this.#arrived(proposal);
   }
 
-  #came({ height, round, proposerIndex }: Proposal): void {
+  #arrived({ height, round, proposerIndex }: Proposal): void {
     const { chain, timing } = this.#options;
     const leader = chain.validatorsAt(height)[proposerIndex];
-    if (leader !== undefined) timing.proposalCame({ height, round }, leader.publicKey);
+    if (leader !== undefined) timing.proposalArrived({ height, round }, leader.publicKey);
   }
 
   #isWanted(peer: Peer, proposal: Proposal): boolean {

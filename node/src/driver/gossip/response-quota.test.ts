@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import type { Peer } from "../../ports.ts";
 import { PeerBook } from "../peers/peer-book.ts";
-import { AnswerQuota } from "./response-quota.ts";
+import { ResponseQuota } from "./response-quota.ts";
 
 const BURST_BYTES = 4 * 1024 * 1024;
 const BYTES_PER_SECOND = 256 * 1024;
@@ -34,11 +34,11 @@ function quota() {
     link.tries++;
     return link.bytes;
   };
-  const answers = new AnswerQuota({ clock, peers, outbound: { measured } });
+  const answers = new ResponseQuota({ clock, peers, outbound: { measured } });
   /** True where an answer was made, taken by the link or not. */
   const ask = (i: number): boolean => {
     const admitted = answers.admits(peerOf(i));
-    if (admitted) answers.answer(peerOf(i), ANSWER);
+    if (admitted) answers.respond(peerOf(i), ANSWER);
     return admitted;
   };
   /** Asks until it gets no answer; how many it got. */

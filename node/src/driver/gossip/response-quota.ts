@@ -32,18 +32,18 @@ interface Budget {
   pausedUntilMs: number;
 }
 
-export interface AnswerQuotaOptions {
+export interface ResponseQuotaOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly peers: Pick<PeerBook, "get">;
   readonly outbound: Pick<Outbound, "measured">;
 }
 
-export class AnswerQuota {
-  readonly #options: AnswerQuotaOptions;
+export class ResponseQuota {
+  readonly #options: ResponseQuotaOptions;
   /** By peer, in the order in which they first asked. */
   readonly #budgets = new BoundedMap<string, Budget>(MAX_KEPT);
 
-  constructor(options: AnswerQuotaOptions) {
+  constructor(options: ResponseQuotaOptions) {
     this.#options = options;
   }
 
@@ -56,7 +56,7 @@ export class AnswerQuota {
   }
 
   /** Sends an answer to a peer that was admitted. */
-  answer({ id }: Peer, message: Message): void {
+  respond({ id }: Peer, message: Message): void {
     const nowMs = this.#options.clock.monotonicMs();
     const budget = this.#budgetOf(id, nowMs);
     const sentBytes = this.#options.outbound.measured(id, message);

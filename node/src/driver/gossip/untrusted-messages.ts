@@ -21,23 +21,24 @@ import {
   refuseVote,
   type VerifyContext,
 } from "../chain/verify-message.ts";
-import { isRefused, type Punish } from "../peers/penalties.ts";
+import { isRefused, type Penalize } from "../peers/penalties.ts";
 
 export const EVERY_MS = 5_000;
 
-const LOOKED_AT = [
+const SAMPLED = [
   "vote",
   "certificate",
   "roundCertificate",
 ] as const satisfies readonly MessageType[];
-const IS_LOOKED_AT: ReadonlySet<MessageType | undefined> = new Set(LOOKED_AT);
+const IS_SAMPLED: ReadonlySet<MessageType | undefined> = new Set(SAMPLED);
 
-type Word = Extract<Message, { readonly type: (typeof LOOKED_AT)[number] }>;
+type SampledMessage = Extract<Message, { readonly type: (typeof SAMPLED)[number] }>;
 
-export const isWord = (message: Message): message is Word => IS_LOOKED_AT.has(message.type);
+export const isSampled = (message: Message): message is SampledMessage =>
+  IS_SAMPLED.has(message.type);
 
 /** Which frames are looked at. Forgets a peer with its link. */
-export class WordSamples {
+export class UntrustedSampler {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #lastAtMs = new Map<string, number>();
 
@@ -46,7 +47,7 @@ export class WordSamples {
   }
 
   takes(peerId: string, type: MessageType | undefined): boolean {
-    if (!IS_LOOKED_AT.has(type)) return false;
+    if (!IS_SAMPLED.has(type)) return false;
     const nowMs = this.#clock.monotonicMs();
     const lastAtMs = this.#lastAtMs.get(peerId);
     if (lastAtMs !== undefined && nowMs - lastAtMs < EVERY_MS) return false;
@@ -59,26 +60,31 @@ export class WordSamples {
   }
 }
 
-export interface StrangerWordsOptions {
+export interface UntrustedMessageOptions {
   readonly chain: ChainState;
   /** A certificate that stands, of a height that is decided. */
   readonly past: (peer: Peer, certificate: Certificate) => void;
-  readonly punish: Punish;
+  readonly penalize: Penalize;
 }
 
 /** Punishes the sender of what is forged. What stands is not used, but where it shows another block than ours. */
-export function judgeWord(options: StrangerWordsOptions, peer: Peer, word: Word): void {
-  const { chain, past, punish } = options;
-  const { height } = word.type === "vote" ? word.vote : word.certificate;
+export function checkUntrusted(
+  options: UntrustedMessageOptions,
+  peer: Peer,
+  message: SampledMessage,
+): void {
+  const { chain, past, penalize } = options;
+  const { height } = message.type === "vote" ? message.vote : message.certificate;
   const context = contextOf(chain, height);
-  if (context === undefined || isRefused(punish, peer, refusalOf(context, word))) return;
-  if (word.type === "certificate" && height <= chain.head.height) past(peer, word.certificate);
+  if (context === undefined || isRefused(penalize, peer, refusalOf(context, message))) return;
+  if (message.type === "certificate" && height <= chain.head.height)
+    past(peer, message.certificate);
 }
 
-function refusalOf(context: VerifyContext, word: Word): Refusal {
-  if (word.type === "vote") return refuseVote(context, word.vote);
-  if (word.type === "certificate") return refuseCertificate(context, word.certificate);
-  return refuseRoundCertificate(context, word.certificate);
+function refusalOf(context: VerifyContext, message: SampledMessage): Refusal {
+  if (message.type === "vote") return refuseVote(context, message.vote);
+  if (message.type === "certificate") return refuseCertificate(context, message.certificate);
+  return refuseRoundCertificate(context, message.certificate);
 }
 
 /** Of a height that is too old, or not reached yet, nobody can tell here. */

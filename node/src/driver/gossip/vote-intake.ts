@@ -9,7 +9,7 @@ import type { Input } from "../../consensus/api.ts";
 import type { Metrics, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { refuseVote, type VerifyContext } from "../chain/verify-message.ts";
-import { isRefused, type Punish } from "../peers/penalties.ts";
+import { isRefused, type Penalize } from "../peers/penalties.ts";
 import type { Timing } from "../timing/timing.ts";
 import type { EvidenceExchange } from "./evidence-exchange.ts";
 import type { KnownMessages } from "./known-messages.ts";
@@ -18,9 +18,9 @@ export interface VoteIntakeOptions {
   readonly chain: ChainState;
   readonly timing: Pick<Timing, "heardVote">;
   readonly known: KnownMessages;
-  readonly exchange: Pick<EvidenceExchange, "isLateNews" | "noteLate">;
+  readonly exchange: Pick<EvidenceExchange, "isNewLateVote" | "noteLate">;
   readonly metrics: Metrics;
-  readonly punish: Punish;
+  readonly penalize: Penalize;
   readonly feed: (input: Input) => void;
 }
 
@@ -35,10 +35,10 @@ export class VoteIntake {
   current(peer: Peer, vote: Vote): void {
     const { chain, known, exchange, feed } = this.#options;
     const isDecided = known.isDecided;
-    const isNews = isDecided
-      ? chain.wantsPrecommit(vote) || exchange.isLateNews(vote)
+    const isNew = isDecided
+      ? chain.wantsPrecommit(vote) || exchange.isNewLateVote(vote)
       : !known.hasVote(vote);
-    if (!isNews) {
+    if (!isNew) {
       this.#count(vote, "known");
       return;
     }
@@ -61,15 +61,15 @@ export class VoteIntake {
     const { type, blockHash } = vote;
     const isOfBlock = type === PRECOMMIT && equalBytes(blockHash, chain.head.blockHash);
     const completes = isOfBlock && chain.wantsPrecommit(vote);
-    if (!completes && !exchange.isLateNews(vote)) return;
+    if (!completes && !exchange.isNewLateVote(vote)) return;
     if (!this.#isTaken(peer, vote, chain.contextAt(vote.height))) return;
     if (completes) chain.notePrecommit(vote);
     exchange.noteLate(vote);
   }
 
   #isTaken(peer: Peer, vote: Vote, context: VerifyContext): boolean {
-    const { punish, timing } = this.#options;
-    if (isRefused(punish, peer, refuseVote(context, vote))) return false;
+    const { penalize, timing } = this.#options;
+    if (isRefused(penalize, peer, refuseVote(context, vote))) return false;
     const signer = context.validators[vote.validatorIndex];
     // Of a validator with a link of its own the round trips say more.
     const isPassedOn = signer !== undefined && !equalBytes(signer.nodeKey, peer.nodeKey);

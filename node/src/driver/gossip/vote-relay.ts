@@ -27,7 +27,7 @@ import type { Clock, Metrics, Timer } from "../../ports.ts";
 import { allToAllMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
-import type { Reach } from "../peers/reachability.ts";
+import type { Reachability } from "../peers/reachability.ts";
 
 export type VoteRelayMode = "mesh" | "leader" | "auto";
 
@@ -41,7 +41,7 @@ export interface VoteRelayOptions {
   readonly mode: VoteRelayMode;
   readonly peers: PeerBook;
   readonly outbound: Pick<Outbound, "to" | "toValidators">;
-  readonly reach: Pick<Reach, "isPartial">;
+  readonly reach: Pick<Reachability, "isPartial">;
   readonly metrics: Metrics;
   readonly core: Pick<
     CoreView,

@@ -19,10 +19,10 @@ import { CertificateIntake, type CertificateIntakeOptions } from "../gossip/cert
 import type { EvidenceExchange } from "../gossip/evidence-exchange.ts";
 import { FutureFrames } from "../gossip/future-frames.ts";
 import { ProposalIntake, type ProposalIntakeOptions } from "../gossip/proposal-intake.ts";
-import { isWord, judgeWord } from "../gossip/untrusted-messages.ts";
+import { checkUntrusted, isSampled } from "../gossip/untrusted-messages.ts";
 import { VoteIntake, type VoteIntakeOptions } from "../gossip/vote-intake.ts";
 import type { VoteRelay } from "../gossip/vote-relay.ts";
-import { isRefused, type Punish } from "../peers/penalties.ts";
+import { isRefused, type Penalize } from "../peers/penalties.ts";
 import { IS_OF_VOTERS, type OfVoters, type VoterLinks } from "../peers/voter-links.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
 import type { SignHold } from "../safety/sign-hold.ts";
@@ -30,7 +30,7 @@ import type { Timing } from "../timing/timing.ts";
 import type { Work } from "./work-lane.ts";
 
 /** Pieces of evidence that are verified at once, and a minute, for all peers together that are no validators. */
-const STRANGERS_EVIDENCE = 20;
+const UNTRUSTED_EVIDENCE = 20;
 
 type VoterMessage = Extract<Message, { readonly type: OfVoters }>;
 export type OtherMessage = Exclude<Message, VoterMessage | { readonly type: "evidence" }>;
@@ -49,7 +49,7 @@ export interface InboundOptions
   readonly forks: ForkWatch;
   readonly timing: Timing;
   readonly metrics: Metrics;
-  readonly punish: Punish;
+  readonly penalize: Penalize;
   /** decodeFrame, or what gives the same. */
   readonly decode: (frame: Uint8Array) => Message;
   readonly voters: VoterLinks;
@@ -60,7 +60,7 @@ export interface InboundOptions
 export class Inbound {
   readonly #options: InboundOptions;
   readonly #future = new FutureFrames();
-  readonly #strangersEvidence: TokenBucket;
+  readonly #untrustedEvidence: TokenBucket;
   readonly #votes: VoteIntake;
   readonly #proposals: ProposalIntake;
   readonly #certificates: CertificateIntake;
@@ -68,7 +68,7 @@ export class Inbound {
   constructor(options: InboundOptions) {
     this.#options = options;
     const nowMs = options.clock.monotonicMs();
-    this.#strangersEvidence = new TokenBucket(STRANGERS_EVIDENCE / 60, STRANGERS_EVIDENCE, nowMs);
+    this.#untrustedEvidence = new TokenBucket(UNTRUSTED_EVIDENCE / 60, UNTRUSTED_EVIDENCE, nowMs);
     this.#votes = new VoteIntake(options);
     this.#proposals = new ProposalIntake(options);
     this.#certificates = new CertificateIntake(options);
@@ -105,15 +105,15 @@ export class Inbound {
       return this.#options.decode(frame);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
-      this.#options.punish(peer, `${error.code}: ${error.message}`);
+      this.#options.penalize(peer, `${error.code}: ${error.message}`);
       return undefined;
     }
   }
 
   #ofStranger(peer: Peer, message: VoterMessage): void {
-    const { chain, forks, punish } = this.#options;
+    const { chain, forks, penalize } = this.#options;
     const past = (sender: Peer, shown: Certificate) => forks.past(sender, shown);
-    if (isWord(message)) judgeWord({ chain, past, punish }, peer, message);
+    if (isSampled(message)) checkUntrusted({ chain, past, penalize }, peer, message);
   }
 
   #ofVoter(peer: Peer, message: VoterMessage, frame: Uint8Array): void {
@@ -152,9 +152,9 @@ export class Inbound {
 
   /** Anybody may show evidence, but each piece costs two signatures to verify. */
   #evidence(peer: Peer, evidence: Evidence): void {
-    const { clock, exchange, punish } = this.#options;
-    if (this.#options.voters.has(peer) || this.#strangersEvidence.affords(1, clock.monotonicMs()))
-      isRefused(punish, peer, exchange.received(evidence));
+    const { clock, exchange, penalize } = this.#options;
+    if (this.#options.voters.has(peer) || this.#untrustedEvidence.affords(1, clock.monotonicMs()))
+      isRefused(penalize, peer, exchange.received(evidence));
     else this.#drop("evidenceQuota");
   }
 

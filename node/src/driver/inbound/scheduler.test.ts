@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
 import type { Peer } from "../../ports.ts";
-import { WorkOrder } from "./scheduler.ts";
+import { InboundScheduler } from "./scheduler.ts";
 
 const PEER: Peer = {
   id: "p",
@@ -17,10 +17,10 @@ const PEER: Peer = {
 
 function charged(isVoter: boolean, frame: Uint8Array, isAsked = false) {
   const charges: (readonly [string, number])[] = [];
-  const order = new WorkOrder({
+  const order = new InboundScheduler({
     clock: new VirtualClock(),
     voters: { has: () => isVoter },
-    questions: { answered: () => isAsked },
+    requests: { answered: () => isAsked },
     transport: {
       penalise: (_id, points) => charges.push(["load", points]),
       accuse: (_id, points) => charges.push(["lie", points]),
@@ -49,10 +49,10 @@ it("a frame of consensus that is not looked at counts as next to nothing", () =>
 it.each([true, false])("nobody waits for a stranger that is held; a validator: %s", (isVoter) => {
   const clock = new VirtualClock();
   const handled: string[] = [];
-  const order = new WorkOrder({
+  const order = new InboundScheduler({
     clock,
     voters: { has: ({ id }) => isVoter && id === "other" },
-    questions: { answered: () => false },
+    requests: { answered: () => false },
     transport: {
       penalise: () => undefined,
       accuse: () => undefined,

@@ -11,8 +11,8 @@ import { unreadCostMs } from "@timecoin/protocol/codec/frame-costs";
 import { frameTypeOf, type MessageType } from "@timecoin/protocol/codec/frames";
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock, Metrics, Peer, Timer, Transport } from "../../ports.ts";
-import { WordSamples } from "../gossip/untrusted-messages.ts";
-import { isAnswer, type OpenQuestions } from "../peers/open-requests.ts";
+import { UntrustedSampler } from "../gossip/untrusted-messages.ts";
+import { isResponse, type OpenRequests } from "../peers/open-requests.ts";
 import { IS_OF_VOTERS, type VoterLinks } from "../peers/voter-links.ts";
 import { type Work, WorkLane, type WorkShare } from "./work-lane.ts";
 
@@ -21,14 +21,14 @@ const VALIDATORS_MS_PER_SEC = 500;
 const VALIDATORS_BURST_MS = 100;
 /** Of one peer, waiting. */
 const VALIDATOR_BYTES = 4 * 1024 * 1024;
-const STRANGER_BYTES = 256 * 1024;
+const UNTRUSTED_BYTES = 256 * 1024;
 
 /**
  * Points for a frame that finds no place, and for an answer that nobody asked for. Of those an honest peer sends a
  * few at most: to what it was asked on a link that another one has replaced.
  */
 const FULL_POINTS = 1;
-const UNASKED_POINTS = 5;
+const UNSOLICITED_POINTS = 5;
 /**
  * A follower of version 0.1 shows a certificate of each height, and so does a validator that lags behind its own
  * end. So the frames that are not looked at cost next to nothing; a forged one among those that are costs the link.
@@ -47,42 +47,42 @@ const MAY_WAIT: ReadonlySet<MessageType | undefined> = new Set<MessageType>([
   "heightReports",
 ]);
 
-export interface WorkOrderOptions {
+export interface InboundSchedulerOptions {
   readonly clock: Clock;
   readonly voters: Pick<VoterLinks, "has">;
-  readonly questions: Pick<OpenQuestions, "answered">;
+  readonly requests: Pick<OpenRequests, "answered">;
   readonly transport: Pick<Transport, "penalise" | "accuse" | "workWaitMs" | "worked">;
   readonly metrics: Metrics;
   /** Handles a frame; what is left to do of it, if it is done in pieces. */
   readonly handle: (peer: Peer, frame: Uint8Array) => Work | undefined;
 }
 
-export class WorkOrder {
-  readonly #options: WorkOrderOptions;
-  readonly #voters: WorkOrderOptions["voters"];
+export class InboundScheduler {
+  readonly #options: InboundSchedulerOptions;
+  readonly #voters: InboundSchedulerOptions["voters"];
   readonly #validators: WorkLane;
-  readonly #strangers: WorkLane;
-  readonly #words: WordSamples;
+  readonly #untrusted: WorkLane;
+  readonly #sampler: UntrustedSampler;
   #timer: Timer | undefined;
   /** The timer waits for peers that are held or have used up their share. Other peers need not wait for it. */
   #isResting = false;
 
-  constructor(options: WorkOrderOptions) {
+  constructor(options: InboundSchedulerOptions) {
     this.#options = options;
     const { clock, handle, metrics, transport } = options;
     this.#voters = options.voters;
-    this.#words = new WordSamples(clock);
+    this.#sampler = new UntrustedSampler(clock);
     const lane = (whose: string, share: WorkShare, maxBytes: number): WorkLane => {
       const worked = (ms: number): void =>
         metrics.count("p2p_work_seconds_total", { lane: whose }, ms / 1_000);
       return new WorkLane({ clock, share, maxBytes, handle, worked });
     };
     this.#validators = lane("validators", validatorsShare(clock), VALIDATOR_BYTES);
-    const strangersShare: WorkShare = {
+    const untrustedShare: WorkShare = {
       waitMs: (peerId) => transport.workWaitMs(peerId),
       spend: (peerId, ms) => transport.worked(peerId, ms),
     };
-    this.#strangers = lane("strangers", strangersShare, STRANGER_BYTES);
+    this.#untrusted = lane("strangers", untrustedShare, UNTRUSTED_BYTES);
   }
 
   /** A frame has come. */
@@ -90,12 +90,12 @@ export class WorkOrder {
     const type = frameTypeOf(frame);
     const isVoter = this.#voters.has(peer);
     if (IS_OF_VOTERS.has(type) && !isVoter) {
-      if (this.#words.takes(peer.id, type)) this.#later(peer, frame);
+      if (this.#sampler.takes(peer.id, type)) this.#later(peer, frame);
       else this.#refuse(peer, frame, { reason: "notValidator", points: NOT_VALIDATOR_POINTS });
-    } else if (isAnswer(type) && !this.#options.questions.answered(peer.id, type)) {
+    } else if (isResponse(type) && !this.#options.requests.answered(peer.id, type)) {
       this.#refuse(peer, frame, { reason: "unsolicited", points: 0 });
-      this.#accuse(peer, UNASKED_POINTS, "answers that nobody asked for");
-    } else if (MAY_WAIT.has(type) || (!isVoter && !isAnswer(type))) {
+      this.#accuse(peer, UNSOLICITED_POINTS, "answers that nobody asked for");
+    } else if (MAY_WAIT.has(type) || (!isVoter && !isResponse(type))) {
       this.#later(peer, frame);
     } else {
       this.#options.handle(peer, frame);
@@ -110,15 +110,15 @@ export class WorkOrder {
 
   disconnected(peer: Peer): void {
     this.#validators.disconnected(peer.id);
-    this.#strangers.disconnected(peer.id);
-    this.#words.disconnected(peer.id);
+    this.#untrusted.disconnected(peer.id);
+    this.#sampler.disconnected(peer.id);
   }
 
   stop(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
     this.#validators.clear();
-    this.#strangers.clear();
+    this.#untrusted.clear();
   }
 
   /** In points; never a validator. */
@@ -134,7 +134,7 @@ export class WorkOrder {
   }
 
   #laneOf(peer: Peer): WorkLane {
-    return this.#voters.has(peer) ? this.#validators : this.#strangers;
+    return this.#voters.has(peer) ? this.#validators : this.#untrusted;
   }
 
   #later(peer: Peer, frame: Uint8Array): void {
@@ -156,7 +156,7 @@ export class WorkOrder {
   /** Strangers' work follows validators' within one turn, so neither is done while the links wait longer. */
   #turn(): void {
     this.#timer = undefined;
-    const waits = [this.#validators.turn(), this.#strangers.turn()];
+    const waits = [this.#validators.turn(), this.#untrusted.turn()];
     const soonestMs = Math.min(...waits.filter((ms) => ms !== undefined));
     if (soonestMs === Infinity || this.#timer !== undefined) return;
     this.#turnIn(soonestMs);

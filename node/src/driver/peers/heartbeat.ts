@@ -16,14 +16,14 @@ import type { ClockGuard } from "../safety/clock-guard.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
 import type { HeightReports } from "../safety/height-reports.ts";
 import type { BlockRepair } from "../sync/block-repair.ts";
-import { blockAnswer, hasRoom } from "../sync/block-responses.ts";
+import { blockResponse, hasSendCapacity } from "../sync/block-responses.ts";
 import type { CatchUp } from "../sync/catch-up.ts";
 import type { HeightClaims } from "../sync/height-claims.ts";
-import type { SnapshotAnswers } from "../sync/snapshot-responses.ts";
+import type { SnapshotResponses } from "../sync/snapshot-responses.ts";
 import type { DriverPool, TxRelay } from "../transactions/tx-relay.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
-import type { Reach } from "./reachability.ts";
+import type { Reachability } from "./reachability.ts";
 
 const GREETED_TXS = 1_000;
 /** Pings that follow each other on a new link, so that its delay is known soon (driver/timing/timing.ts). */
@@ -58,9 +58,9 @@ export interface PeerMessagesOptions {
   readonly clocks: ClockGuard;
   readonly compact: CompactProposals;
   readonly bodies: BlockBodies;
-  readonly snapshots: SnapshotAnswers;
+  readonly snapshots: SnapshotResponses;
   readonly proposals: ProposalFetch;
-  readonly reach: Reach;
+  readonly reach: Reachability;
   readonly forwarding: Pick<Forwarding, "reached">;
   /** A peer has said where it is. */
   readonly onCompared: () => void;
@@ -118,10 +118,10 @@ export class PeerMessages {
     const greeted = isDue ? peers.all() : this.#inTurn(this.#greetings);
     outbound.toEach(greeted, { type: "status", status: this.#status() });
     const known = this.#options.transport.known().length;
-    for (const { peer, addressesTold } of greeted) {
+    for (const { peer, addressesSent } of greeted) {
       this.#ping(peer);
       const isNew = clock.nowMs() - peer.connectedAtMs < NEW_LINK_MS;
-      if (isDue || (isNew && known > addressesTold)) this.#introduce(peer);
+      if (isDue || (isNew && known > addressesSent)) this.#introduce(peer);
     }
   }
 
@@ -139,8 +139,8 @@ export class PeerMessages {
   handle(peer: Peer, message: OtherMessage): Work | undefined {
     switch (message.type) {
       case "getBlocks":
-        if (hasRoom(this.#options, peer.id))
-          return blockAnswer(this.#options, peer, message.request);
+        if (hasSendCapacity(this.#options, peer.id))
+          return blockResponse(this.#options, peer, message.request);
         this.#options.metrics.count("p2p_dropped_total", { reason: "answerRoom" });
         return undefined;
       case "txs":
@@ -238,7 +238,7 @@ export class PeerMessages {
   #introduce(peer: Peer): void {
     const addresses = this.#options.transport.known().slice(0, MAX_PEER_ADDRESSES);
     const state = this.#options.peers.get(peer.id);
-    if (state !== undefined) state.addressesTold = addresses.length;
+    if (state !== undefined) state.addressesSent = addresses.length;
     if (addresses.length > 0) this.#options.outbound.to(peer.id, { type: "peers", addresses });
   }
 }

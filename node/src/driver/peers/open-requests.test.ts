@@ -1,13 +1,13 @@
 import type { Message } from "@timecoin/protocol/codec/frames";
 import { describe, expect, it } from "vitest";
-import { isAnswer, OpenQuestions } from "./open-requests.ts";
+import { isResponse, OpenRequests } from "./open-requests.ts";
 
 const getTxs: Message = { type: "getTxs", witnessIds: [] };
 const ping: Message = { type: "ping", nonce: 1 };
 
-describe("OpenQuestions", () => {
+describe("OpenRequests", () => {
   it("take one answer for each question, of its own kind and from its own peer", () => {
-    const questions = new OpenQuestions();
+    const questions = new OpenRequests();
     questions.asked("a", getTxs);
     expect(questions.answered("b", "txs")).toBe(false);
     expect(questions.answered("a", "pong")).toBe(false);
@@ -16,14 +16,14 @@ describe("OpenQuestions", () => {
   });
 
   it("end with the link", () => {
-    const questions = new OpenQuestions();
+    const questions = new OpenRequests();
     questions.asked("a", ping);
     questions.disconnected("a");
     expect(questions.answered("a", "pong")).toBe(false);
   });
 
   it("are remembered up to a bound, however many nobody answers", () => {
-    const questions = new OpenQuestions();
+    const questions = new OpenRequests();
     for (let i = 0; i < 1_000; i++) questions.asked("a", getTxs);
     let answers = 0;
     while (questions.answered("a", "txs")) answers++;
@@ -31,13 +31,13 @@ describe("OpenQuestions", () => {
   });
 
   it("know what is an answer and what asks for none", () => {
-    expect(["blocks", "txs", "blockTxs", "pong"].every((type) => isAnswer(type as "txs"))).toBe(
+    expect(["blocks", "txs", "blockTxs", "pong"].every((type) => isResponse(type as "txs"))).toBe(
       true,
     );
     expect(
-      ["proposal", "vote", "status", "getBlocks"].some((type) => isAnswer(type as "vote")),
+      ["proposal", "vote", "status", "getBlocks"].some((type) => isResponse(type as "vote")),
     ).toBe(false);
-    const questions = new OpenQuestions();
+    const questions = new OpenRequests();
     questions.asked("a", { type: "txIds", witnessIds: [] });
     expect(questions.answered("a", "txIds")).toBe(false);
   });

@@ -8,7 +8,7 @@ import type { Message, MessageType } from "@timecoin/protocol/codec/frames";
 const MAX_OPEN = 32;
 
 /** The answer that each question brings. */
-const ANSWERS = {
+const RESPONSES = {
   getBlocks: "blocks",
   getTxs: "txs",
   getBlockTxs: "blockTxs",
@@ -17,21 +17,21 @@ const ANSWERS = {
   ping: "pong",
 } as const satisfies Partial<Record<MessageType, MessageType>>;
 
-const ANSWER_TYPES: ReadonlySet<MessageType | undefined> = new Set(Object.values(ANSWERS));
+const RESPONSE_TYPES: ReadonlySet<MessageType | undefined> = new Set(Object.values(RESPONSES));
 
-export const isAnswer = (type: MessageType | undefined): type is MessageType =>
-  ANSWER_TYPES.has(type);
+export const isResponse = (type: MessageType | undefined): type is MessageType =>
+  RESPONSE_TYPES.has(type);
 
-const answerTo = ({ type }: Message): MessageType | undefined =>
-  Object.hasOwn(ANSWERS, type) ? ANSWERS[type as keyof typeof ANSWERS] : undefined;
+const responseTo = ({ type }: Message): MessageType | undefined =>
+  Object.hasOwn(RESPONSES, type) ? RESPONSES[type as keyof typeof RESPONSES] : undefined;
 
-export class OpenQuestions {
+export class OpenRequests {
   /** By peer and type of the answer. */
   readonly #open = new Map<string, Map<MessageType, number>>();
 
   /** A peer was sent this. */
   asked(peerId: string, message: Message): void {
-    const type = answerTo(message);
+    const type = responseTo(message);
     if (type === undefined) return;
     const ofPeer = this.#open.get(peerId) ?? new Map<MessageType, number>();
     ofPeer.set(type, Math.min(MAX_OPEN, (ofPeer.get(type) ?? 0) + 1));

@@ -3,13 +3,13 @@
 
 import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import type { Metrics, Transport } from "../../ports.ts";
-import { OpenQuestions } from "./open-requests.ts";
+import { OpenRequests } from "./open-requests.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
 import { QueuedProposals } from "./queued-proposals.ts";
 
 export class Outbound {
   /** What peers have been asked. */
-  readonly questions = new OpenQuestions();
+  readonly requests = new OpenRequests();
   readonly #transport: Transport;
   readonly #peers: PeerBook;
   readonly #metrics: Metrics;
@@ -23,7 +23,7 @@ export class Outbound {
   }
 
   disconnected(peerId: string): void {
-    this.questions.disconnected(peerId);
+    this.requests.disconnected(peerId);
     this.#queued.disconnected(peerId);
   }
 
@@ -36,7 +36,7 @@ export class Outbound {
   measured(peerId: string, message: Message): number {
     const frame = encodeFrame(message);
     if (!this.#send(peerId, frame, message)) return 0;
-    this.questions.asked(peerId, message);
+    this.requests.asked(peerId, message);
     return frame.length;
   }
 

@@ -32,7 +32,7 @@ export class PeerState {
   /** The last round trips (median.ts), the newest last. */
   rttRecentMs: readonly number[] = [];
   /** How many addresses it was told last. */
-  addressesTold = 0;
+  addressesSent = 0;
   pingSent: { readonly nonce: number; readonly atMs: number } | undefined;
 
   constructor(peer: Peer, validatorIndex: number | undefined) {
@@ -62,16 +62,16 @@ export class PeerBook {
     this.#next = next;
     this.#validatorOf = indexByNodeKey(validators);
     this.#nextOf = indexByNodeKey(next);
-    for (const state of this.#peers.values()) this.#place(state);
+    for (const state of this.#peers.values()) this.#classify(state);
   }
 
   connected(peer: Peer): void {
     const state = new PeerState(peer, undefined);
-    this.#place(state);
+    this.#classify(state);
     this.#peers.set(peer.id, state);
   }
 
-  #place(state: PeerState): void {
+  #classify(state: PeerState): void {
     const nodeKey = toHex(state.peer.nodeKey);
     state.validatorIndex = this.#validatorOf.get(nodeKey);
     state.isVoter = state.validatorIndex !== undefined || this.#nextOf.has(nodeKey);

@@ -21,17 +21,17 @@ it("a link is punished once, whatever of it still waits to be handled", () => {
   const bans: number[] = [];
   const none = () => undefined;
   const log = { debug: none, info: none, warn: none, error: none };
-  const punish = penalties({
+  const penalize = penalties({
     transport: { disconnect: (_id, _reason, banMs) => bans.push(banMs) },
     metrics,
     warnings: new Warnings({ clock: new VirtualClock(), log }),
   });
   const peer = newPeer();
-  for (let i = 0; i < 10; i++) punish(peer, "a frame that does not decode");
+  for (let i = 0; i < 10; i++) penalize(peer, "a frame that does not decode");
   expect(bans).toEqual([60_000]);
   expect(metrics.value("p2p_bans_total", { reason: "protocol" })).toBe(1);
   // It came back.
-  punish(newPeer(), "a frame that does not decode");
+  penalize(newPeer(), "a frame that does not decode");
   expect(bans.length).toBe(2);
 });
 

@@ -10,7 +10,7 @@ import type { Warnings } from "./warnings.ts";
 /** How long a peer stays away after it broke the protocol. */
 const BAN_MS = 60_000;
 
-export type Punish = (peer: Peer, reason: string) => void;
+export type Penalize = (peer: Peer, reason: string) => void;
 
 export interface PenaltiesOptions {
   readonly transport: Pick<Transport, "disconnect">;
@@ -19,11 +19,11 @@ export interface PenaltiesOptions {
 }
 
 /** Closes the link of a peer that broke the protocol, and refuses it for a minute. */
-export function penalties({ transport, metrics, warnings }: PenaltiesOptions): Punish {
-  const punished = new WeakSet<Peer>();
+export function penalties({ transport, metrics, warnings }: PenaltiesOptions): Penalize {
+  const penalized = new WeakSet<Peer>();
   return (peer, reason) => {
-    if (punished.has(peer)) return;
-    punished.add(peer);
+    if (penalized.has(peer)) return;
+    penalized.add(peer);
     metrics.count("p2p_bans_total", { reason: "protocol" });
     warnings.warn(peer.id, { peer: peer.id, reason }, "peer broke the protocol: link closed");
     transport.disconnect(peer.id, reason, BAN_MS);
@@ -31,7 +31,7 @@ export function penalties({ transport, metrics, warnings }: PenaltiesOptions): P
 }
 
 /** Punishes the sender of what is refused; whether it is. */
-export function isRefused(punish: Punish, peer: Peer, refusal: Refusal): boolean {
-  if (refusal !== undefined) punish(peer, refusal);
+export function isRefused(penalize: Penalize, peer: Peer, refusal: Refusal): boolean {
+  if (refusal !== undefined) penalize(peer, refusal);
   return refusal !== undefined;
 }

@@ -24,15 +24,15 @@ const FORWARDERS = 4;
 const MAX_EFFORT = 12;
 const NOBODY: ReadonlySet<HashHex> = new Set();
 
-export interface ReachOptions {
+export interface ReachabilityOptions {
   readonly clock: Clock;
   readonly chain: ChainState;
   readonly peers: PeerBook;
   readonly outbound: Pick<Outbound, "to" | "toValidators">;
 }
 
-export class Reach {
-  readonly #options: ReachOptions;
+export class Reachability {
+  readonly #options: ReachabilityOptions;
   /** By peer: when the last frame came, monotonic. */
   readonly #heardAtMs = new Map<string, number>();
   /** By peer: the public keys that it says it does not hear. Only sets that are not empty. */
@@ -44,13 +44,13 @@ export class Reach {
   #stops = 0;
   #stoppedAtMs = 0;
   /** The keys that were told last, joined; empty: none. */
-  #told = "";
-  #toldAtMs = 0;
+  #reported = "";
+  #reportedAtMs = 0;
   readonly #linking: Linking;
   /** Rises with each standstill and falls with each height; as it was at #height. */
   #effort = 0;
 
-  constructor(options: ReachOptions) {
+  constructor(options: ReachabilityOptions) {
     this.#options = options;
     this.#linking = new Linking(options);
   }
@@ -59,7 +59,7 @@ export class Reach {
   connected(peer: Peer): void {
     this.heard(peer.id);
     this.#linking.linked();
-    if (this.#told === "") return;
+    if (this.#reported === "") return;
     this.#options.outbound.to(peer.id, { type: "reach", missing: this.#unheard() });
   }
 
@@ -81,7 +81,7 @@ export class Reach {
   }
 
   /** The height in progress stands still: this node announces which validators it does not hear. */
-  stoodStill(): void {
+  onStall(): void {
     if (this.isLinking) return;
     const { clock, chain } = this.#options;
     const height = chain.head.height + 1;
@@ -91,20 +91,20 @@ export class Reach {
     this.#height = height;
     if (this.#stops > 1) this.#findSilent(nowMs);
     this.#stoppedAtMs = nowMs;
-    this.tellUnheard();
+    this.reportUnheard();
   }
 
   /** Tells the linked validators which validators this node does not hear. */
-  tellUnheard(): void {
-    this.#tell(this.#unheard());
+  reportUnheard(): void {
+    this.#report(this.#unheard());
   }
 
   /** From time to time: a change of what was told is told. */
   check(): void {
-    const sinceMs = this.#options.clock.monotonicMs() - this.#toldAtMs;
-    if (this.#told === "" || sinceMs < allToAllMs(this.#options.chain.validators)) return;
+    const sinceMs = this.#options.clock.monotonicMs() - this.#reportedAtMs;
+    if (this.#reported === "" || sinceMs < allToAllMs(this.#options.chain.validators)) return;
     const unheard = this.#unheard();
-    if (keyOf(unheard) !== this.#told) this.#tell(unheard);
+    if (keyOf(unheard) !== this.#reported) this.#report(unheard);
   }
 
   /** A validator says whom it does not hear; true where it names somebody new. */
@@ -195,11 +195,11 @@ export class Reach {
     return unheard.map(({ publicKey }) => publicKey);
   }
 
-  #tell(missing: readonly Uint8Array[]): void {
+  #report(missing: readonly Uint8Array[]): void {
     const key = keyOf(missing);
-    if (key === "" && this.#told === "") return;
-    this.#told = key;
-    this.#toldAtMs = this.#options.clock.monotonicMs();
+    if (key === "" && this.#reported === "") return;
+    this.#reported = key;
+    this.#reportedAtMs = this.#options.clock.monotonicMs();
     this.#options.outbound.toValidators({ type: "reach", missing });
   }
 }

@@ -29,7 +29,7 @@ export class VoterLinks {
   #next: ValidatorSet = [];
   #nodeKeys: ReadonlySet<HashHex> = new Set();
   /** One answer for each link, until a set changes. */
-  #answers = new WeakMap<Peer, boolean>();
+  #cache = new WeakMap<Peer, boolean>();
 
   constructor(chain: Pick<ChainState, "head" | "validators" | "validatorsAt">) {
     this.#chain = chain;
@@ -37,10 +37,10 @@ export class VoterLinks {
 
   has(peer: Peer): boolean {
     this.#follow();
-    const known = this.#answers.get(peer);
+    const known = this.#cache.get(peer);
     if (known !== undefined) return known;
     const isVoter = this.#nodeKeys.has(toHex(peer.nodeKey));
-    this.#answers.set(peer, isVoter);
+    this.#cache.set(peer, isVoter);
     return isVoter;
   }
 
@@ -55,6 +55,6 @@ export class VoterLinks {
     this.#nodeKeys = new Set(
       [...last, ...validators, ...next].map(({ nodeKey }) => toHex(nodeKey)),
     );
-    this.#answers = new WeakMap();
+    this.#cache = new WeakMap();
   }
 }

@@ -32,11 +32,11 @@ export class Warnings {
 
   /** @param who the peer or validator that caused it. */
   warn(who: string, fields: LogFields, text: string): void {
-    if (this.#isSaid(this.#countOf(who, "warn", text))) this.#log.warn(fields, text);
+    if (this.#isReported(this.#countOf(who, "warn", text))) this.#log.warn(fields, text);
   }
 
   error(who: string, fields: LogFields, text: string): void {
-    if (this.#isSaid(this.#countOf(who, "error", text))) this.#log.error(fields, text);
+    if (this.#isReported(this.#countOf(who, "error", text))) this.#log.error(fields, text);
   }
 
   /** From time to time: says of each minute that is over how much was left unsaid in it. */
@@ -50,7 +50,7 @@ export class Warnings {
     }
   }
 
-  #isSaid(count: Count): boolean {
+  #isReported(count: Count): boolean {
     if (count.lines >= MAX_LINES) {
       count.unsaid++;
       return false;

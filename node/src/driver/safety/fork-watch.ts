@@ -14,7 +14,7 @@
 // - Each claimer has at most one open question about its own claim. Its further claims are ignored meanwhile.
 // - At most ASKED peers are asked per claim, including the claimer.
 // - At most MAX_OPEN questions to the other peers are open in total, and at most one per peer and height.
-// - A question ends when it is answered, when its link closes, or after ANSWER_MS.
+// - A question ends when it is answered, when its link closes, or after RESPONSE_MS.
 //
 // Example, with ASKED = 3 and MAX_OPEN = 16: peer A claims a different block at height 90. The node asks A, B and C for
 // block 90. Only the questions to B and C count towards the 16. If 16 were already open, only A would be asked. If A
@@ -33,14 +33,14 @@ import type { ChainState } from "../chain/chain-state.ts";
 import { refuseCertificate } from "../chain/verify-message.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook, PeerState } from "../peers/peer-book.ts";
-import type { Punish } from "../peers/penalties.ts";
+import type { Penalize } from "../peers/penalties.ts";
 import type { Warnings } from "../peers/warnings.ts";
 
 const MAX_OPEN = 16;
 /** The claimer and two more. */
 const ASKED = 3;
 /** Twice what catch-up gives a peer by default. */
-const ANSWER_MS = 10_000;
+const RESPONSE_MS = 10_000;
 /** Request ids of this watch; those of catch-up lie below. */
 const FIRST_ID = 2 ** 31;
 
@@ -51,13 +51,13 @@ export interface ForkWatchOptions {
   readonly peers: PeerBook;
   readonly outbound: Pick<Outbound, "to">;
   readonly metrics: Metrics;
-  readonly punish: Punish;
+  readonly penalize: Penalize;
   readonly warnings: Pick<Warnings, "error">;
   /** Does not return: the node stops. */
   readonly onFork: (found: ForkFound) => never;
 }
 
-interface Question {
+interface PeerRequest {
   readonly requestId: number;
   readonly peer: Peer;
   readonly height: Height;
@@ -68,7 +68,7 @@ interface Question {
 
 export class ForkWatch {
   readonly #options: ForkWatchOptions;
-  #open: Question[] = [];
+  #open: PeerRequest[] = [];
   #nextId = FIRST_ID;
   /** The first verified commit certificate of the height in progress that came. */
   #current: Certificate | undefined;
@@ -79,13 +79,13 @@ export class ForkWatch {
 
   /** A certificate, not verified yet, that a peer sent or proposed with; of a height that is decided. */
   past(peer: Peer, certificate: Certificate): void {
-    const { chain, punish } = this.#options;
+    const { chain, penalize } = this.#options;
     if (this.#isTooOld(certificate.height)) return;
     const ours = this.#oursAgainst(certificate);
     if (ours.length === 0) return;
     const refusal = refuseCertificate(chain.contextAt(certificate.height), certificate);
     if (refusal === undefined) this.#certified(peer, ours, certificate);
-    else punish(peer, `certificate of another block at ${certificate.height}: ${refusal}`);
+    else penalize(peer, `certificate of another block at ${certificate.height}: ${refusal}`);
   }
 
   /** A valid certificate contradicts a decided block. The peer may be an honest node that was shown it. */
@@ -166,18 +166,18 @@ export class ForkWatch {
   /** Called periodically. Ends overdue questions, and punishes each claimer that did not answer. */
   check(): void {
     const nowMs = this.#options.clock.monotonicMs();
-    const isOver = ({ sentAtMs }: Question): boolean => nowMs - sentAtMs >= ANSWER_MS;
+    const isOver = ({ sentAtMs }: PeerRequest): boolean => nowMs - sentAtMs >= RESPONSE_MS;
     const over = this.#open.filter(isOver);
     if (over.length === 0) return;
     this.#open = this.#open.filter((open) => !isOver(open));
     for (const question of over) if (question.claimed) this.#disprove(question, "unanswered");
   }
 
-  #disprove({ peer, height }: Question, result: "unproved" | "unanswered"): void {
-    const { metrics, punish } = this.#options;
+  #disprove({ peer, height }: PeerRequest, result: "unproved" | "unanswered"): void {
+    const { metrics, penalize } = this.#options;
     metrics.count("fork_claims_total", { result });
     const fault = result === "unproved" ? "has no certificate of it" : "does not answer for it";
-    punish(peer, `claims another block at height ${height} and ${fault}`);
+    penalize(peer, `claims another block at height ${height} and ${fault}`);
   }
 
   #askBeside(peer: Peer, height: Height): void {

@@ -15,8 +15,8 @@ import type { ChainState } from "../chain/chain-state.ts";
 import { allToAllMs, quietMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
-import type { Punish } from "../peers/penalties.ts";
-import type { Reach } from "../peers/reachability.ts";
+import type { Penalize } from "../peers/penalties.ts";
+import type { Reachability } from "../peers/reachability.ts";
 import type { SignHold } from "./sign-hold.ts";
 
 /** The first version of the peer protocol that knows the frame. */
@@ -31,7 +31,7 @@ const PERIODS_AT_MOST = 10;
 const MAX_AHEAD_MS = 60_000;
 /** Frames that are read from one link. An honest peer sends two per second. */
 const FRAMES_PER_SECOND = 3;
-const NO_QUESTION = 0n;
+const NO_CHALLENGE = 0n;
 
 export interface HeightReportsOptions {
   readonly clock: Pick<Clock, "nowMs" | "monotonicMs">;
@@ -42,8 +42,8 @@ export interface HeightReportsOptions {
   readonly hold: Pick<SignHold, "awaitedPower">;
   readonly peers: Pick<PeerBook, "validators" | "claimedHeights">;
   readonly outbound: Pick<Outbound, "toEach">;
-  readonly punish: Punish;
-  readonly reach: Pick<Reach, "tellUnheard">;
+  readonly penalize: Penalize;
+  readonly reach: Pick<Reachability, "reportUnheard">;
 }
 
 export class HeightReports {
@@ -57,7 +57,7 @@ export class HeightReports {
   /** A question has come since the last own report. */
   #isAsked = false;
   /** The last own report holds a question. The next one takes it back, so that nobody repeats it for ever. */
-  #isQuestionOpen = false;
+  #isChallengeOpen = false;
   #hasAsked = false;
   #mostLinks = 0;
   /** These four are monotonic. */
@@ -86,22 +86,22 @@ export class HeightReports {
 
   /** Reports that a link brought. A wrong signature costs the peer its link. */
   received(peer: Peer, reports: readonly HeightReport[]): void {
-    const { chain, punish, startNonce } = this.#options;
+    const { chain, penalize, startNonce } = this.#options;
     if (chain.selfIndex === undefined || !this.#admits(peer)) return;
     const { verify, genesisHash } = chain.verifyContext;
     const byKey = new Map(reports.map((report) => [toHex(report.nodeKey), report]));
     for (const [index, { nodeKey }] of chain.validators.entries()) {
       const key = toHex(nodeKey);
       const report = byKey.get(key);
-      if (report === undefined || index === chain.selfIndex || !this.#isNews(key, report)) continue;
+      if (report === undefined || index === chain.selfIndex || !this.#isNew(key, report)) continue;
       if (report.answers.length > chain.validators.length) continue;
       if (!verify(report.signature, heightReportSignBytes(genesisHash, report), nodeKey)) {
-        punish(peer, "height report with a wrong signature");
+        penalize(peer, "height report with a wrong signature");
         return;
       }
       this.#reports.set(key, report);
       this.#unsent.set(key, report);
-      if (report.question !== NO_QUESTION) this.#isAsked = true;
+      if (report.question !== NO_CHALLENGE) this.#isAsked = true;
       if (report.answers.includes(startNonce)) this.#answers.set(key, report.height);
     }
   }
@@ -115,7 +115,7 @@ export class HeightReports {
     const periodMs = Math.max(PERIOD_MS, quietMs(chain.validators));
     const isAsking = this.#mustAsk(nowMs, periodMs);
     const isDue = nowMs - this.#signedAtMs >= periodMs;
-    if (isDue && (isAsking || this.#isAsked || this.#isQuestionOpen)) this.#sign(isAsking);
+    if (isDue && (isAsking || this.#isAsked || this.#isChallengeOpen)) this.#sign(isAsking);
     if (this.#unsent.size > 0 && nowMs - this.#sentAtMs >= allToAllMs(chain.validators))
       this.#send();
   }
@@ -131,7 +131,7 @@ export class HeightReports {
   }
 
   /** The kept report may lie in the future, too: after the clocks were corrected. */
-  #isNews(key: HashHex, { timeMs }: HeightReport): boolean {
+  #isNew(key: HashHex, { timeMs }: HeightReport): boolean {
     const latestMs = this.#options.clock.nowMs() + MAX_AHEAD_MS;
     const keptMs = this.#reports.get(key)?.timeMs ?? 0;
     return timeMs <= latestMs && (timeMs > keptMs || keptMs > latestMs);
@@ -155,27 +155,27 @@ export class HeightReports {
     const body = {
       height,
       timeMs: Math.floor(clock.nowMs()),
-      question: isAsking ? startNonce : NO_QUESTION,
-      answers: this.#openQuestions(),
+      question: isAsking ? startNonce : NO_CHALLENGE,
+      answers: this.#openChallenges(),
     };
     const signature = identity.sign(heightReportSignBytes(chain.verifyContext.genesisHash, body));
     const { nodeKey } = identity;
     this.#unsent.set(toHex(nodeKey), { ...body, nodeKey, signature });
     this.#signedAtMs = clock.monotonicMs();
     this.#isAsked = false;
-    this.#isQuestionOpen = isAsking;
+    this.#isChallengeOpen = isAsking;
     if (!isAsking || this.#hasAsked) return;
     this.#hasAsked = true;
     // A validator that lost its sign state must also see the votes: blocks from catch-up extend its wait.
-    reach.tellUnheard();
+    reach.reportUnheard();
     log.info({ height }, "too few linked validators confirm this height: asking all validators");
   }
 
   /** Every report answers all of them. Otherwise a relay could hide an answer by rushing a later report. */
-  #openQuestions(): bigint[] {
+  #openChallenges(): bigint[] {
     return this.#keys()
-      .map((key) => this.#reports.get(key)?.question ?? NO_QUESTION)
-      .filter((question) => question !== NO_QUESTION);
+      .map((key) => this.#reports.get(key)?.question ?? NO_CHALLENGE)
+      .filter((question) => question !== NO_CHALLENGE);
   }
 
   #keys(): readonly HashHex[] {

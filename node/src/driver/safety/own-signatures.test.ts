@@ -4,10 +4,10 @@ import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
 import { BLOCK, CERTIFICATE } from "@timecoin/protocol/test/sample-messages";
 import { expect, it } from "vitest";
 import type { LastingSigner } from "../../ports.ts";
-import { OwnPast, type OwnPastOptions } from "./own-signatures.ts";
+import { OwnSignatures, type OwnSignaturesOptions } from "./own-signatures.ts";
 
 /** The heights that are taken for signed elsewhere, and those told to the signer, where every certificate holds an own signature. */
-function elsewhere(last: number | undefined, minHeight: number, isNews = true) {
+function elsewhere(last: number | undefined, minHeight: number, isNew = true) {
   const found: number[] = [];
   const forgotten: number[] = [];
   const signer = {
@@ -18,13 +18,13 @@ function elsewhere(last: number | undefined, minHeight: number, isNews = true) {
   const hold = {
     signedElsewhere: (height: number) => {
       found.push(height);
-      return isNews;
+      return isNew;
     },
   };
   const errors: object[] = [];
   const log = { error: (fields: object) => errors.push(fields) };
   const chain = { hasSigned: () => true };
-  const past = new OwnPast({ chain, signer, hold, log } as unknown as OwnPastOptions);
+  const past = new OwnSignatures({ chain, signer, hold, log } as unknown as OwnSignaturesOptions);
   const certificate = { ...CERTIFICATE, height: BLOCK.header.height };
   const applied = { head: {} } as AppliedBlock;
   past.decided({ certified: { block: BLOCK, certificate }, applied });
@@ -60,12 +60,12 @@ it("warns where the log ends before the last signature", () => {
     hold: { forgot: () => undefined, signsFrom: 6 },
     log: { warn: (fields: object) => warnings.push(fields) },
   };
-  new OwnPast(options as unknown as OwnPastOptions).replayed(undefined);
+  new OwnSignatures(options as unknown as OwnSignaturesOptions).replayed(undefined);
   expect(warnings).toEqual([{ height: 4, lastSigned: 5, signsFrom: 6 }]);
 });
 
 it("looks for nothing on a node without a key", () => {
-  const past = new OwnPast({ signer: undefined } as OwnPastOptions);
+  const past = new OwnSignatures({ signer: undefined } as OwnSignaturesOptions);
   const certified = { block: BLOCK, certificate: CERTIFICATE };
   expect(() => past.decided({ certified, applied: {} as AppliedBlock })).not.toThrow();
 });

@@ -9,17 +9,17 @@ import type { ChainState } from "../chain/chain-state.ts";
 import type { Outstanding } from "../core/replay.ts";
 import type { SignHold } from "./sign-hold.ts";
 
-export interface OwnPastOptions {
+export interface OwnSignaturesOptions {
   readonly chain: ChainState;
   readonly signer: LastingSigner | undefined;
   readonly hold: SignHold;
   readonly log: Log;
 }
 
-export class OwnPast {
-  readonly #options: OwnPastOptions;
+export class OwnSignatures {
+  readonly #options: OwnSignaturesOptions;
 
-  constructor(options: OwnPastOptions) {
+  constructor(options: OwnSignaturesOptions) {
     this.#options = options;
   }
 

@@ -96,9 +96,9 @@ export class SignHold {
     if (height <= this.#elsewhereHeight) return false;
     this.#elsewhereHeight = height;
     this.#learnedHeight = Math.max(this.#learnedHeight, height);
-    const isNews = !this.#isLost;
+    const isNew = !this.#isLost;
     this.#isLost = true;
-    return isNews;
+    return isNew;
   }
 
   /** Holds every signature for `reason` until it is called without one. */

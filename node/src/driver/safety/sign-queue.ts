@@ -14,7 +14,7 @@ export class SignQueue {
   readonly #log: Log;
   readonly #sign: (effect: SignVote | SignProposal) => void;
   readonly #waiting: (SignVote | SignProposal)[] = [];
-  #said: string | undefined;
+  #logged: string | undefined;
 
   constructor(
     options: { hold: Pick<SignHold, "refusal">; log: Log },
@@ -35,7 +35,7 @@ export class SignQueue {
   release(): void {
     for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
       const refusal = this.#hold.refusal(first.height);
-      this.#say(refusal, first.height);
+      this.#logChange(refusal, first.height);
       if (refusal !== undefined) return;
       this.#waiting.shift();
       this.#sign(first);
@@ -48,9 +48,9 @@ export class SignQueue {
   }
 
   /** Once for each change: a hold lasts many heights. */
-  #say(refusal: string | undefined, height: number): void {
-    if (refusal === this.#said) return;
-    this.#said = refusal;
+  #logChange(refusal: string | undefined, height: number): void {
+    if (refusal === this.#logged) return;
+    this.#logged = refusal;
     if (refusal === undefined) this.#log.info({ height }, "signing");
     else this.#log.warn({ height, reason: refusal }, "not signing");
   }

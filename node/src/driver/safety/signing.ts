@@ -10,7 +10,7 @@ import { invariant } from "@timecoin/protocol/types/errors";
 import type { Log, Metrics, Signer, SignPlace } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { refuseProposal, refuseVote } from "../chain/verify-message.ts";
-import { type SignProposal, type SignVote, signPlaceOf } from "../core/sign-position.ts";
+import { type SignProposal, type SignVote, signPositionOf } from "../core/sign-position.ts";
 
 export interface SigningOptions {
   readonly chain: ChainState;
@@ -32,7 +32,7 @@ export class Signing {
     const blockHash = effect.blockHash ?? ZERO_HASH;
     const body = { type, height, round, blockHash };
     const signBytes = voteSignBytes(chain.verifyContext.genesisHash, body);
-    const signature = this.#sign(signPlaceOf(effect), signBytes);
+    const signature = this.#sign(signPositionOf(effect), signBytes);
     if (signature === undefined) return undefined;
     const vote = { ...body, validatorIndex: this.#index(), signature };
     const refusal = refuseVote(chain.verifyContext, vote);
@@ -45,7 +45,7 @@ export class Signing {
     const { height, round, validRound, block, polc } = effect;
     const body = { height, round, validRound, blockHash: effect.blockHash };
     const signBytes = proposalSignBytes(chain.verifyContext.genesisHash, body);
-    const signature = this.#sign(signPlaceOf(effect), signBytes);
+    const signature = this.#sign(signPositionOf(effect), signBytes);
     if (signature === undefined) return undefined;
     const message = { proposal: { ...body, proposerIndex: this.#index(), signature }, block, polc };
     const refusal = refuseProposal(chain.verifyContext, message);
@@ -59,13 +59,13 @@ export class Signing {
     return index;
   }
 
-  #sign(place: SignPlace, signBytes: Uint8Array): Uint8Array | undefined {
+  #sign(position: SignPlace, signBytes: Uint8Array): Uint8Array | undefined {
     const { signer, log, metrics } = this.#options;
     if (signer === undefined) return undefined;
-    const result = signer.sign({ ...place, signBytes });
+    const result = signer.sign({ ...position, signBytes });
     if (result.ok) return result.signature;
     metrics.count("double_sign_refused_total", { code: result.code });
-    log.error({ ...place, code: result.code }, `signature refused: ${result.reason}`);
+    log.error({ ...position, code: result.code }, `signature refused: ${result.reason}`);
     return undefined;
   }
 }

@@ -22,7 +22,7 @@ export class Standstill {
   readonly #options: StandstillOptions;
   #height: Height = -1;
   #sinceMs = 0;
-  #said = false;
+  #logged = false;
 
   constructor(options: StandstillOptions) {
     this.#options = options;
@@ -30,7 +30,7 @@ export class Standstill {
 
   /** What the status adds to why the node does not sign; undefined while the chain moves, or it may sign. */
   get advice(): string | undefined {
-    return this.#said
+    return this.#logged
       ? "the chain stands still: where more than f validators wait like this, it cannot go on. Put back the sign states that were lost; or, on each validator whose key has certainly signed nothing above a height H (0: nothing at all), stop it, run `timed init --signed-up-to H` and start it"
       : undefined;
   }
@@ -41,11 +41,11 @@ export class Standstill {
     if (height !== this.#height || !hold.waitsForPast(height + 1)) {
       this.#height = height;
       this.#sinceMs = clock.monotonicMs();
-      this.#said = false;
+      this.#logged = false;
     }
     const stoodMs = clock.monotonicMs() - this.#sinceMs;
-    if (this.#said || stoodMs < LEAST_MS + 2 * emptyBlockIntervalMs) return;
-    this.#said = true;
+    if (this.#logged || stoodMs < LEAST_MS + 2 * emptyBlockIntervalMs) return;
+    this.#logged = true;
     log.error({ height, signsFrom: hold.signsFrom, stoodMs }, `not signing, and ${this.advice}`);
   }
 }

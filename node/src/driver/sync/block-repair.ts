@@ -22,8 +22,8 @@ const SLICE_TXS = 256;
 /** The walk pauses at so many lost blocks: the store remembers only a bounded number. */
 const MAX_WALKED_HOLES = 1_000;
 /** It doubles with each answer that is late, so that a large block can cross a slow link. */
-const ANSWER_MS = 10_000;
-const MAX_ANSWER_MS = 80_000;
+const RESPONSE_MS = 10_000;
+const MAX_RESPONSE_MS = 80_000;
 /** After every peer was asked in vain. */
 const PAUSE_MS = 10_000;
 /** Request ids of this watch; those of catch-up lie below, those of the fork watch above. */
@@ -43,7 +43,7 @@ export interface BlockRepairOptions {
   readonly written: Written;
 }
 
-interface Question {
+interface PeerRequest {
   readonly requestId: number;
   readonly peerId: string;
   readonly height: Height;
@@ -54,18 +54,18 @@ export class BlockRepair {
   readonly #options: BlockRepairOptions;
   /** The next height of the walk; 0: it has ended. */
   #walkAt: Height;
-  #open: Question | undefined;
+  #open: PeerRequest | undefined;
   #writing = false;
   /** Peers that did not have the block that is wanted. */
   readonly #asked = new Set<string>();
   #askedFor: Height = 0;
   /** Lost blocks that no peer had since the last pause. */
   readonly #unavailable = new Set<Height>();
-  #answerMs = ANSWER_MS;
+  #responseMs = RESPONSE_MS;
   #pausedUntilMs = 0;
   #nextId = FIRST_ID;
   /** Whether the log has said that blocks are lost. */
-  #said = false;
+  #logged = false;
 
   constructor(options: BlockRepairOptions) {
     this.#options = options;
@@ -76,13 +76,13 @@ export class BlockRepair {
   check(): void {
     const { clock, metrics, store } = this.#options;
     const sentAtMs = this.#open?.sentAtMs;
-    if (sentAtMs !== undefined && clock.monotonicMs() - sentAtMs >= this.#answerMs) {
-      this.#answerMs = Math.min(MAX_ANSWER_MS, 2 * this.#answerMs);
+    if (sentAtMs !== undefined && clock.monotonicMs() - sentAtMs >= this.#responseMs) {
+      this.#responseMs = Math.min(MAX_RESPONSE_MS, 2 * this.#responseMs);
       this.#failed();
     }
     if (this.#walkAt > 0 && store.holes().size < MAX_WALKED_HOLES && !this.#writing) this.#walk();
     metrics.gauge("store_lost_blocks", store.holes().size);
-    this.#tell();
+    this.#report();
     this.#ask();
   }
 
@@ -123,12 +123,12 @@ export class BlockRepair {
     }
   }
 
-  #tell(): void {
+  #report(): void {
     const { log, store } = this.#options;
     const { size } = store.holes();
-    const isNews = size > 0 !== this.#said;
-    if (!isNews) return;
-    this.#said = size > 0;
+    const isNew = size > 0 !== this.#logged;
+    if (!isNew) return;
+    this.#logged = size > 0;
     if (size === 0) log.info({}, "all lost blocks are here again");
     else
       log.error({ code: "STORE_CORRUPT", blocks: size }, "blocks are lost: asking peers for them");
@@ -156,7 +156,7 @@ export class BlockRepair {
     else this.#asked.add(peerId);
   }
 
-  #nextRequest(): Pick<Question, "height" | "peerId"> | undefined {
+  #nextRequest(): Pick<PeerRequest, "height" | "peerId"> | undefined {
     const { store, peers } = this.#options;
     const holes = store.holes();
     const wanted = [...holes].filter(

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { Peer, Store } from "../../ports.ts";
 import { PeerBook } from "../peers/peer-book.ts";
-import { blockAnswer, hasRoom } from "./block-responses.ts";
+import { blockResponse, hasSendCapacity } from "./block-responses.ts";
 
 const network = new DriverNetwork({ validators: 1 });
 network.start();
@@ -16,7 +16,7 @@ const { store } = network.at(0);
 function answerOf(from: Pick<Store, "block">, range: Omit<BlocksRequest, "requestId">) {
   const sent: Message[] = [];
   let reads = 0;
-  const work = blockAnswer(
+  const work = blockResponse(
     {
       store: {
         block: (height) => {
@@ -91,7 +91,7 @@ describe("room for an answer", () => {
     const peers = new PeerBook([]);
     peers.connected(peerOf("a"));
     const roomWith = (queuedBytes: number): boolean =>
-      hasRoom({ peers, transport: { queuedBytes: () => queuedBytes } }, "a");
+      hasSendCapacity({ peers, transport: { queuedBytes: () => queuedBytes } }, "a");
     expect(roomWith(0)).toBe(true);
     expect(roomWith(MAX_SYNC_ANSWER_BYTES)).toBe(false);
   });
@@ -103,7 +103,7 @@ describe("room for an answer", () => {
     for (let i = 0; i < 100; i++) peers.connected(peerOf(`stranger-${i}`));
     peers.connected({ ...peerOf("validator"), nodeKey: validator.nodeKey });
     const roomWith = (queuedBytes: number, peerId: string): boolean =>
-      hasRoom({ peers, transport: { queuedBytes: () => queuedBytes } }, peerId);
+      hasSendCapacity({ peers, transport: { queuedBytes: () => queuedBytes } }, peerId);
     expect(roomWith(100_000, "stranger-1")).toBe(true);
     expect(roomWith(400_000, "stranger-1")).toBe(false);
     expect(roomWith(400_000, "validator")).toBe(true);

@@ -2,7 +2,7 @@
 // answer begins only if the link has room for it.
 //
 // Bounds: MAX_SYNC_BLOCKS blocks and MAX_SYNC_ANSWER_BYTES per answer; MAX_QUEUED_BYTES wait for a peer before
-// one begins, MAX_STRANGERS_BYTES for all peers that are no validators. Called by the intake's work lanes.
+// one begins, MAX_UNTRUSTED_BYTES for all peers that are no validators. Called by the intake's work lanes.
 
 import { certifiedBlockSizeBytes } from "@timecoin/protocol/codec/chain";
 import { blockCostMs } from "@timecoin/protocol/codec/frame-costs";
@@ -14,25 +14,28 @@ import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 
 const MAX_QUEUED_BYTES = 512 * 1024;
-const MAX_STRANGERS_BYTES = 32 * 1024 * 1024;
+const MAX_UNTRUSTED_BYTES = 32 * 1024 * 1024;
 
-export interface AnswerRoomOptions {
+export interface SendCapacityOptions {
   readonly peers: PeerBook;
   readonly transport: Pick<Transport, "queuedBytes">;
 }
 
 /** Whether a link has room for an answer of up to MAX_SYNC_ANSWER_BYTES. */
-export function hasRoom({ peers, transport }: AnswerRoomOptions, peerId: string): boolean {
+export function hasSendCapacity(
+  { peers, transport }: SendCapacityOptions,
+  peerId: string,
+): boolean {
   if (transport.queuedBytes(peerId) > MAX_QUEUED_BYTES) return false;
   if (peers.get(peerId)?.validatorIndex !== undefined) return true;
   let queuedBytes = 0;
   for (const { peer, validatorIndex } of peers.all())
     if (validatorIndex === undefined) queuedBytes += transport.queuedBytes(peer.id);
-  return queuedBytes <= MAX_STRANGERS_BYTES;
+  return queuedBytes <= MAX_UNTRUSTED_BYTES;
 }
 
 /** The blocks for a request, as many as fit; none where the first is not here. Each call does one piece. */
-export function blockAnswer(
+export function blockResponse(
   options: { readonly store: Pick<Store, "block">; readonly outbound: Pick<Outbound, "to"> },
   { id }: Pick<Peer, "id">,
   { requestId, fromHeight, count }: BlocksRequest,

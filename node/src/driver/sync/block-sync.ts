@@ -22,7 +22,7 @@ import { SyncScores } from "./plan/scores.ts";
 
 const MAX_WAITING_BYTES = 32 * 1024 * 1024;
 /** Least time after which a second peer is asked for the lowest range. */
-const MIN_PATIENCE_MS = 500;
+const MIN_GRACE_MS = 500;
 
 interface WaitingBlock {
   readonly certified: CertifiedBlock;
@@ -53,7 +53,7 @@ export class BlockSync {
   /** The head above which peers have more, and when that was first heard. */
   #ahead = { headHeight: -1, sinceMs: 0 };
   /** What answers take, smoothed. */
-  #answerMs = 0;
+  #responseMs = 0;
 
   constructor(
     ports: { clock: Clock; outbound: Pick<Outbound, "to">; peers: PeerBook },
@@ -87,7 +87,7 @@ export class BlockSync {
       open: this.#open,
       waiting: new Set(this.#waiting.keys()),
       isFull: this.#waitingBytes >= MAX_WAITING_BYTES,
-      patienceMs: Math.max(MIN_PATIENCE_MS, 2 * this.#answerMs),
+      gracePeriodMs: Math.max(MIN_GRACE_MS, 2 * this.#responseMs),
     };
     if (isOwnConsensusEnough(facts, this.#options)) return;
     for (const range of planRequests(facts)) {
@@ -122,7 +122,7 @@ export class BlockSync {
     }
     for (const certified of blocks) this.#keep(certified, peerId);
     const tookMs = this.#clock.monotonicMs() - request.sentAtMs;
-    this.#answerMs = this.#answerMs === 0 ? tookMs : (3 * this.#answerMs + tookMs) / 4;
+    this.#responseMs = this.#responseMs === 0 ? tookMs : (3 * this.#responseMs + tookMs) / 4;
     this.#scores.answered(peerId, tookMs);
     return undefined;
   }
@@ -160,9 +160,9 @@ export class BlockSync {
 
   #peerOf({ peer: { id }, height, baseHeight, validatorIndex }: PeerState): SyncPeer {
     const { failures, proven, window } = this.#scores.of(id);
-    const standing =
-      validatorIndex === undefined ? (proven ? "proven" : "stranger") : ("validator" as const);
-    return { id, height, baseHeight, standing, failures, window };
+    const tier =
+      validatorIndex === undefined ? (proven ? "proven" : "untrusted") : ("validator" as const);
+    return { id, height, baseHeight, tier, failures, window };
   }
 
   #takeRequest(peerId: string, requestId: number): SyncRequest | undefined {

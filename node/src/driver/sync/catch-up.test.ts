@@ -43,7 +43,7 @@ function world() {
     },
   };
   const fed: Input[] = [];
-  const punished: string[] = [];
+  const penalized: string[] = [];
   const catchUp = new CatchUp({
     chain: network.at(4).node.chain,
     hold: new SignHold({
@@ -61,7 +61,7 @@ function world() {
     ),
     forks: { past: () => undefined },
     feed: (input) => fed.push(input),
-    punish: (_peer, reason) => punished.push(reason),
+    penalize: (_peer, reason) => penalized.push(reason),
     onDivergence: ({ reason }) => {
       throw new Error(reason);
     },
@@ -69,7 +69,7 @@ function world() {
   catchUp.advance();
   const answer = (...blocks: readonly CertifiedBlock[]) =>
     catchUp.answered(peer, asked.at(-1)?.requestId ?? 0, blocks);
-  return { catchUp, asked, fed, punished, answer };
+  return { catchUp, asked, fed, penalized, answer };
 }
 
 describe("CatchUp", () => {
@@ -96,11 +96,11 @@ describe("CatchUp", () => {
   ];
 
   it.each(bad)("punishes who sends a block whose certificate fails: %s", (reason, make) => {
-    const { catchUp, fed, punished, answer } = world();
+    const { catchUp, fed, penalized, answer } = world();
     answer(make());
     expect(fed).toEqual([]);
-    expect(punished.length).toBe(1);
-    expect(punished[0]).toContain(reason);
+    expect(penalized.length).toBe(1);
+    expect(penalized[0]).toContain(reason);
     expect(catchUp.brought(1)).toBe(false);
   });
 
@@ -108,11 +108,11 @@ describe("CatchUp", () => {
     const first = world();
     first.answer(blockAt(1));
     expect(first.fed.length).toBe(1);
-    const { fed, punished, answer } = world();
+    const { fed, penalized, answer } = world();
     const { block, certificate } = blockAt(1);
     answer({ certificate, block: { ...block, transactions: [network.payment(0, 1)] } });
     expect(fed).toEqual([]);
-    expect(punished[0]).toContain("its body is not its header's");
+    expect(penalized[0]).toContain("its body is not its header's");
   });
 });
 

@@ -12,7 +12,7 @@ import { type DecidedBlock, refuseCommit } from "../chain/block-run.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Refusal } from "../chain/verify-message.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
-import type { Punish } from "../peers/penalties.ts";
+import type { Penalize } from "../peers/penalties.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
 import type { SignHold } from "../safety/sign-hold.ts";
 import type { BlockSync } from "./block-sync.ts";
@@ -28,7 +28,7 @@ export interface CatchUpOptions {
   readonly sync: BlockSync;
   readonly feed: (input: Input) => void;
   readonly forks: Pick<ForkWatch, "past">;
-  readonly punish: Punish;
+  readonly penalize: Penalize;
   /** Does not return: the node stops. */
   readonly onDivergence: (found: Divergence) => never;
 }
@@ -78,7 +78,7 @@ export class CatchUp {
 
   /** Hands the block of the height in progress to the core, if it is here and stands. */
   deliver(): void {
-    const { chain, hold, sync, peers, forks, feed, punish } = this.#options;
+    const { chain, hold, sync, peers, forks, feed, penalize } = this.#options;
     const height = chain.head.height + 1;
     // It is on its way to the disk, or is not to be taken.
     if (this.#deliveredHeight >= height || height > hold.stopHeight) return;
@@ -105,7 +105,7 @@ export class CatchUp {
         validators: chain.validators,
       });
     sync.refused(waiting.peerId);
-    if (sender !== undefined) punish(sender, `synced block ${height}: ${refusal}`);
+    if (sender !== undefined) penalize(sender, `synced block ${height}: ${refusal}`);
   }
 
   /**

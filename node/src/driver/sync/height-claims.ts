@@ -15,7 +15,7 @@ import type { Height, UnixMs } from "@timecoin/protocol/types/chain";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { Clock, Peer } from "../../ports.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
-import type { Punish } from "../peers/penalties.ts";
+import type { Penalize } from "../peers/penalties.ts";
 
 /** A lie by less than this is not told from a clock that is a little off; nor does it harm. */
 const SLACK_MS = 10_000;
@@ -35,7 +35,7 @@ export interface HeightClaimsOptions {
   readonly precisionMs: number;
   /** Our clock less that of the validators; undefined where they do not say. */
   readonly offsetMs: () => number | undefined;
-  readonly punish: Punish;
+  readonly penalize: Penalize;
 }
 
 export class HeightClaims {
@@ -58,7 +58,7 @@ export class HeightClaims {
 
   /** Another block is final. */
   headMoved(): void {
-    const { clock, chain, peers, precisionMs, punish } = this.#options;
+    const { clock, chain, peers, precisionMs, penalize } = this.#options;
     const { height, timestampMs } = chain.head;
     for (const [peerId, claim] of this.#open) {
       const isLie = timestampMs > claim.atMs + SLACK_MS + CLOCKS * precisionMs;
@@ -69,7 +69,7 @@ export class HeightClaims {
       if (!this.#isClockGood() || this.#wasSetSince(claim)) continue;
       if (timestampMs > clock.nowMs() + CLOCKS * precisionMs) continue;
       const lateMs = timestampMs - claim.atMs;
-      punish(peer, `claimed height ${claim.height}; block ${height} was made ${lateMs} ms later`);
+      penalize(peer, `claimed height ${claim.height}; block ${height} was made ${lateMs} ms later`);
     }
   }
 

@@ -5,7 +5,7 @@ import type { Clock, Log } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 
-const SAY_AGAIN_MS = 60_000;
+const LOG_AGAIN_MS = 60_000;
 
 export interface PrunedPeersOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
@@ -16,7 +16,7 @@ export interface PrunedPeersOptions {
 
 export class PrunedPeers {
   readonly #options: PrunedPeersOptions;
-  #saidAtMs = -SAY_AGAIN_MS;
+  #loggedAtMs = -LOG_AGAIN_MS;
 
   constructor(options: PrunedPeersOptions) {
     this.#options = options;
@@ -29,8 +29,8 @@ export class PrunedPeers {
     const bases = ahead.map(({ baseHeight }) => baseHeight);
     if (ahead.length === 0 || bases.some((base) => base <= next)) return;
     const nowMs = clock.monotonicMs();
-    if (nowMs - this.#saidAtMs < SAY_AGAIN_MS) return;
-    this.#saidAtMs = nowMs;
+    if (nowMs - this.#loggedAtMs < LOG_AGAIN_MS) return;
+    this.#loggedAtMs = nowMs;
     log.error(
       { code: "SYNC_PRUNED", height: next, lowestKept: Math.min(...bases) },
       `no peer keeps block ${next}: join by snapshot, with sync.trust (--trust HEIGHT:HASH)`,

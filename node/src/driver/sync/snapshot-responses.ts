@@ -5,9 +5,9 @@ import { chunkCostMs } from "@timecoin/protocol/codec/frame-costs";
 import type { ChunkRequest, GetSnapshotMessage } from "@timecoin/protocol/codec/snapshot-frames";
 import type { Metrics, Peer, Snapshots, Transport } from "../../ports.ts";
 import type { Outbound } from "../peers/outbound.ts";
-import { type AnswerRoomOptions, hasRoom } from "./block-responses.ts";
+import { hasSendCapacity, type SendCapacityOptions } from "./block-responses.ts";
 
-export interface SnapshotAnswersOptions extends AnswerRoomOptions {
+export interface SnapshotResponsesOptions extends SendCapacityOptions {
   /** Undefined: this node makes none. */
   readonly snapshots: Snapshots | undefined;
   readonly transport: Pick<Transport, "queuedBytes" | "worked">;
@@ -15,34 +15,34 @@ export interface SnapshotAnswersOptions extends AnswerRoomOptions {
   readonly metrics: Pick<Metrics, "count">;
 }
 
-export class SnapshotAnswers {
-  readonly #options: SnapshotAnswersOptions;
+export class SnapshotResponses {
+  readonly #options: SnapshotResponsesOptions;
 
-  constructor(options: SnapshotAnswersOptions) {
+  constructor(options: SnapshotResponsesOptions) {
     this.#options = options;
   }
 
   asked({ id }: Peer, { requestId, maxHeight }: GetSnapshotMessage): void {
-    if (!this.#hasRoom(id)) return;
+    if (!this.#hasSendCapacity(id)) return;
     const manifest = this.#options.snapshots?.newest(maxHeight);
     this.#options.outbound.to(id, { type: "snapshot", requestId, manifest });
   }
 
   askedChunk({ id }: Peer, { requestId, height, index }: ChunkRequest): void {
     const { snapshots, transport, outbound } = this.#options;
-    if (!this.#hasRoom(id)) return;
-    const answer = (found?: Uint8Array): void => {
+    if (!this.#hasSendCapacity(id)) return;
+    const respond = (found?: Uint8Array): void => {
       const records = found ?? new Uint8Array(0);
       transport.worked(id, chunkCostMs(records.length));
       outbound.to(id, { type: "snapshotChunk", requestId, records });
     };
-    if (snapshots === undefined) answer();
-    else snapshots.chunk(height, index, answer);
+    if (snapshots === undefined) respond();
+    else snapshots.chunk(height, index, respond);
   }
 
-  #hasRoom(peerId: string): boolean {
-    const isRoom = hasRoom(this.#options, peerId);
-    if (!isRoom) this.#options.metrics.count("p2p_dropped_total", { reason: "answerRoom" });
-    return isRoom;
+  #hasSendCapacity(peerId: string): boolean {
+    const isFree = hasSendCapacity(this.#options, peerId);
+    if (!isFree) this.#options.metrics.count("p2p_dropped_total", { reason: "answerRoom" });
+    return isFree;
   }
 }

@@ -129,7 +129,7 @@ function lead(
     const place = { height: height + 1, round: 0 };
     timing.entered(place, keyOf(leader));
     clock.advance(delayMs(leader, proposeMs, height));
-    timing.proposalCame(place, keyOf(leader));
+    timing.proposalArrived(place, keyOf(leader));
     return proposeMs;
   });
 }

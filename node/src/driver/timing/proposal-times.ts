@@ -20,14 +20,14 @@ import { quorumDelayMs } from "./quorum-delay.ts";
 const SAMPLES = 2;
 const MAX_OPEN = 64;
 
-export interface Place {
+export interface Position {
   readonly height: Height;
   readonly round: Round;
 }
 
-const isSame = (a: Place, b: Place): boolean => a.height === b.height && a.round === b.round;
+const isSame = (a: Position, b: Position): boolean => a.height === b.height && a.round === b.round;
 
-const isAfter = (a: Place, b: Place): boolean =>
+const isAfter = (a: Position, b: Position): boolean =>
   a.height > b.height || (a.height === b.height && a.round > b.round);
 
 interface Sample {
@@ -36,7 +36,7 @@ interface Sample {
   readonly ms: number;
 }
 
-interface OpenRound extends Place {
+interface OpenRound extends Position {
   readonly leader: HashHex;
   readonly atMs: number;
 }
@@ -45,41 +45,41 @@ export class ProposalTimes {
   /** Rounds that were entered and whose proposals have not come, and when; the oldest first. */
   #open: OpenRound[] = [];
   /** Rounds whose proposals came before they were entered. */
-  #early: Place[] = [];
-  #last: Place = { height: 0, round: 0 };
+  #early: Position[] = [];
+  #last: Position = { height: 0, round: 0 };
   /** The last set, and its public keys. */
   #set: ValidatorSet = [];
   #keys: readonly HashHex[] = [];
   readonly #samples = new Map<HashHex, readonly Sample[]>();
 
   /** This node waits for the proposal of the round's leader from now on; undefined: it leads itself. */
-  entered({ height, round }: Place, leader: HashHex | undefined, nowMs: number): void {
-    const place = { height, round };
-    this.#last = place;
+  entered({ height, round }: Position, leader: HashHex | undefined, nowMs: number): void {
+    const position = { height, round };
+    this.#last = position;
     if (leader === undefined) return;
-    const isEarly = this.#early.some((early) => isSame(early, place));
-    this.#early = this.#early.filter((early) => isAfter(early, place));
-    if (isEarly || this.isOpen(place, leader)) return;
-    this.#open = [...this.#open.slice(1 - MAX_OPEN), { ...place, leader, atMs: nowMs }];
+    const isEarly = this.#early.some((early) => isSame(early, position));
+    this.#early = this.#early.filter((early) => isAfter(early, position));
+    if (isEarly || this.isOpen(position, leader)) return;
+    this.#open = [...this.#open.slice(1 - MAX_OPEN), { ...position, leader, atMs: nowMs }];
   }
 
   /** Whether the round was entered and the proposal of this leader has not come. */
-  isOpen(place: Place, leader: HashHex): boolean {
-    return this.#find(place, leader) !== undefined;
+  isOpen(position: Position, leader: HashHex): boolean {
+    return this.#find(position, leader) !== undefined;
   }
 
   /** The leader's proposal is here, whole; or it is given up, and took at least so long. */
-  arrived({ height, round }: Place, leader: HashHex, nowMs: number): void {
-    const place = { height, round };
-    const open = this.#find(place, leader);
+  arrived({ height, round }: Position, leader: HashHex, nowMs: number): void {
+    const position = { height, round };
+    const open = this.#find(position, leader);
     if (open !== undefined) {
       this.#open = this.#open.filter((waiting) => waiting !== open);
       this.#add(leader, { height, ms: nowMs - open.atMs });
       return;
     }
-    const isKnown = this.#early.some((early) => isSame(early, place));
-    if (isKnown || !isAfter(place, this.#last)) return;
-    this.#early = [...this.#early.slice(1 - MAX_OPEN), place];
+    const isKnown = this.#early.some((early) => isSame(early, position));
+    if (isKnown || !isAfter(position, this.#last)) return;
+    this.#early = [...this.#early.slice(1 - MAX_OPEN), position];
     this.#add(leader, { height, ms: 0 });
   }
 
@@ -102,8 +102,8 @@ export class ProposalTimes {
     for (const key of this.#samples.keys()) if (!members.has(key)) this.#samples.delete(key);
   }
 
-  #find(place: Place, leader: HashHex): OpenRound | undefined {
-    return this.#open.find((open) => isSame(open, place) && open.leader === leader);
+  #find(position: Position, leader: HashHex): OpenRound | undefined {
+    return this.#open.find((open) => isSame(open, position) && open.leader === leader);
   }
 
   #add(leader: HashHex, { height, ms }: Sample): void {

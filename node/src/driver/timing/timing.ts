@@ -19,7 +19,7 @@ import type { HeightTimeouts } from "../../consensus/api.ts";
 import type { Clock, Metrics } from "../../ports.ts";
 import { allToAllMs } from "../peers/all-to-all.ts";
 import type { PeerState } from "../peers/peer-book.ts";
-import { type Place, ProposalTimes } from "./proposal-times.ts";
+import { type Position, ProposalTimes } from "./proposal-times.ts";
 import { quorumDelayMs } from "./quorum-delay.ts";
 import { VoteTimes } from "./vote-times.ts";
 
@@ -74,19 +74,19 @@ export class Timing {
   }
 
   /** A round has begun here: the proposal of the leader with this public key is waited for; undefined: of none. */
-  entered(place: Place, leader: Uint8Array | undefined): void {
+  entered(position: Position, leader: Uint8Array | undefined): void {
     const key = leader === undefined ? undefined : toHex(leader);
-    this.#proposals.entered(place, key, this.#nowMs());
+    this.#proposals.entered(position, key, this.#nowMs());
   }
 
   /** Whether the round was entered and this leader's proposal has not come. */
-  awaitsProposal(place: Place, leader: Uint8Array): boolean {
-    return this.#proposals.isOpen(place, toHex(leader));
+  awaitsProposal(position: Position, leader: Uint8Array): boolean {
+    return this.#proposals.isOpen(position, toHex(leader));
   }
 
   /** The proposal of the round's leader is here, whole; or it is given up. */
-  proposalCame(place: Place, leader: Uint8Array): void {
-    this.#proposals.arrived(place, toHex(leader), this.#nowMs());
+  proposalArrived(position: Position, leader: Uint8Array): void {
+    this.#proposals.arrived(position, toHex(leader), this.#nowMs());
   }
 
   /** An own vote. */

@@ -33,7 +33,7 @@ export class VoteTimes {
   heard(vote: Vote, validator: HashHex, nowMs: number): void {
     const newest = this.#own.at(-1);
     if (newest === undefined || isZero(vote.blockHash)) return;
-    const own = this.#own.find((known) => isSamePlace(known, vote));
+    const own = this.#own.find((known) => isSameSlot(known, vote));
     if (own !== undefined && equalBytes(own.blockHash, vote.blockHash)) {
       this.#add(validator, nowMs - own.atMs);
     } else if (own === undefined && isAfter(vote, newest)) {
@@ -62,12 +62,12 @@ export class VoteTimes {
   }
 }
 
-type VotePlace = Pick<Vote, "type" | "height" | "round">;
+type VoteSlot = Pick<Vote, "type" | "height" | "round">;
 
-const isSamePlace = (a: VotePlace, b: VotePlace): boolean =>
+const isSameSlot = (a: VoteSlot, b: VoteSlot): boolean =>
   a.height === b.height && a.round === b.round && a.type === b.type;
 
-function isAfter(a: VotePlace, b: VotePlace): boolean {
+function isAfter(a: VoteSlot, b: VoteSlot): boolean {
   if (a.height !== b.height) return a.height > b.height;
   return a.round === b.round ? a.type > b.type : a.round > b.round;
 }

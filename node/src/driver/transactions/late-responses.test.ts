@@ -1,24 +1,24 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { LateAnswers, PATIENCE_MS } from "./late-responses.ts";
+import { GRACE_MS, LateResponses } from "./late-responses.ts";
 
 const ASKED_MS = 2_000;
 const lateAt = (nowMs: number) => ({ sentAtMs: nowMs - ASKED_MS, nowMs });
 
 describe("late answers", () => {
   it("keep their peer from being asked anything else, as long as there is patience", () => {
-    const late = new LateAnswers();
+    const late = new LateResponses();
     expect(late.isAwaited("a", 0)).toBe(false);
     late.add("a", new Set(["x", "y"]), lateAt(0));
-    expect(late.isAwaited("a", PATIENCE_MS - 1)).toBe(true);
+    expect(late.isAwaited("a", GRACE_MS - 1)).toBe(true);
     expect(late.isAwaited("b", 0)).toBe(false);
-    expect(late.isAwaited("a", PATIENCE_MS)).toBe(false);
+    expect(late.isAwaited("a", GRACE_MS)).toBe(false);
     expect(late.delivered("a", "x", 1_000)).toBe(true);
     expect(late.isAwaited("a", 1_000)).toBe(false);
   });
 
   it("are taken once, from the peer that was asked", () => {
-    const late = new LateAnswers();
+    const late = new LateResponses();
     late.add("a", new Set(["x"]), lateAt(0));
     const taken = ["b", "a", "a"].map((peer) => late.delivered(peer, "x", 60_000));
     expect(taken).toEqual([false, true, false]);
@@ -27,11 +27,11 @@ describe("late answers", () => {
   });
 
   it("that do not come are lies of a peer that goes on announcing, each question once", () => {
-    const late = new LateAnswers();
+    const late = new LateResponses();
     for (const peer of ["goes on", "is silent"]) late.add(peer, new Set(["x"]), lateAt(0));
     late.heard("goes on", 1_000);
-    expect(late.lies(1_000 + PATIENCE_MS - 1)).toEqual([]);
-    expect(late.lies(1_000 + PATIENCE_MS)).toEqual([{ peerId: "goes on", ids: new Set(["x"]) }]);
+    expect(late.lies(1_000 + GRACE_MS - 1)).toEqual([]);
+    expect(late.lies(1_000 + GRACE_MS)).toEqual([{ peerId: "goes on", ids: new Set(["x"]) }]);
     expect(late.lies(1_000_000)).toEqual([]);
   });
 
@@ -45,7 +45,7 @@ describe("late answers", () => {
     (slowestMs, most) => {
       fc.assert(
         fc.property(fc.integer({ min: ASKED_MS, max: slowestMs }), (delayMs) => {
-          const late = new LateAnswers();
+          const late = new LateResponses();
           const due: { id: string; atMs: number }[] = [];
           let lies = 0;
           let asked = 0;

@@ -8,8 +8,8 @@ import type { HashHex } from "@timecoin/protocol/types/chain";
 
 const MAX_LATE = 4;
 /** From the first announcement after the question's time until it counts as a lie, at first. */
-export const PATIENCE_MS = 8_000;
-const MAX_PATIENCE_MS = 60_000;
+export const GRACE_MS = 8_000;
+const MAX_GRACE_MS = 60_000;
 
 interface Late {
   readonly ids: Set<HashHex>;
@@ -24,15 +24,15 @@ interface Late {
 interface Peer {
   /** The oldest first. */
   readonly late: Late[];
-  patienceMs: number;
+  gracePeriodMs: number;
 }
 
-export class LateAnswers {
+export class LateResponses {
   readonly #peers = new Map<string, Peer>();
 
   /** This question, put at `sentAtMs`, has got no answer in its time. */
   add(peerId: string, ids: ReadonlySet<HashHex>, at: { sentAtMs: number; nowMs: number }): void {
-    const peer = this.#peers.get(peerId) ?? { late: [], patienceMs: PATIENCE_MS };
+    const peer = this.#peers.get(peerId) ?? { late: [], gracePeriodMs: GRACE_MS };
     this.#peers.set(peerId, peer);
     const { sentAtMs, nowMs: sinceMs } = at;
     peer.late.push({
@@ -58,7 +58,7 @@ export class LateAnswers {
     late.ids.delete(hex);
     late.isSettled = true;
     const tookMs = nowMs - late.sentAtMs;
-    peer.patienceMs = Math.max(peer.patienceMs, Math.min(MAX_PATIENCE_MS, 2 * tookMs));
+    peer.gracePeriodMs = Math.max(peer.gracePeriodMs, Math.min(MAX_GRACE_MS, 2 * tookMs));
     return true;
   }
 
@@ -67,16 +67,16 @@ export class LateAnswers {
     const peer = this.#peers.get(peerId);
     const last = peer?.late.at(-1);
     if (peer === undefined || last === undefined || last.isSettled) return false;
-    return nowMs - last.sinceMs < peer.patienceMs;
+    return nowMs - last.sinceMs < peer.gracePeriodMs;
   }
 
   /** The peers that have lied, and the ids that did not come; each question once. */
   lies(nowMs: number): readonly { readonly peerId: string; readonly ids: ReadonlySet<HashHex> }[] {
     const lies: { peerId: string; ids: ReadonlySet<HashHex> }[] = [];
-    for (const [peerId, { late, patienceMs }] of this.#peers) {
+    for (const [peerId, { late, gracePeriodMs }] of this.#peers) {
       for (const each of late) {
         const { heardAtMs, isSettled, ids } = each;
-        if (isSettled || heardAtMs === undefined || nowMs - heardAtMs < patienceMs) continue;
+        if (isSettled || heardAtMs === undefined || nowMs - heardAtMs < gracePeriodMs) continue;
         each.isSettled = true;
         lies.push({ peerId, ids });
       }

@@ -91,7 +91,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
   const onAdmitted = (): void => {
     admitted++;
   };
-  const punished: string[] = [];
+  const penalized: string[] = [];
   const vain: { peer: string; holdMs: number; points: number }[] = [];
   const ahead: Transaction[] = [];
   const verifyAhead = (all: readonly IdentifiedTx[]) => void ahead.push(...all.map(({ tx }) => tx));
@@ -103,7 +103,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
     peers,
     pool: { ...pool, passedOver, verifyAhead },
     metrics,
-    punish: ({ id }) => punished.push(id),
+    penalize: ({ id }) => penalized.push(id),
     inVain: ({ id }, holdMs, points) => vain.push({ peer: id, holdMs, points }),
     isFinal,
     isCurrent,
@@ -127,7 +127,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
     metrics,
     relay,
     receive,
-    punished,
+    penalized,
     vain,
     ahead,
     idsSent,
@@ -396,17 +396,17 @@ describe("TxRelay", () => {
   });
 
   it("closes the link of a peer that passes on what nobody may pass on", () => {
-    const { relay, receive, all, punished } = world(2, { refuse: () => "TX_SIGNATURE" });
+    const { relay, receive, all, penalized } = world(2, { refuse: () => "TX_SIGNATURE" });
     relay.announced(first(all), [witnessIdOf(txOf(0))]);
     receive(first(all), [txOf(0)]);
-    expect(punished).toEqual(["p0"]);
+    expect(penalized).toEqual(["p0"]);
   });
 
   it("closes no link for what only the chain's state refuses", () => {
-    const { relay, receive, all, punished } = world(2, { refuse: () => "TX_CONFLICT" });
+    const { relay, receive, all, penalized } = world(2, { refuse: () => "TX_CONFLICT" });
     relay.announced(first(all), [witnessIdOf(txOf(0))]);
     receive(first(all), [txOf(0)]);
-    expect(punished).toEqual([]);
+    expect(penalized).toEqual([]);
   });
 
   it("keeps a child that comes before its parent, and takes it in after it", () => {

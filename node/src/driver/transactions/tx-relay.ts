@@ -22,25 +22,25 @@ import { EarlyTransactions } from "../../mempool/early-transactions.ts";
 import type { Clock, Metrics, Peer, Transport } from "../../ports.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
-import { hasRoom } from "../sync/block-responses.ts";
-import { LateAnswers } from "./late-responses.ts";
+import { hasSendCapacity } from "../sync/block-responses.ts";
+import { LateResponses } from "./late-responses.ts";
 import { RecentIds } from "./recent-ids.ts";
 import { TxAnnouncements } from "./tx-announcements.ts";
-import { ANSWER_MS, TxWants, type WantLimits } from "./tx-wants.ts";
+import { RESPONSE_MS, TxWants, type WantLimits } from "./tx-wants.ts";
 
 /** At least so many of the last blocks' ids are known, and at most twice as many. */
 const FINAL_IDS = 10_000;
 /** A question and its answer both wait behind consensus, each for up to two T_propose. */
-const PATIENCE_PROPOSALS = 4;
+const GRACE_PROPOSALS = 4;
 
 /** A peer's own questions wait while its answer is checked. With 1,000 in an answer they waited too long. */
-const VALIDATOR_WANTS: WantLimits = { perQuestion: 250, offers: 20_000 };
-const STRANGER_WANTS: WantLimits = { perQuestion: 100, offers: 1_000 };
+const VALIDATOR_WANTS: WantLimits = { perRequest: 250, offers: 20_000 };
+const UNTRUSTED_WANTS: WantLimits = { perRequest: 100, offers: 1_000 };
 
 /** Of ids in a row that a peer announced and did not deliver, one point for each so many. */
 const IDS_PER_POINT = 4;
 /** So many are forgiven who brought something: an honest pool drops what it has announced where it is full. */
-const FORGIVEN_IDS = STRANGER_WANTS.perQuestion;
+const FORGIVEN_IDS = UNTRUSTED_WANTS.perRequest;
 /** Of one peer, transactions that wait for their parents for free. */
 const FREE_EARLY = 50;
 /** A peer that did not deliver waits so long for each id, and MAX_HOLD_MS at most. */
@@ -95,7 +95,7 @@ export interface TxRelayOptions {
   readonly pool: TxPool;
   readonly core: Pick<CoreView, "proposeMs">;
   readonly metrics: Metrics;
-  readonly punish: (peer: Peer, reason: string) => void;
+  readonly penalize: (peer: Peer, reason: string) => void;
   /** A peer has made this node work in vain: what its work waits for, and what it is charged. */
   readonly inVain: (peer: Peer, holdMs: number, points: number) => void;
   /** Whether a transaction of this id is in the chain. */
@@ -110,13 +110,13 @@ export class TxRelay {
   readonly #options: TxRelayOptions;
   readonly #announcements: TxAnnouncements;
   readonly #wants = new TxWants();
-  readonly #late = new LateAnswers();
+  readonly #late = new LateResponses();
   readonly #early = new EarlyTransactions();
   /** The transaction ids of the last blocks: peers may still announce them. */
   readonly #final = new RecentIds(FINAL_IDS);
   /** By peer: ids that it did not deliver since it last brought something, less what is forgiven. */
   readonly #undelivered = new Map<string, number>();
-  #saidAgainAtMs = -Infinity;
+  #reannouncedAtMs = -Infinity;
 
   constructor(options: TxRelayOptions) {
     this.#options = options;
@@ -147,7 +147,7 @@ export class TxRelay {
   /** Ids that a peer has: asks for those that are neither here nor on their way. */
   announced(peer: Peer, witnessIds: readonly Uint8Array[]): void {
     const { metrics, clock } = this.#options;
-    const limits = this.#isValidator(peer.id) ? VALIDATOR_WANTS : STRANGER_WANTS;
+    const limits = this.#isValidator(peer.id) ? VALIDATOR_WANTS : UNTRUSTED_WANTS;
     this.#late.heard(peer.id, clock.monotonicMs());
     let refused = 0;
     for (const id of witnessIds) {
@@ -160,7 +160,7 @@ export class TxRelay {
 
   /** Answers a peer's request with what is here and fits. */
   requested(peer: Peer, witnessIds: readonly Uint8Array[]): void {
-    if (!hasRoom(this.#options, peer.id)) {
+    if (!hasSendCapacity(this.#options, peer.id)) {
       this.#options.metrics.count("p2p_dropped_total", { reason: "answerRoom" });
       return;
     }
@@ -179,7 +179,7 @@ export class TxRelay {
   /** Takes bodies, one a piece; of a stranger only those that were asked for count. What a piece costs at least, in ms. */
   received(peer: Peer, transactions: readonly Transaction[]): () => number | undefined {
     // Not for strangers: the work of other threads is in nobody's budget.
-    const most = this.#isValidator(peer.id) ? VALIDATOR_WANTS.perQuestion : 0;
+    const most = this.#isValidator(peer.id) ? VALIDATOR_WANTS.perRequest : 0;
     const named = transactions.slice(0, most).map(identify);
     const isNew = ({ witnessId }: IdentifiedTx): boolean => !this.#isHere(toHex(witnessId));
     this.#options.pool.verifyAhead?.(named.filter(isNew));
@@ -211,10 +211,10 @@ export class TxRelay {
     this.#wants.dropSettled((hex) => this.#isHere(hex));
     for (const peerId of this.#wants.announcers()) this.#ask(peerId);
     const nowMs = this.#options.clock.monotonicMs();
-    if (nowMs - this.#saidAgainAtMs < this.#patienceMs()) return;
+    if (nowMs - this.#reannouncedAtMs < this.#gracePeriodMs()) return;
     const passedOver = this.#options.pool.passedOver(MAX_TX_IDS);
     if (passedOver.length === 0) return;
-    this.#saidAgainAtMs = nowMs;
+    this.#reannouncedAtMs = nowMs;
     for (const witnessId of passedOver) this.#announcements.add(witnessId);
   }
 
@@ -223,8 +223,9 @@ export class TxRelay {
     const { clock, peers } = this.#options;
     const nowMs = clock.monotonicMs();
     this.#early.expire(nowMs);
-    const answerMs = (id: string) => (this.#isValidator(id) ? this.#patienceMs() : ANSWER_MS);
-    for (const { peerId, ids, sentAtMs } of this.#wants.overdue(nowMs, answerMs)) {
+    const responseMs = (id: string) =>
+      this.#isValidator(id) ? this.#gracePeriodMs() : RESPONSE_MS;
+    for (const { peerId, ids, sentAtMs } of this.#wants.overdue(nowMs, responseMs)) {
       const peer = peers.get(peerId)?.peer;
       const missing = this.#missing(ids);
       // A late validator is not held: its answer and its own questions would wait, and be late in turn.
@@ -254,8 +255,8 @@ export class TxRelay {
    * After so long a validator's answer is given up, and what blocks pass over is announced again. It follows the
    * measured timeouts: in an overloaded network a fixed time had each body sent six times.
    */
-  #patienceMs(): number {
-    return Math.max(ANSWER_MS, PATIENCE_PROPOSALS * this.#options.core.proposeMs);
+  #gracePeriodMs(): number {
+    return Math.max(RESPONSE_MS, GRACE_PROPOSALS * this.#options.core.proposeMs);
   }
 
   #isHere(hex: HashHex): boolean {
@@ -276,7 +277,7 @@ export class TxRelay {
     const nowMs = clock.monotonicMs();
     if (this.#late.isAwaited(peerId, nowMs)) return;
     const isHere = (hex: HashHex): boolean => this.#isHere(hex);
-    const witnessIds = this.#wants.question(peerId, nowMs, isHere);
+    const witnessIds = this.#wants.request(peerId, nowMs, isHere);
     if (witnessIds.length > 0) outbound.to(peerId, { type: "getTxs", witnessIds });
   }
 
@@ -296,7 +297,7 @@ export class TxRelay {
     const taken = this.#take(identified, "peer");
     if (taken.ok || taken.code === "TX_KNOWN") this.#undelivered.set(peer.id, -FORGIVEN_IDS);
     else if (FAULTS.has(taken.code)) {
-      this.#punish(peer, taken.code);
+      this.#penalize(peer, taken.code);
       return false;
     } else if (taken.code === "TX_INPUT_MISSING") {
       // It spends what is not here yet, or what is not there any more, or what never was.
@@ -310,8 +311,8 @@ export class TxRelay {
     return true;
   }
 
-  #punish(peer: Peer, code: string): void {
-    this.#options.punish(peer, `a transaction that nobody may pass on: ${code}`);
+  #penalize(peer: Peer, code: string): void {
+    this.#options.penalize(peer, `a transaction that nobody may pass on: ${code}`);
   }
 
   /** The peer's work waits for so many that did not come, or that are of no use. */
@@ -338,7 +339,7 @@ export class TxRelay {
       if (taken.ok) continue;
       if (taken.code === "TX_INPUT_MISSING")
         this.#early.keep({ ...early, tx, peerId }, this.#options.clock.monotonicMs());
-      else if (FAULTS.has(taken.code) && peer !== undefined) this.#punish(peer, taken.code);
+      else if (FAULTS.has(taken.code) && peer !== undefined) this.#penalize(peer, taken.code);
     }
   }
 }

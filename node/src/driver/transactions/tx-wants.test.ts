@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { ANSWER_MS, TxWants } from "./tx-wants.ts";
+import { RESPONSE_MS, TxWants } from "./tx-wants.ts";
 
-const LIMITS = { perQuestion: 3, offers: 5 };
+const LIMITS = { perRequest: 3, offers: 5 };
 const PEERS = ["a", "b", "c"];
 const hexOf = (i: number): string => `id${i}`;
 const idOf = (i: number): Uint8Array => Uint8Array.of(i);
@@ -33,8 +33,8 @@ describe("TxWants", () => {
           if (one.do === "offer") {
             wants.offered(one.peer, hexOf(one.id), { id: idOf(one.id), limits: LIMITS });
           } else if (one.do === "ask") {
-            const ids = wants.question(one.peer, nowMs, nothingIsHere).map(([i]) => i ?? 0);
-            expect(ids.length).toBeLessThanOrEqual(LIMITS.perQuestion);
+            const ids = wants.request(one.peer, nowMs, nothingIsHere).map(([i]) => i ?? 0);
+            expect(ids.length).toBeLessThanOrEqual(LIMITS.perRequest);
             if (ids.length > 0) {
               expect(asked.has(one.peer)).toBe(false);
               for (const others of asked.values())
@@ -52,12 +52,12 @@ describe("TxWants", () => {
             wants.disconnected(one.peer);
             asked.delete(one.peer);
           } else {
-            nowMs += ANSWER_MS;
+            nowMs += RESPONSE_MS;
             for (const { peerId } of wants.overdue(nowMs)) asked.delete(peerId);
             expect(asked.size).toBe(0);
           }
           expect(wants.size).toBeLessThanOrEqual(
-            PEERS.length * (LIMITS.offers + LIMITS.perQuestion),
+            PEERS.length * (LIMITS.offers + LIMITS.perRequest),
           );
         }
         for (const peer of PEERS) wants.disconnected(peer);
@@ -71,10 +71,10 @@ describe("TxWants", () => {
     const wants = new TxWants();
     for (const peer of PEERS) wants.offered(peer, hexOf(1), { id: idOf(1), limits: LIMITS });
     const asked: string[] = [];
-    for (let nowMs = 0; nowMs < 10 * ANSWER_MS; nowMs += ANSWER_MS) {
+    for (let nowMs = 0; nowMs < 10 * RESPONSE_MS; nowMs += RESPONSE_MS) {
       wants.overdue(nowMs);
       for (const peer of wants.announcers())
-        if (wants.question(peer, nowMs, nothingIsHere).length > 0) asked.push(peer);
+        if (wants.request(peer, nowMs, nothingIsHere).length > 0) asked.push(peer);
     }
     expect(asked).toEqual(PEERS);
     expect(wants.size).toBe(0);
@@ -83,7 +83,7 @@ describe("TxWants", () => {
   it("asks for nothing that has come meanwhile", () => {
     const wants = new TxWants();
     wants.offered("a", hexOf(1), { id: idOf(1), limits: LIMITS });
-    expect(wants.question("a", 0, () => true)).toEqual([]);
+    expect(wants.request("a", 0, () => true)).toEqual([]);
     expect(wants.size).toBe(0);
   });
 });

@@ -1,6 +1,6 @@
 // Which transactions are wanted and who has them: ids that peers announced and that are not here. Each is asked
 // of one peer at a time; where that one does not deliver, of the next that announced it. What always holds:
-// - a peer is asked one question at a time, of at most `perQuestion` ids;
+// - a peer is asked one question at a time, of at most `perRequest` ids;
 // - of each peer at most `offers` ids are remembered, so a flood of ids takes no place from anybody else;
 // - an id is forgotten with the last peer that announced it.
 // Pure of the world: the caller brings the time and sends the questions. Called by tx-relay.ts.
@@ -9,14 +9,14 @@ import type { HashHex } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 
 /** How long a peer has for its answer, at least. */
-export const ANSWER_MS = 2_000;
+export const RESPONSE_MS = 2_000;
 
 export interface WantLimits {
-  readonly perQuestion: number;
+  readonly perRequest: number;
   readonly offers: number;
 }
 
-interface Question {
+interface PeerRequest {
   readonly ids: Set<HashHex>;
   readonly sentAtMs: number;
   /** Bodies that came for it. */
@@ -27,7 +27,7 @@ interface Announcer {
   readonly limits: WantLimits;
   /** What it has and was not asked for yet, in the order in which it said so. */
   readonly offered: Set<HashHex>;
-  question: Question | undefined;
+  request: PeerRequest | undefined;
 }
 
 interface Want {
@@ -37,7 +37,7 @@ interface Want {
   isAsked: boolean;
 }
 
-export interface Unanswered {
+export interface OverdueRequest {
   readonly peerId: string;
   readonly ids: ReadonlySet<HashHex>;
   readonly sentAtMs: number;
@@ -59,7 +59,7 @@ export class TxWants {
   ): boolean {
     const announcer = this.#announcers.get(peerId) ?? newAnnouncer(limits);
     this.#announcers.set(peerId, announcer);
-    if (announcer.offered.has(hex) || announcer.question?.ids.has(hex) === true) return true;
+    if (announcer.offered.has(hex) || announcer.request?.ids.has(hex) === true) return true;
     if (announcer.offered.size >= announcer.limits.offers) return false;
     const want = this.#wants.get(hex) ?? { id, offers: 0, isAsked: false };
     want.offers++;
@@ -69,17 +69,13 @@ export class TxWants {
   }
 
   /** What to ask of this peer now: nothing where a question to it is open, nor what is here meanwhile. */
-  question(
-    peerId: string,
-    nowMs: number,
-    isHere: (hex: HashHex) => boolean,
-  ): readonly Uint8Array[] {
+  request(peerId: string, nowMs: number, isHere: (hex: HashHex) => boolean): readonly Uint8Array[] {
     const announcer = this.#announcers.get(peerId);
-    if (announcer === undefined || announcer.question !== undefined) return [];
+    if (announcer === undefined || announcer.request !== undefined) return [];
     const ids: Uint8Array[] = [];
     const asked = new Set<HashHex>();
     for (const hex of announcer.offered) {
-      if (asked.size >= announcer.limits.perQuestion) break;
+      if (asked.size >= announcer.limits.perRequest) break;
       const want = this.#wants.get(hex);
       invariant(want !== undefined, "what is offered is wanted");
       if (want.isAsked) continue;
@@ -93,15 +89,15 @@ export class TxWants {
       asked.add(hex);
       ids.push(want.id);
     }
-    if (asked.size > 0) announcer.question = { ids: asked, sentAtMs: nowMs, delivered: 0 };
+    if (asked.size > 0) announcer.request = { ids: asked, sentAtMs: nowMs, delivered: 0 };
     return ids;
   }
 
   /** A body came from this peer: whether it was asked for it. */
   delivered(peerId: string, hex: HashHex): boolean {
-    const question = this.#announcers.get(peerId)?.question;
-    if (question?.ids.delete(hex) !== true) return false;
-    question.delivered++;
+    const request = this.#announcers.get(peerId)?.request;
+    if (request?.ids.delete(hex) !== true) return false;
+    request.delivered++;
     this.#notAsked(hex);
     return true;
   }
@@ -112,9 +108,9 @@ export class TxWants {
    */
   answered(peerId: string): void {
     const announcer = this.#announcers.get(peerId);
-    if (announcer?.question === undefined || announcer.question.delivered === 0) return;
-    const { ids } = announcer.question;
-    announcer.question = undefined;
+    if (announcer?.request === undefined || announcer.request.delivered === 0) return;
+    const { ids } = announcer.request;
+    announcer.request = undefined;
     for (const hex of ids) {
       const want = this.#wants.get(hex);
       invariant(want !== undefined, "what is asked for is wanted");
@@ -127,15 +123,15 @@ export class TxWants {
   /** Ends the questions that nobody answered; whom each was put to, and what did not come. */
   overdue(
     nowMs: number,
-    answerMs: (peerId: string) => number = () => ANSWER_MS,
-  ): readonly Unanswered[] {
-    const over: Unanswered[] = [];
+    responseMs: (peerId: string) => number = () => RESPONSE_MS,
+  ): readonly OverdueRequest[] {
+    const over: OverdueRequest[] = [];
     for (const [peerId, announcer] of this.#announcers) {
-      const { question } = announcer;
-      if (question === undefined || nowMs - question.sentAtMs < answerMs(peerId)) continue;
-      announcer.question = undefined;
-      for (const hex of question.ids) this.#notAsked(hex);
-      over.push({ peerId, ids: question.ids, sentAtMs: question.sentAtMs });
+      const { request } = announcer;
+      if (request === undefined || nowMs - request.sentAtMs < responseMs(peerId)) continue;
+      announcer.request = undefined;
+      for (const hex of request.ids) this.#notAsked(hex);
+      over.push({ peerId, ids: request.ids, sentAtMs: request.sentAtMs });
     }
     return over;
   }
@@ -143,17 +139,17 @@ export class TxWants {
   /** Ends the questions for which nothing is missing any more: a peer says nothing of what a block took from it. */
   dropSettled(isHere: (hex: HashHex) => boolean): void {
     for (const announcer of this.#announcers.values()) {
-      const ids = announcer.question?.ids;
+      const ids = announcer.request?.ids;
       if (ids === undefined || ![...ids].every(isHere)) continue;
-      announcer.question = undefined;
+      announcer.request = undefined;
       for (const hex of ids) this.#notAsked(hex);
     }
   }
 
   /** Peers that have announced what could be asked for. */
   *announcers(): Iterable<string> {
-    for (const [peerId, { offered, question }] of this.#announcers)
-      if (offered.size > 0 && question === undefined) yield peerId;
+    for (const [peerId, { offered, request }] of this.#announcers)
+      if (offered.size > 0 && request === undefined) yield peerId;
   }
 
   disconnected(peerId: string): void {
@@ -166,7 +162,7 @@ export class TxWants {
       want.offers--;
       this.#dropUnoffered(hex, want);
     }
-    for (const hex of announcer.question?.ids ?? []) this.#notAsked(hex);
+    for (const hex of announcer.request?.ids ?? []) this.#notAsked(hex);
   }
 
   #notAsked(hex: HashHex): void {
@@ -184,5 +180,5 @@ export class TxWants {
 const newAnnouncer = (limits: WantLimits): Announcer => ({
   limits,
   offered: new Set(),
-  question: undefined,
+  request: undefined,
 });

@@ -20,14 +20,14 @@ const facts = (changes: Partial<SyncFacts>): SyncFacts => ({
   open: [],
   waiting: new Set(),
   isFull: false,
-  patienceMs: 500,
+  gracePeriodMs: 500,
   ...changes,
 });
 const peer = (id: string, height: number, more: Partial<SyncPeer> = {}): SyncPeer => ({
   id,
   height,
   baseHeight: 1,
-  standing: "validator",
+  tier: "validator",
   failures: 0,
   window: 20,
   ...more,
@@ -56,8 +56,8 @@ describe("planRequests", () => {
 
   it("asks validators first, then peers that have answered, then strangers; each failure costs a place", () => {
     const peers = [
-      peer("stranger", 290, { standing: "stranger" }),
-      peer("proven", 250, { standing: "proven" }),
+      peer("untrusted", 290, { tier: "untrusted" }),
+      peer("proven", 250, { tier: "proven" }),
       peer("failed", 260, { failures: 3 }),
       peer("validator", 240),
       peer("late", 270, { failures: 1 }),
@@ -66,14 +66,14 @@ describe("planRequests", () => {
       "validator",
       "late",
       "proven",
-      "stranger",
+      "untrusted",
       "failed",
     ]);
   });
 
   it("leaves strangers no more than two requests, whatever they claim", () => {
     const strangers = Array.from({ length: 8 }, (_, i) =>
-      peer(`s${i}`, 2 ** 40, { standing: "stranger" }),
+      peer(`s${i}`, 2 ** 40, { tier: "untrusted" }),
     );
     const plan = planRequests(facts({ peers: [...strangers, peer("v", 30)] }));
     expect(plan.map(({ peerId }) => peerId)).toEqual(["v", "s0", "s1"]);
@@ -89,7 +89,7 @@ describe("planRequests", () => {
   });
 
   it("asks a second peer for the lowest range once it has waited too long, and no third", () => {
-    const peers = [peer("a", 50), peer("b", 50), peer("c", 50, { standing: "stranger" })];
+    const peers = [peer("a", 50), peer("b", 50), peer("c", 50, { tier: "untrusted" })];
     const waiting = new Set(Array.from({ length: 20 }, (_, i) => 31 + i));
     const early = facts({ peers, waiting, open: [request("a", 11)] });
     expect(planRequests(early)).toEqual([]);
@@ -112,13 +112,13 @@ describe("planRequests", () => {
   });
 
   it("never asks a height twice, stays in bounds, and is not moved far by liars", () => {
-    const standing = fc.constantFrom("validator", "proven", "stranger");
+    const tier = fc.constantFrom("validator", "proven", "untrusted");
     fc.assert(
       fc.property(
-        fc.array(fc.tuple(fc.nat(1_000_000_000), standing), { maxLength: 12 }),
+        fc.array(fc.tuple(fc.nat(1_000_000_000), tier), { maxLength: 12 }),
         fc.array(fc.integer({ min: 11, max: 120 }), { maxLength: 40 }),
         (claims, waiting) => {
-          const peers = claims.map(([height, of], i) => peer(`p${i}`, height, { standing: of }));
+          const peers = claims.map(([height, of], i) => peer(`p${i}`, height, { tier: of }));
           const plan = planRequests(facts({ peers, waiting: new Set(waiting) }));
           const asked = plan.flatMap(({ fromHeight, count }) =>
             Array.from({ length: count }, (_, i) => fromHeight + i),
@@ -151,8 +151,8 @@ describe("isOwnConsensusEnough", () => {
   });
 
   it("is not hurried by what strangers claim", () => {
-    expect(isEnough({ peers: [peer("s", 2 ** 40, { standing: "stranger" })] })).toBe(true);
-    expect(isEnough({ peers: [peer("p", 12, { standing: "proven" })] })).toBe(false);
+    expect(isEnough({ peers: [peer("s", 2 ** 40, { tier: "untrusted" })] })).toBe(true);
+    expect(isEnough({ peers: [peer("p", 12, { tier: "proven" })] })).toBe(false);
   });
 });
 

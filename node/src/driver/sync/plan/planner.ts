@@ -13,7 +13,7 @@ import type { Height } from "@timecoin/protocol/types/chain";
 
 export const MAX_PARALLEL = 6;
 export const MAX_AHEAD = 512;
-const MAX_STRANGERS = 2;
+const MAX_UNTRUSTED = 2;
 
 export interface SyncOptions {
   /** Blocks in the first request to a peer. */
@@ -24,7 +24,7 @@ export interface SyncOptions {
   readonly graceMs: number;
 }
 
-export type Standing = "validator" | "proven" | "stranger";
+export type PeerTier = "validator" | "proven" | "untrusted";
 
 /** What is known of one peer. */
 export interface SyncPeer {
@@ -32,7 +32,7 @@ export interface SyncPeer {
   /** Claimed, unverified. */
   readonly height: Height;
   readonly baseHeight: Height;
-  readonly standing: Standing;
+  readonly tier: PeerTier;
   /** Failed answers, of this link and those before it; good ones take them back. */
   readonly failures: number;
   /** Blocks to ask of it at a time. */
@@ -67,7 +67,7 @@ export interface SyncFacts {
   /** As many bytes wait as may. */
   readonly isFull: boolean;
   /** So long the lowest range may wait before a second peer is asked. */
-  readonly patienceMs: number;
+  readonly gracePeriodMs: number;
 }
 
 /** Ranges to request now: each free peer gets the lowest range that nobody has and it claims. */
@@ -76,7 +76,7 @@ export function planRequests(facts: SyncFacts): readonly SyncRange[] {
   if (!facts.peers.some(({ height }) => height > headHeight)) return [];
   const plan = new Plan(facts);
   for (const peer of byMerit(facts.peers)) plan.offer(peer);
-  const second = open.length === 0 ? undefined : secondAsk(facts, plan.busy);
+  const second = open.length === 0 ? undefined : backupRequest(facts, plan.busy);
   return second === undefined ? plan.ranges : [...plan.ranges, second];
 }
 
@@ -98,7 +98,7 @@ export function isOwnConsensusEnough(
   const { votes, urgent, headHeight, aheadSinceMs, nowMs, peers } = facts;
   if (!votes || urgent) return false;
   const isBehind = peers.some(
-    ({ standing, height }) => standing !== "stranger" && height > headHeight + 1,
+    ({ tier, height }) => tier !== "untrusted" && height > headHeight + 1,
   );
   return !isBehind && nowMs - aheadSinceMs < graceMs;
 }
@@ -108,7 +108,7 @@ class Plan {
   readonly busy: Set<string>;
   readonly #facts: SyncFacts;
   readonly #taken: Set<Height>;
-  #strangers: number;
+  #untrusted: number;
 
   constructor(facts: SyncFacts) {
     const { open, waiting, peers } = facts;
@@ -116,22 +116,22 @@ class Plan {
     this.busy = new Set(open.map(({ peerId }) => peerId));
     this.#taken = new Set(waiting);
     for (const { fromHeight, count } of open) this.#take(fromHeight, count);
-    this.#strangers = peers.filter(
-      ({ id, standing }) => standing === "stranger" && this.busy.has(id),
+    this.#untrusted = peers.filter(
+      ({ id, tier }) => tier === "untrusted" && this.busy.has(id),
     ).length;
   }
 
-  offer({ id, standing, height, baseHeight, window }: SyncPeer): void {
+  offer({ id, tier, height, baseHeight, window }: SyncPeer): void {
     const { open, headHeight, isFull } = this.#facts;
     if (open.length + this.ranges.length >= MAX_PARALLEL || this.busy.has(id)) return;
-    if (standing === "stranger" && this.#strangers >= MAX_STRANGERS) return;
+    if (tier === "untrusted" && this.#untrusted >= MAX_UNTRUSTED) return;
     const limit = headHeight + (isFull ? 1 : MAX_AHEAD);
     const range = this.#lowestFree(Math.min(limit, height), window);
     if (range === undefined || range.fromHeight < baseHeight) return;
     this.ranges.push({ peerId: id, ...range });
     this.busy.add(id);
     this.#take(range.fromHeight, range.count);
-    if (standing === "stranger") this.#strangers++;
+    if (tier === "untrusted") this.#untrusted++;
   }
 
   #take(fromHeight: Height, count: number): void {
@@ -149,15 +149,15 @@ class Plan {
 }
 
 /** The range that holds the block that everything waits for, for one more peer where its first is slow. */
-function secondAsk(facts: SyncFacts, busy: ReadonlySet<string>): SyncRange | undefined {
-  const { open, nowMs, patienceMs, peers, waiting } = facts;
+function backupRequest(facts: SyncFacts, busy: ReadonlySet<string>): SyncRange | undefined {
+  const { open, nowMs, gracePeriodMs, peers, waiting } = facts;
   let fromHeight = facts.headHeight + 1;
   while (waiting.has(fromHeight)) fromHeight++;
   const endOf = (request: SyncRange): Height => request.fromHeight + request.count;
   const [first, another] = open.filter(
     (request) => request.fromHeight <= fromHeight && endOf(request) > fromHeight,
   );
-  if (first === undefined || another !== undefined || nowMs - first.sentAtMs < patienceMs)
+  if (first === undefined || another !== undefined || nowMs - first.sentAtMs < gracePeriodMs)
     return undefined;
   const peer = byMerit(peers).find(
     ({ id, height, baseHeight }) =>
@@ -168,9 +168,9 @@ function secondAsk(facts: SyncFacts, busy: ReadonlySet<string>): SyncRange | und
   return { peerId: peer.id, fromHeight, count };
 }
 
-const PLACE: Readonly<Record<Standing, number>> = { validator: 0, proven: 1, stranger: 2 };
+const TIER_RANK: Readonly<Record<PeerTier, number>> = { validator: 0, proven: 1, untrusted: 2 };
 
-const meritOf = ({ standing, failures }: SyncPeer): number => PLACE[standing] + failures;
+const meritOf = ({ tier, failures }: SyncPeer): number => TIER_RANK[tier] + failures;
 
 function byMerit(peers: readonly SyncPeer[]): readonly SyncPeer[] {
   return [...peers].sort(

@@ -56,20 +56,20 @@ export class ChoosingSnapshot implements Phase {
       .preferred(serving)
       .flatMap(({ offer }) => (typeof offer === "object" ? [offer.manifest.height] : []));
     // The peers that are linked so far may be the quickest few. Only a validator's offer ends the wait early.
-    const isAnswered =
+    const haveAllResponded =
       peers.every(({ offer }) => offer !== undefined) &&
       serving.some(({ peer }) => this.#tools.peers.isValidator(peer));
     if (heights.length === 0) {
       this.#nobody(waitedMs);
-    } else if (isAnswered || waitedMs >= OFFERS_MS) {
+    } else if (haveAllResponded || waitedMs >= OFFERS_MS) {
       const height = Math.max(...heights);
       log.info({ height, trusted: trust.height }, "joining by snapshot: proving its block");
       enter(new ProvingBlock(this.#tools, height));
     }
   }
 
-  blocksCame(from: JoinedPeer, asked: Range, blocks: readonly CertifiedBlock[]): void {
-    const { peers, punish, refuseFirst, log, trust, end } = this.#tools;
+  onBlocks(from: JoinedPeer, asked: Range, blocks: readonly CertifiedBlock[]): void {
+    const { peers, penalize, refuseFirst, log, trust, end } = this.#tools;
     // For an attempt before this one.
     if (asked.fromHeight !== FIRST_BLOCK.fromHeight) return;
     const [first] = blocks;
@@ -79,7 +79,7 @@ export class ChoosingSnapshot implements Phase {
     }
     const refusal = blocks.length > 1 ? "more than it was asked for" : refuseFirst(first);
     if (refusal !== undefined) {
-      punish(from.peer, `block 1: ${refusal}`);
+      penalize(from.peer, `block 1: ${refusal}`);
       return;
     }
     log.warn(

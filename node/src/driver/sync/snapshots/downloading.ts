@@ -8,7 +8,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import { ChunkPlan } from "./chunk-plan.ts";
 import type { JoinedPeer } from "./joined-peers.ts";
-import { type ChunkQuestion, type JoinTools, MAX_WRITES, type Phase } from "./phase.ts";
+import { type ChunkPeerRequest, type JoinTools, MAX_WRITES, type Phase } from "./phase.ts";
 import type { Chosen } from "./proving.ts";
 
 /** It doubles with each of a peer's failures in a row, so that a slow link still brings chunks. */
@@ -21,7 +21,7 @@ const STUCK_MS = 10_000;
 /** As before, where the snapshots of all others did not come either: they may only be slow. */
 const ALL_SLOW_MS = 60_000;
 
-export class TakingChunks implements Phase {
+export class DownloadingChunks implements Phase {
   readonly #tools: JoinTools;
   readonly #chosen: Chosen;
   readonly #plan: ChunkPlan;
@@ -30,14 +30,14 @@ export class TakingChunks implements Phase {
   /** The peers that have offered it. */
   readonly #offeredBy = new Set<string>();
   /** When a right chunk came last. */
-  #cameAtMs: number;
+  #lastChunkAtMs: number;
 
   constructor(tools: JoinTools, chosen: Chosen) {
     this.#tools = tools;
     this.#chosen = chosen;
     this.#plan = new ChunkPlan(chosen.offer.manifest.chunks.length);
     this.#offeredAtMs = tools.clock.monotonicMs();
-    this.#cameAtMs = this.#offeredAtMs;
+    this.#lastChunkAtMs = this.#offeredAtMs;
   }
 
   get maxHeight(): Height {
@@ -74,8 +74,8 @@ export class TakingChunks implements Phase {
     }
   }
 
-  chunkCame(from: JoinedPeer, { key, index }: ChunkQuestion, records: Uint8Array): void {
-    const { clock, peers, punish, metrics, write, sink } = this.#tools;
+  onChunk(from: JoinedPeer, { key, index }: ChunkPeerRequest, records: Uint8Array): void {
+    const { clock, peers, penalize, metrics, write, sink } = this.#tools;
     const plan = this.#plan;
     // A chunk of the snapshot that was taken before.
     if (key !== this.#chosen.offer.key) return;
@@ -91,17 +91,17 @@ export class TakingChunks implements Phase {
       typeof utxos === "string" ? utxos : refuseChunk(this.#chosen.offer.manifest, index, utxos);
     if (typeof utxos === "string" || refusal !== undefined) {
       plan.failed(index);
-      punish(from.peer, `chunk ${index} of snapshot ${this.maxHeight}: ${refusal}`);
+      penalize(from.peer, `chunk ${index} of snapshot ${this.maxHeight}: ${refusal}`);
       return;
     }
     from.failures = 0;
     if (!plan.came(index)) return;
-    this.#cameAtMs = clock.monotonicMs();
+    this.#lastChunkAtMs = clock.monotonicMs();
     metrics.gauge("state_sync_progress_ratio", plan.done / plan.count);
     write((done) => sink.outputs(utxos, done));
   }
 
-  chunkLost({ key, index }: ChunkQuestion): void {
+  onChunkLost({ key, index }: ChunkPeerRequest): void {
     if (key === this.#chosen.offer.key) this.#plan.failed(index);
   }
 
@@ -114,8 +114,8 @@ export class TakingChunks implements Phase {
     const others = peers
       .all()
       .filter((peer) => typeof peer.offer === "object" && !this.#isOffered(peer));
-    const patienceMs = others.some((peer) => !peers.isSetAside(peer)) ? STUCK_MS : ALL_SLOW_MS;
-    return others.length > 0 && nowMs - this.#cameAtMs >= patienceMs;
+    const gracePeriodMs = others.some((peer) => !peers.isSetAside(peer)) ? STUCK_MS : ALL_SLOW_MS;
+    return others.length > 0 && nowMs - this.#lastChunkAtMs >= gracePeriodMs;
   }
 
   #isOffered({ offer }: JoinedPeer): boolean {
@@ -124,9 +124,9 @@ export class TakingChunks implements Phase {
 
   #ask(from: JoinedPeer, index: number): void {
     const { key } = this.#chosen.offer;
-    const question = { kind: "chunk", height: this.maxHeight, key, index } as const;
+    const request = { kind: "chunk", height: this.maxHeight, key, index } as const;
     const timeoutMs = Math.min(MAX_CHUNK_MS, CHUNK_MS * 2 ** from.failures);
-    if (!this.#tools.peers.ask(from, question, timeoutMs)) this.#plan.failed(index);
+    if (!this.#tools.peers.ask(from, request, timeoutMs)) this.#plan.failed(index);
   }
 }
 

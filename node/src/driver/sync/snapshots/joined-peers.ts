@@ -25,7 +25,7 @@ export interface Offer {
   readonly key: string;
 }
 
-export type Question =
+export type PeerRequest =
   | { readonly kind: "snapshot"; readonly maxHeight: Height }
   | { readonly kind: "blocks"; readonly fromHeight: Height; readonly count: number }
   /** `height` of the snapshot, `key` of the offer whose chunk it is. */
@@ -36,8 +36,8 @@ export type Question =
       readonly index: number;
     };
 
-interface OpenQuestion {
-  readonly question: Question;
+interface OpenRequest {
+  readonly request: PeerRequest;
   readonly requestId: number;
   readonly askedAtMs: number;
   readonly untilMs: number;
@@ -51,7 +51,7 @@ export class JoinedPeer {
   offer: Offer | "none" | undefined;
   /** It has another block at the trusted height. */
   disagrees = false;
-  open: OpenQuestion | undefined;
+  open: OpenRequest | undefined;
   failures = 0;
   /** Its last answer was late. */
   isSlow = false;
@@ -100,10 +100,10 @@ export class JoinedPeers {
   }
 
   /** What it was asked and did not answer. */
-  disconnected(peerId: string): Question | undefined {
+  disconnected(peerId: string): PeerRequest | undefined {
     const open = this.#peers.get(peerId)?.open;
     this.#peers.delete(peerId);
-    return open?.question;
+    return open?.request;
   }
 
   /** Those that may be asked now: validators first, then the most reliable. */
@@ -158,33 +158,37 @@ export class JoinedPeers {
   }
 
   /** False where the link does not take the question. */
-  ask(to: JoinedPeer, question: Question, timeoutMs: number): boolean {
+  ask(to: JoinedPeer, request: PeerRequest, timeoutMs: number): boolean {
     const requestId = this.#nextId++;
-    const frame = encodeFrame(messageOf(question, requestId));
+    const frame = encodeFrame(messageOf(request, requestId));
     if (!this.#transport.send(to.peer.id, frame)) return false;
     const askedAtMs = this.#clock.monotonicMs();
-    to.open = { question, requestId, askedAtMs, untilMs: askedAtMs + timeoutMs };
+    to.open = { request, requestId, askedAtMs, untilMs: askedAtMs + timeoutMs };
     return true;
   }
 
   /** The question that this answers; undefined: it was not asked for, or came too late. */
-  answered(from: JoinedPeer, kind: Question["kind"], requestId: number): Question | undefined {
+  takeRequest(
+    from: JoinedPeer,
+    kind: PeerRequest["kind"],
+    requestId: number,
+  ): PeerRequest | undefined {
     const { open } = from;
-    if (open?.requestId !== requestId || open.question.kind !== kind) return undefined;
+    if (open?.requestId !== requestId || open.request.kind !== kind) return undefined;
     from.open = undefined;
     from.isSlow = this.#clock.monotonicMs() - open.askedAtMs >= RACE_MS;
-    return open.question;
+    return open.request;
   }
 
   /** Questions that have waited too long; each counts as a failure. */
-  overdue(): readonly Question[] {
+  overdue(): readonly PeerRequest[] {
     const nowMs = this.#clock.monotonicMs();
     return this.all().flatMap((from) => {
       const { open } = from;
       if (open === undefined || open.untilMs > nowMs) return [];
       from.open = undefined;
       this.failed(from);
-      return [open.question];
+      return [open.request];
     });
   }
 
@@ -213,14 +217,14 @@ export class JoinedPeers {
   }
 }
 
-function messageOf(question: Question, requestId: number): Message {
-  switch (question.kind) {
+function messageOf(request: PeerRequest, requestId: number): Message {
+  switch (request.kind) {
     case "snapshot":
-      return { type: "getSnapshot", requestId, maxHeight: question.maxHeight };
+      return { type: "getSnapshot", requestId, maxHeight: request.maxHeight };
     case "blocks":
-      return { type: "getBlocks", request: { requestId, ...question } };
+      return { type: "getBlocks", request: { requestId, ...request } };
     case "chunk":
-      return { type: "getSnapshotChunk", request: { requestId, ...question } };
+      return { type: "getSnapshotChunk", request: { requestId, ...request } };
   }
 }
 

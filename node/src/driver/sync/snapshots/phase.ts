@@ -4,8 +4,8 @@ import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import type { ChainHead, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
 import type { Clock, Log, Metrics } from "../../../ports.ts";
 import type { Refusal } from "../../chain/verify-message.ts";
-import type { Punish } from "../../peers/penalties.ts";
-import type { JoinedPeer, JoinedPeers, Question } from "./joined-peers.ts";
+import type { Penalize } from "../../peers/penalties.ts";
+import type { JoinedPeer, JoinedPeers, PeerRequest } from "./joined-peers.ts";
 import type { TrustedBlock } from "./trusted-links.ts";
 
 /** Takes what is proven. The calls come one after the other, and may be done later. */
@@ -31,7 +31,7 @@ export interface JoinTools {
   readonly keepBlocks: number;
   readonly sink: SnapshotSink;
   readonly peers: JoinedPeers;
-  readonly punish: Punish;
+  readonly penalize: Penalize;
   /** Writes that are under way. */
   readonly writes: () => number;
   readonly write: (write: (done: (error?: Error) => void) => void) => void;
@@ -42,7 +42,7 @@ export interface JoinTools {
   readonly end: (outcome: StateSyncOutcome) => void;
 }
 
-export type ChunkQuestion = Extract<Question, { readonly kind: "chunk" }>;
+export type ChunkPeerRequest = Extract<PeerRequest, { readonly kind: "chunk" }>;
 
 export interface Phase {
   /** What it does or waits for, in words. */
@@ -51,14 +51,14 @@ export interface Phase {
   readonly maxHeight: Height;
   /** Asks what is to be asked, or goes on to the next phase. Called after every input. */
   advance(): void;
-  blocksCame?(
+  onBlocks?(
     from: JoinedPeer,
-    asked: Extract<Question, { readonly kind: "blocks" }>,
+    asked: Extract<PeerRequest, { readonly kind: "blocks" }>,
     blocks: readonly CertifiedBlock[],
   ): void;
-  chunkCame?(from: JoinedPeer, asked: ChunkQuestion, records: Uint8Array): void;
+  onChunk?(from: JoinedPeer, asked: ChunkPeerRequest, records: Uint8Array): void;
   /** A chunk that was asked for will not come. */
-  chunkLost?(asked: ChunkQuestion): void;
+  onChunkLost?(asked: ChunkPeerRequest): void;
 }
 
 /** What a peer was asked for so long ago is asked of another one, too. */

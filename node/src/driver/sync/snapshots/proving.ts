@@ -7,12 +7,12 @@ import { headOfSnapshot } from "@timecoin/protocol/ledger/snapshot";
 import type { BlockHeader, CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
-import { TakingChunks } from "./downloading.ts";
-import type { JoinedPeer, Offer, Question } from "./joined-peers.ts";
+import { DownloadingChunks } from "./downloading.ts";
+import type { JoinedPeer, Offer, PeerRequest } from "./joined-peers.ts";
 import { type JoinTools, MAX_WRITES, type Phase, RACE_MS } from "./phase.ts";
 import { TrustedLinks } from "./trusted-links.ts";
 
-const QUESTION_MS = 5_000;
+const REQUEST_MS = 5_000;
 /** So long blocks below the snapshot's are waited for that no peer brings. */
 const OLDER_BLOCKS_MS = 10_000;
 /** A snapshot is given up if no block on the way down to it has come for so long. */
@@ -72,25 +72,25 @@ export class ProvingBlock implements Phase {
     const nowMs = clock.monotonicMs();
     const isAsked = peers
       .all()
-      .some(({ open }) => open?.question.kind === "blocks" && nowMs - open.askedAtMs < RACE_MS);
+      .some(({ open }) => open?.request.kind === "blocks" && nowMs - open.askedAtMs < RACE_MS);
     if (isAsked || writes() >= MAX_WRITES) return;
     const { next } = this.#links;
     const from = peers.free().find((peer) => mayHave(peer, next));
     if (from === undefined) return;
     // As many of them as it says that it keeps.
     const fromHeight = Math.max(wanted.fromHeight, from.claim?.baseHeight ?? 1);
-    peers.ask(from, { kind: "blocks", fromHeight, count: next - fromHeight + 1 }, QUESTION_MS);
+    peers.ask(from, { kind: "blocks", fromHeight, count: next - fromHeight + 1 }, REQUEST_MS);
   }
 
-  blocksCame(
+  onBlocks(
     from: JoinedPeer,
-    { fromHeight, count }: Extract<Question, { readonly kind: "blocks" }>,
+    { fromHeight, count }: Extract<PeerRequest, { readonly kind: "blocks" }>,
     blocks: readonly CertifiedBlock[],
   ): void {
-    const { punish, peers, clock, sink, write, restart } = this.#tools;
+    const { penalize, peers, clock, sink, write, restart } = this.#tools;
     const fits = blocks.every(({ block }, i) => block.header.height === fromHeight + i);
     if (blocks.length > count || !fits) {
-      punish(from.peer, "blocks of other heights than asked for");
+      penalize(from.peer, "blocks of other heights than asked for");
       return;
     }
     if (blocks.length === 0) {
@@ -107,7 +107,7 @@ export class ProvingBlock implements Phase {
     // Also those above a false one: they are proven, and not asked for again.
     for (const block of outcome.kept) write((done) => sink.block(block, done));
     if (outcome.kind === "false") {
-      punish(from.peer, outcome.reason);
+      penalize(from.peer, outcome.reason);
       return;
     }
     from.failures = 0;
@@ -156,7 +156,7 @@ export class ProvingBlock implements Phase {
     }
     const { chunks, height } = best.offer.manifest;
     log.info({ height, chunks: chunks.length }, "joining by snapshot: taking its chunks");
-    enter(new TakingChunks(this.#tools, best));
+    enter(new DownloadingChunks(this.#tools, best));
   }
 
   /**
@@ -164,7 +164,7 @@ export class ProvingBlock implements Phase {
    * is cut up stands under no hash, so there may be several (ledger/snapshot.ts).
    */
   #best(header: BlockHeader): Chosen | undefined {
-    const { peers, punish } = this.#tools;
+    const { peers, penalize } = this.#tools;
     const known = new Map<string, Chosen>();
     const offering: JoinedPeer[] = [];
     for (const one of peers.all()) {
@@ -173,7 +173,7 @@ export class ProvingBlock implements Phase {
       if (!known.has(offer.key)) {
         const head = headOfSnapshot(offer.manifest, header);
         if (head.ok) known.set(offer.key, { offer, head: head.value });
-        else punish(peer, `snapshot ${header.height}: ${head.reason}`);
+        else penalize(peer, `snapshot ${header.height}: ${head.reason}`);
       }
       if (known.has(offer.key)) offering.push(one);
     }
@@ -200,8 +200,8 @@ export class ProvingBlock implements Phase {
   #refuseMismatch(): void {
     const { clock, trust, peers } = this.#tools;
     const theirs = this.#theirHash;
-    const isSaid = peers.all().some(({ disagrees }) => disagrees);
-    if (theirs === undefined || !isSaid || this.#links.trustedHeader !== undefined) return;
+    const isReported = peers.all().some(({ disagrees }) => disagrees);
+    if (theirs === undefined || !isReported || this.#links.trustedHeader !== undefined) return;
     if (clock.monotonicMs() - this.#linkedAtMs < MISMATCH_MS) return;
     throw new CodedError(
       "TRUST_MISMATCH",

@@ -12,16 +12,16 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import type { Peer, Timer, Transport } from "../../../ports.ts";
-import { type Punish, penalties } from "../../peers/penalties.ts";
+import { type Penalize, penalties } from "../../peers/penalties.ts";
 import { Warnings } from "../../peers/warnings.ts";
 import { ChoosingSnapshot } from "./choosing.ts";
-import { type JoinedPeer, JoinedPeers, offerOf, type Question } from "./joined-peers.ts";
+import { type JoinedPeer, JoinedPeers, offerOf, type PeerRequest } from "./joined-peers.ts";
 import type { JoinTools, Phase, StateSyncOutcome } from "./phase.ts";
 
 const TICK_MS = 250;
 const PROGRESS_MS = 5_000;
-const QUESTION_MS = 5_000;
-const UNASKED_POINTS = 5;
+const REQUEST_MS = 5_000;
+const UNSOLICITED_POINTS = 5;
 
 export interface StateSyncOptions
   extends Pick<
@@ -39,12 +39,12 @@ export interface StateSyncOptions
 export class StateSync {
   readonly #options: StateSyncOptions;
   readonly #peers: JoinedPeers;
-  readonly #punish: Punish;
+  readonly #penalize: Penalize;
   readonly #warnings: Warnings;
   readonly #tools: JoinTools;
   /** Undefined: it has ended. */
   #phase: Phase | undefined;
-  #saidAtMs: number;
+  #loggedAtMs: number;
   #writes = 0;
   #tick: Timer | undefined;
 
@@ -52,16 +52,16 @@ export class StateSync {
     this.#options = options;
     this.#peers = new JoinedPeers(options);
     this.#warnings = new Warnings(options);
-    const punish = penalties({ ...options, warnings: this.#warnings });
-    this.#punish = (peer, reason) => {
-      punish(peer, reason);
+    const penalize = penalties({ ...options, warnings: this.#warnings });
+    this.#penalize = (peer, reason) => {
+      penalize(peer, reason);
       // Its link ends later; it is asked nothing more.
       this.#lost(this.#peers.disconnected(peer.id));
     };
     this.#tools = {
       ...options,
       peers: this.#peers,
-      punish: this.#punish,
+      penalize: this.#penalize,
       writes: () => this.#writes,
       write: (write) => this.#write(write),
       enter: (phase) => {
@@ -76,7 +76,7 @@ export class StateSync {
       },
     };
     this.#phase = new ChoosingSnapshot(this.#tools);
-    this.#saidAtMs = options.clock.monotonicMs();
+    this.#loggedAtMs = options.clock.monotonicMs();
   }
 
   /** What it does or waits for, in words. */
@@ -115,7 +115,7 @@ export class StateSync {
     this.#tick = this.#options.clock.startTimer(TICK_MS, () => {
       this.#guard(() => {
         this.#warnings.check();
-        this.#tell();
+        this.#report();
       });
       if (this.#phase !== undefined) this.#startTick();
     });
@@ -136,12 +136,12 @@ export class StateSync {
       }
       case "blocks": {
         const asked = this.#answers(from, "blocks", message.requestId);
-        if (asked?.kind === "blocks") this.#phase?.blocksCame?.(from, asked, message.blocks);
+        if (asked?.kind === "blocks") this.#phase?.onBlocks?.(from, asked, message.blocks);
         return;
       }
       case "snapshotChunk": {
         const asked = this.#answers(from, "chunk", message.requestId);
-        if (asked?.kind === "chunk") this.#phase?.chunkCame?.(from, asked, message.records);
+        if (asked?.kind === "chunk") this.#phase?.onChunk?.(from, asked, message.records);
         return;
       }
       default:
@@ -153,16 +153,24 @@ export class StateSync {
   #offered(from: JoinedPeer, maxHeight: Height, manifest: SnapshotManifest | undefined): void {
     // No block has such a height, or nobody asked for it: proving it would be in vain.
     if (manifest !== undefined && (manifest.height < 1 || manifest.height > maxHeight))
-      this.#punish(from.peer, `offers snapshot ${manifest.height}, asked for 1 to ${maxHeight}`);
+      this.#penalize(from.peer, `offers snapshot ${manifest.height}, asked for 1 to ${maxHeight}`);
     else from.offer = manifest === undefined ? "none" : offerOf(manifest);
   }
 
   /** The question that this answers. What was not asked for, or comes too late, costs its sender a little. */
-  #answers(from: JoinedPeer, kind: Question["kind"], requestId: number): Question | undefined {
-    const question = this.#peers.answered(from, kind, requestId);
-    if (question === undefined)
-      this.#options.transport.penalise(from.peer.id, UNASKED_POINTS, "answers to no open question");
-    return question;
+  #answers(
+    from: JoinedPeer,
+    kind: PeerRequest["kind"],
+    requestId: number,
+  ): PeerRequest | undefined {
+    const request = this.#peers.takeRequest(from, kind, requestId);
+    if (request === undefined)
+      this.#options.transport.penalise(
+        from.peer.id,
+        UNSOLICITED_POINTS,
+        "answers to no open question",
+      );
+    return request;
   }
 
   #decode(peer: Peer, frame: Uint8Array): Message | undefined {
@@ -170,18 +178,18 @@ export class StateSync {
       return decodeFrame(frame);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
-      this.#punish(peer, `${error.code}: ${error.message}`);
+      this.#penalize(peer, `${error.code}: ${error.message}`);
       return undefined;
     }
   }
 
   /** A question that will not be answered. */
-  #lost(question: Question | undefined): void {
-    if (question?.kind === "chunk") this.#phase?.chunkLost?.(question);
+  #lost(request: PeerRequest | undefined): void {
+    if (request?.kind === "chunk") this.#phase?.onChunkLost?.(request);
   }
 
   #advance(): void {
-    for (const question of this.#peers.overdue()) this.#lost(question);
+    for (const request of this.#peers.overdue()) this.#lost(request);
     const maxHeight = this.#phase?.maxHeight;
     if (maxHeight !== undefined) this.#askForOffers(maxHeight);
     this.#phase?.advance();
@@ -191,7 +199,7 @@ export class StateSync {
   #askForOffers(maxHeight: number): void {
     for (const peer of this.#peers.free()) {
       if (peer.offer === undefined)
-        this.#peers.ask(peer, { kind: "snapshot", maxHeight }, QUESTION_MS);
+        this.#peers.ask(peer, { kind: "snapshot", maxHeight }, REQUEST_MS);
     }
   }
 
@@ -221,10 +229,10 @@ export class StateSync {
   }
 
   /** From time to time: what it does and what it waits for. */
-  #tell(): void {
+  #report(): void {
     const { clock, log } = this.#options;
-    if (clock.monotonicMs() - this.#saidAtMs < PROGRESS_MS) return;
-    this.#saidAtMs = clock.monotonicMs();
+    if (clock.monotonicMs() - this.#loggedAtMs < PROGRESS_MS) return;
+    this.#loggedAtMs = clock.monotonicMs();
     log.info({ peers: this.#peers.all().length }, `joining by snapshot: ${this.state}`);
   }
 }
