@@ -203,6 +203,18 @@ export interface Peer {
   readonly version: number;
 }
 
+/** Points against a peer. 100 points ban it. */
+export interface ScoredPenalty {
+  /**
+   * "load": an honest peer that is busy or slow can cause it.
+   * "misbehavior": no honest peer keeps doing it. It weighs more if nearby addresses misbehaved recently.
+   */
+  readonly severity: "load" | "misbehavior";
+  readonly points: number;
+  /** A label value of p2p_penalties_total. */
+  readonly reason: string;
+}
+
 /** What the transport reports; the driver treats each as one input. */
 export interface TransportEvents {
   connected(peer: Peer): void;
@@ -225,10 +237,8 @@ export interface Transport {
   workWaitMs(peerId: string): number;
   /** Work for a stranger took so long, beside what the transport measures itself: the handing over of frames. */
   worked(peerId: string, ms: number): void;
-  /** Charges load and bad manners to a peer, which may end its link (docs/adr/0019); 100 points ban it. */
-  penalise(peerId: string, points: number, reason: string): void;
-  /** The same for what no honest peer keeps doing: it weighs more where its neighbours did such things recently. */
-  accuse(peerId: string, points: number, reason: string): void;
+  /** Adds points to the peer's score, which may close its link (docs/adr/0019). */
+  penalize(peerId: string, penalty: ScoredPenalty): void;
   /** A peer tells of further addresses, "nodeId@host:port". */
   learn(addresses: readonly string[], fromPeerId: string): void;
   known(): readonly string[];

@@ -211,7 +211,7 @@ export class JoiningWorld {
         if (answer !== undefined) this.clock.startTimer(DELAY_MS, () => this.say(id, answer));
         return this.#answers.has(id);
       },
-      penalise: (id: string, points: number) => {
+      penalize: (id: string, { points }: { points: number }) => {
         this.points.set(id, (this.points.get(id) ?? 0) + points);
       },
       disconnect: (id: string) => {

@@ -53,8 +53,8 @@ export class TwinLinks {
       queuedBytes: () => 0,
       // The other twin may have its own mind about the peer.
       disconnect: () => undefined,
-      penalise: () => undefined,
-      accuse: () => undefined,
+      penalize: () => undefined,
+
       workWaitMs: (peerId) => this.#transport?.workWaitMs(peerId) ?? 0,
       worked: (peerId, ms) => this.#transport?.worked(peerId, ms),
       learn: (addresses, from) => this.#transport?.learn(addresses, from),

@@ -97,13 +97,15 @@ function openLinks(options: DriverOptions) {
   const peers = new PeerBook(chain.validators, chain.validatorsAt(chain.head.height + 2));
   const outbound = new Outbound(transport, peers, metrics);
   const warnings = new Warnings({ clock, log });
+  const voters = new VoterLinks(chain);
   const reach = new Reachability({ clock, chain, peers, outbound });
   return {
     peers,
     outbound,
     warnings,
     reach,
-    penalize: penalties({ transport, metrics, warnings }),
+    voters,
+    penalize: penalties({ transport, metrics, warnings, voters }),
     quota: new ResponseQuota({ clock, peers, outbound }),
     forwarding: new Forwarding({ chain, outbound, metrics, reach, compactFromBytes }),
   };
@@ -259,7 +261,7 @@ function openIntake(
     reach,
     intake: () => inbound.proposals,
   });
-  const voters = new VoterLinks(chain);
+  const { voters } = links;
   const { order, relay } = openWork(options, made, { voters, inbound: () => inbound });
   const messages = openMessages(options, made, { catchUp, compared, compact, relay });
   const inbound: Inbound = new Inbound({
@@ -298,6 +300,7 @@ function openWork(
     voters,
     transport,
     metrics,
+    penalize,
     requests: outbound.requests,
     handle: (peer, frame) => forwarding.from(peer.id, () => inbound().frame(peer, frame)),
   });
@@ -310,7 +313,7 @@ function openWork(
     pool,
     metrics,
     penalize,
-    inVain: (peer, holdMs, points) => order.inVain(peer, holdMs, points),
+    delayWork: (peer, ms) => order.delay(peer, ms),
     isFinal: (txid) => store.transaction(txid) !== undefined,
     isCurrent: () => isCurrent(pacing, clock.nowMs() - chain.head.timestampMs),
     onAdmitted: () => course.pace.hurry(),

@@ -3,7 +3,7 @@
 // Frames in flight are lost when their link closes.
 
 import { isUrgent } from "../adapters/ws-transport/links/outbox.ts";
-import type { Clock, Peer, Transport, TransportEvents } from "../ports.ts";
+import type { Clock, Peer, ScoredPenalty, Transport, TransportEvents } from "../ports.ts";
 import type { Byzantine, Half } from "./byzantine.ts";
 import type { Hits } from "./hits.ts";
 import { Lane } from "./lane.ts";
@@ -121,12 +121,8 @@ export class FaultyTransport implements Transport {
     this.#inner.worked(peerId, ms);
   }
 
-  penalise(peerId: string, points: number, reason: string): void {
-    this.#inner.penalise(peerId, points, reason);
-  }
-
-  accuse(peerId: string, points: number, reason: string): void {
-    this.#inner.accuse(peerId, points, reason);
+  penalize(peerId: string, penalty: ScoredPenalty): void {
+    this.#inner.penalize(peerId, penalty);
   }
 
   learn(addresses: readonly string[], fromPeerId: string): void {

@@ -8,7 +8,7 @@ import {
   UntrustedWork,
   type WorkShare,
 } from "../../src/adapters/ws-transport/links/untrusted-budget.ts";
-import type { Peer, PeerRole, Transport, TransportEvents } from "../../src/ports.ts";
+import type { Peer, PeerRole, ScoredPenalty, Transport, TransportEvents } from "../../src/ports.ts";
 import type { MemoryHub, Route } from "./memory-hub.ts";
 
 export interface MemoryTransportOptions {
@@ -119,17 +119,12 @@ export class MemoryTransport implements Transport {
   }
 
   /** Points add up without decay here, and end the link and ban for a minute at 100. */
-  penalise(peerId: string, points: number, reason: string): void {
+  penalize(peerId: string, { points, reason }: ScoredPenalty): void {
     const total = (this.#points.get(peerId) ?? 0) + points;
     this.#points.set(peerId, total);
     if (total < BAN_POINTS) return;
     this.#points.delete(peerId);
     this.disconnect(peerId, reason, PENALTY_BAN_MS);
-  }
-
-  /** There are no neighbours here. */
-  accuse(peerId: string, points: number, reason: string): void {
-    this.penalise(peerId, points, reason);
   }
 
   learn(addresses: readonly string[], _fromPeerId: string): void {

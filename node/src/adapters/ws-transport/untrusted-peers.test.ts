@@ -147,9 +147,14 @@ describe("untrusted peers", () => {
     const a = await nodes.listening();
     const { ws, identity } = await untrusted(a, "127.1.0.1");
     const closed = closeCode(ws);
-    for (let i = 0; i < 2; i++) a.transport.accuse(identity.nodeId, 30, "a lie");
+    for (let i = 0; i < 2; i++)
+      a.transport.penalize(identity.nodeId, {
+        severity: "misbehavior",
+        points: 30,
+        reason: "a lie",
+      });
     expect(a.transport.peers()).toHaveLength(1);
-    a.transport.accuse(identity.nodeId, 30, "a lie");
+    a.transport.penalize(identity.nodeId, { severity: "misbehavior", points: 30, reason: "a lie" });
     expect(await closed).toBe(BANNED);
     expect(a.transport.bans.list()).toMatchObject([{ target: identity.nodeId, by: "node" }]);
   });

@@ -5,7 +5,7 @@
 
 import type { Bans } from "@timecoin/protocol/types/bans";
 import { fail } from "@timecoin/protocol/types/errors";
-import type { Peer, Timer, Transport, TransportEvents } from "../../ports.ts";
+import type { Peer, ScoredPenalty, Timer, Transport, TransportEvents } from "../../ports.ts";
 import { Dialler } from "./addresses/dialler.ts";
 import { DialNames } from "./addresses/host-lookup.ts";
 import { KnownAddresses } from "./addresses/known-addresses.ts";
@@ -168,19 +168,20 @@ export class WsTransport implements Transport {
     const outcome = this.#addresses.learn(addresses, fromPeerId, group);
     if (outcome === "changed") this.#dialler.wake();
     if (outcome !== "tooFast") return;
-    this.penalise(fromPeerId, TOO_MANY_ADDRESSES_POINTS, "addresses faster than they are taken");
+    const reason = "addresses faster than they are taken";
+    this.penalize(fromPeerId, { severity: "load", points: TOO_MANY_ADDRESSES_POINTS, reason });
   }
 
   known(): readonly string[] {
     return this.#addresses.addressesToShare();
   }
 
-  penalise(peerId: string, points: number, reason: string): void {
-    this.#table?.charge(peerId, reason, (peer) => this.#gate.penalise(peer, points, reason));
-  }
-
-  accuse(peerId: string, points: number, reason: string): void {
-    this.#table?.charge(peerId, reason, (peer) => this.#gate.accuse(peer, points, reason));
+  penalize(peerId: string, { severity, points, reason }: ScoredPenalty): void {
+    this.#table?.charge(peerId, reason, (peer) =>
+      severity === "load"
+        ? this.#gate.penalise(peer, points, reason)
+        : this.#gate.accuse(peer, points, reason),
+    );
   }
 
   /** Every socket is closed within one second; no event follows. */

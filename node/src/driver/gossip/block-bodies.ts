@@ -10,7 +10,7 @@ import type { Block, Transaction } from "@timecoin/protocol/types/chain";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Metrics, Peer, Store } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import type { Penalize } from "../peers/penalties.ts";
+import { type Penalize, violation } from "../peers/penalties.ts";
 import type { ResponseQuota } from "./response-quota.ts";
 
 export interface BlockBodiesOptions {
@@ -40,7 +40,7 @@ export class BlockBodies {
     for (const index of block === undefined ? [] : request.indices) {
       const tx = block?.transactions[index];
       if (tx === undefined) {
-        penalize(peer, `asked for transaction ${index} of a block that has none there`);
+        penalize(peer, violation(`asked for transaction ${index} of a block that has none there`));
         return;
       }
       transactions.push(tx);

@@ -23,7 +23,7 @@ import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Metrics, Peer, Timer } from "../../ports.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
-import type { Penalize } from "../peers/penalties.ts";
+import { type Penalize, violation } from "../peers/penalties.ts";
 import type { Reachability } from "../peers/reachability.ts";
 import type { Warnings } from "../peers/warnings.ts";
 import type { TxPool } from "../transactions/tx-relay.ts";
@@ -121,7 +121,8 @@ export class CompactProposals {
       return;
     }
     // Nothing at all is an honest answer: the block is not held there.
-    if (transactions.length > 0) penalize(peer, "other transactions than those asked for");
+    if (transactions.length > 0)
+      penalize(peer, violation("other transactions than those asked for"));
     this.#ask(pending);
   }
 

@@ -22,7 +22,7 @@ import { ProposalIntake, type ProposalIntakeOptions } from "../gossip/proposal-i
 import { checkUntrusted, isSampled } from "../gossip/untrusted-messages.ts";
 import { VoteIntake, type VoteIntakeOptions } from "../gossip/vote-intake.ts";
 import type { VoteRelay } from "../gossip/vote-relay.ts";
-import { isRefused, type Penalize } from "../peers/penalties.ts";
+import { isRefused, type Penalize, violation } from "../peers/penalties.ts";
 import { IS_OF_VOTERS, type OfVoters, type VoterLinks } from "../peers/voter-links.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
 import type { SignHold } from "../safety/sign-hold.ts";
@@ -105,7 +105,7 @@ export class Inbound {
       return this.#options.decode(frame);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
-      this.#options.penalize(peer, `${error.code}: ${error.message}`);
+      this.#options.penalize(peer, violation(`${error.code}: ${error.message}`));
       return undefined;
     }
   }

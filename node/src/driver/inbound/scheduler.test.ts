@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
 import type { Peer } from "../../ports.ts";
+import type { Penalty } from "../peers/penalties.ts";
 import { InboundScheduler } from "./scheduler.ts";
 
 const PEER: Peer = {
@@ -15,18 +16,14 @@ const PEER: Peer = {
   connectedAtMs: 0,
 };
 
-function charged(isVoter: boolean, frame: Uint8Array, isAsked = false) {
-  const charges: (readonly [string, number])[] = [];
+function charged(frame: Uint8Array, isAsked = false) {
+  const charges: Penalty[] = [];
   const order = new InboundScheduler({
     clock: new VirtualClock(),
-    voters: { has: () => isVoter },
+    voters: { has: () => false },
     requests: { answered: () => isAsked },
-    transport: {
-      penalise: (_id, points) => charges.push(["load", points]),
-      accuse: (_id, points) => charges.push(["lie", points]),
-      workWaitMs: () => 0,
-      worked: () => undefined,
-    },
+    penalize: (_peer, penalty) => charges.push(penalty),
+    transport: { workWaitMs: () => 0, worked: () => undefined },
     metrics: new RecordedMetrics(),
     handle: () => undefined,
   });
@@ -36,14 +33,13 @@ function charged(isVoter: boolean, frame: Uint8Array, isAsked = false) {
 
 const ANSWER = encodeFrame({ type: "blocks", requestId: 1, blocks: [] });
 
-it("an answer that nobody asked for counts as a lie, of strangers only", () => {
-  expect(charged(false, ANSWER)).toEqual([["lie", 5]]);
-  expect(charged(true, ANSWER)).toEqual([]);
-  expect(charged(false, ANSWER, true)).toEqual([]);
+it("an unsolicited response is misbehavior", () => {
+  expect(charged(ANSWER)).toMatchObject([{ severity: "misbehavior", points: 5 }]);
+  expect(charged(ANSWER, true)).toEqual([]);
 });
 
 it("a frame of consensus that is not looked at counts as next to nothing", () => {
-  expect(charged(false, Uint8Array.of(0x10))).toEqual([["load", 0.01]]);
+  expect(charged(Uint8Array.of(0x10))).toMatchObject([{ severity: "load", points: 0.01 }]);
 });
 
 it.each([true, false])("nobody waits for a stranger that is held; a validator: %s", (isVoter) => {
@@ -53,9 +49,8 @@ it.each([true, false])("nobody waits for a stranger that is held; a validator: %
     clock,
     voters: { has: ({ id }) => isVoter && id === "other" },
     requests: { answered: () => false },
+    penalize: () => undefined,
     transport: {
-      penalise: () => undefined,
-      accuse: () => undefined,
       workWaitMs: () => 0,
       worked: () => undefined,
     },
@@ -63,7 +58,7 @@ it.each([true, false])("nobody waits for a stranger that is held; a validator: %
     handle: ({ id }) => void handled.push(id),
   });
   const frame = encodeFrame({ type: "txIds", witnessIds: [new Uint8Array(32)] });
-  order.inVain(PEER, 500, 0);
+  order.delay(PEER, 500);
   order.frame(PEER, frame);
   clock.advance(10);
   order.frame({ ...PEER, id: "other" }, frame);

@@ -10,9 +10,10 @@
 import { unreadCostMs } from "@timecoin/protocol/codec/frame-costs";
 import { frameTypeOf, type MessageType } from "@timecoin/protocol/codec/frames";
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
-import type { Clock, Metrics, Peer, Timer, Transport } from "../../ports.ts";
+import type { Clock, Metrics, Peer, ScoredPenalty, Timer, Transport } from "../../ports.ts";
 import { UntrustedSampler } from "../gossip/untrusted-messages.ts";
 import { isResponse, type OpenRequests } from "../peers/open-requests.ts";
+import type { Penalize } from "../peers/penalties.ts";
 import { IS_OF_VOTERS, type VoterLinks } from "../peers/voter-links.ts";
 import { type Work, WorkLane, type WorkShare } from "./work-lane.ts";
 
@@ -23,17 +24,18 @@ const VALIDATORS_BURST_MS = 100;
 const VALIDATOR_BYTES = 4 * 1024 * 1024;
 const UNTRUSTED_BYTES = 256 * 1024;
 
-/**
- * Points for a frame that finds no place, and for an answer that nobody asked for. Of those an honest peer sends a
- * few at most: to what it was asked on a link that another one has replaced.
- */
-const FULL_POINTS = 1;
-const UNSOLICITED_POINTS = 5;
-/**
- * A follower of version 0.1 shows a certificate of each height, and so does a validator that lags behind its own
- * end. So the frames that are not looked at cost next to nothing; a forged one among those that are costs the link.
- */
-const NOT_VALIDATOR_POINTS = 0.01;
+/** By the reason for which a frame is dropped. */
+const PENALTIES = {
+  /** The peer's queue is full. */
+  load: { severity: "load", points: 1, reason: "frames that are dropped: load" },
+  /** An honest peer sends a few at most: responses to requests on a link that has since been replaced. */
+  unsolicited: { severity: "misbehavior", points: 5, reason: "answers that nobody asked for" },
+  /**
+   * A follower of version 0.1 sends a certificate for each height, and so does a validator that has not yet seen
+   * its own exit. So this costs almost nothing.
+   */
+  notValidator: { severity: "load", points: 0.01, reason: "frames that are dropped: notValidator" },
+} as const satisfies Record<string, ScoredPenalty>;
 
 /** What may wait, also where it comes from a validator. */
 const MAY_WAIT: ReadonlySet<MessageType | undefined> = new Set<MessageType>([
@@ -51,7 +53,8 @@ export interface InboundSchedulerOptions {
   readonly clock: Clock;
   readonly voters: Pick<VoterLinks, "has">;
   readonly requests: Pick<OpenRequests, "answered">;
-  readonly transport: Pick<Transport, "penalise" | "accuse" | "workWaitMs" | "worked">;
+  readonly transport: Pick<Transport, "workWaitMs" | "worked">;
+  readonly penalize: Penalize;
   readonly metrics: Metrics;
   /** Handles a frame; what is left to do of it, if it is done in pieces. */
   readonly handle: (peer: Peer, frame: Uint8Array) => Work | undefined;
@@ -91,10 +94,9 @@ export class InboundScheduler {
     const isVoter = this.#voters.has(peer);
     if (IS_OF_VOTERS.has(type) && !isVoter) {
       if (this.#sampler.takes(peer.id, type)) this.#later(peer, frame);
-      else this.#refuse(peer, frame, { reason: "notValidator", points: NOT_VALIDATOR_POINTS });
+      else this.#drop(peer, frame, "notValidator");
     } else if (isResponse(type) && !this.#options.requests.answered(peer.id, type)) {
-      this.#refuse(peer, frame, { reason: "unsolicited", points: 0 });
-      this.#accuse(peer, UNSOLICITED_POINTS, "answers that nobody asked for");
+      this.#drop(peer, frame, "unsolicited");
     } else if (MAY_WAIT.has(type) || (!isVoter && !isResponse(type))) {
       this.#later(peer, frame);
     } else {
@@ -102,10 +104,9 @@ export class InboundScheduler {
     }
   }
 
-  /** The peer has made this node work in vain: its own work waits for so long, and it is charged. */
-  inVain(peer: Peer, holdMs: number, points: number): void {
-    this.#laneOf(peer).hold(peer.id, holdMs);
-    this.#accuse(peer, points, "transactions that do not come, or are of no use");
+  /** Delays the queued work of a peer that has wasted this node's time. */
+  delay(peer: Peer, ms: number): void {
+    this.#laneOf(peer).hold(peer.id, ms);
   }
 
   disconnected(peer: Peer): void {
@@ -121,25 +122,13 @@ export class InboundScheduler {
     this.#untrusted.clear();
   }
 
-  /** In points; never a validator. */
-  #charge(peer: Peer, points: number, reason: string): void {
-    if (points > 0 && !this.#voters.has(peer))
-      this.#options.transport.penalise(peer.id, points, reason);
-  }
-
-  /** The same for what no honest peer keeps doing. */
-  #accuse(peer: Peer, points: number, reason: string): void {
-    if (points > 0 && !this.#voters.has(peer))
-      this.#options.transport.accuse(peer.id, points, reason);
-  }
-
   #laneOf(peer: Peer): WorkLane {
     return this.#voters.has(peer) ? this.#validators : this.#untrusted;
   }
 
   #later(peer: Peer, frame: Uint8Array): void {
     if (!this.#laneOf(peer).add(peer, frame)) {
-      this.#refuse(peer, frame, { reason: "load", points: FULL_POINTS });
+      this.#drop(peer, frame, "load");
     } else if (this.#timer === undefined || this.#isResting) {
       this.#timer?.cancel();
       // A stranger's work is not done within the handing over of its frame, which the transport measures.
@@ -162,14 +151,10 @@ export class InboundScheduler {
     this.#turnIn(soonestMs);
   }
 
-  #refuse(
-    peer: Peer,
-    frame: Uint8Array,
-    { reason, points }: { readonly reason: string; readonly points: number },
-  ): void {
+  #drop(peer: Peer, frame: Uint8Array, reason: keyof typeof PENALTIES): void {
     this.#options.metrics.count("p2p_dropped_total", { reason });
     this.#laneOf(peer).charge(peer.id, unreadCostMs(frame));
-    this.#charge(peer, points, `frames that are dropped: ${reason}`);
+    this.#options.penalize(peer, PENALTIES[reason]);
   }
 }
 

@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
-import type { Peer } from "../../ports.ts";
-import { penalties } from "./penalties.ts";
+import type { Peer, ScoredPenalty } from "../../ports.ts";
+import { penalties, violation } from "./penalties.ts";
 import { Warnings } from "./warnings.ts";
 
 const newPeer = (): Peer => ({
@@ -22,17 +22,34 @@ it("a link is punished once, whatever of it still waits to be handled", () => {
   const none = () => undefined;
   const log = { debug: none, info: none, warn: none, error: none };
   const penalize = penalties({
-    transport: { disconnect: (_id, _reason, banMs) => bans.push(banMs) },
+    transport: { penalize: none, disconnect: (_id, _reason, banMs) => bans.push(banMs) },
     metrics,
     warnings: new Warnings({ clock: new VirtualClock(), log }),
   });
   const peer = newPeer();
-  for (let i = 0; i < 10; i++) penalize(peer, "a frame that does not decode");
+  for (let i = 0; i < 10; i++) penalize(peer, violation("a frame that does not decode"));
   expect(bans).toEqual([60_000]);
   expect(metrics.value("p2p_bans_total", { reason: "protocol" })).toBe(1);
   // It came back.
-  penalize(newPeer(), "a frame that does not decode");
+  penalize(newPeer(), violation("a frame that does not decode"));
   expect(bans.length).toBe(2);
+});
+
+it.each([
+  [false, 1],
+  [true, 0],
+])("points go to the transport unless the peer is a validator: %s", (isVoter, count) => {
+  const scored: ScoredPenalty[] = [];
+  const none = () => undefined;
+  const log = { debug: none, info: none, warn: none, error: none };
+  const penalize = penalties({
+    transport: { penalize: (_id, penalty) => scored.push(penalty), disconnect: none },
+    metrics: new RecordedMetrics(),
+    warnings: new Warnings({ clock: new VirtualClock(), log }),
+    voters: { has: () => isVoter },
+  });
+  penalize(newPeer(), { severity: "misbehavior", points: 5, reason: "unsolicited responses" });
+  expect(scored).toHaveLength(count);
 });
 
 it("a flood of frames that do not decode is one ban", () => {

@@ -1,37 +1,50 @@
-// What breaking the protocol costs a peer: its link, for a minute. Only what the sender itself answers for is
-// punished. A message may come by way of any validator, and every validator verifies a message before it
-// passes it on: so a wrong signature is the sender's fault, and a bad block under a good one is not.
-// A link is punished once: frames of it may be handled before its end is heard of, and each would make the ban longer.
+// The one way to penalize a peer. There are three severities:
+// - "load" and "misbehavior" add points to the peer's score in the transport. Validators are exempt.
+// - "violation" is a proven breach of the protocol. It closes the link and bans the peer for a minute.
+//
+// Only the sender's own faults count. Every validator verifies a message before it forwards it, so a wrong
+// signature is the sender's fault, but an invalid block under a valid signature is not.
 
-import type { Metrics, Peer, Transport } from "../../ports.ts";
+import type { Metrics, Peer, ScoredPenalty, Transport } from "../../ports.ts";
 import type { Refusal } from "../chain/verify-message.ts";
+import type { VoterLinks } from "./voter-links.ts";
 import type { Warnings } from "./warnings.ts";
 
-/** How long a peer stays away after it broke the protocol. */
 const BAN_MS = 60_000;
 
-export type Penalize = (peer: Peer, reason: string) => void;
+export type Penalty = ScoredPenalty | { readonly severity: "violation"; readonly reason: string };
+
+export type Penalize = (peer: Peer, penalty: Penalty) => void;
+
+export const violation = (reason: string): Penalty => ({ severity: "violation", reason });
 
 export interface PenaltiesOptions {
-  readonly transport: Pick<Transport, "disconnect">;
+  readonly transport: Pick<Transport, "disconnect" | "penalize">;
   readonly metrics: Metrics;
   readonly warnings: Warnings;
+  /** The peers that get no points. */
+  readonly voters?: Pick<VoterLinks, "has">;
 }
 
-/** Closes the link of a peer that broke the protocol, and refuses it for a minute. */
-export function penalties({ transport, metrics, warnings }: PenaltiesOptions): Penalize {
-  const penalized = new WeakSet<Peer>();
-  return (peer, reason) => {
-    if (penalized.has(peer)) return;
-    penalized.add(peer);
+export function penalties({ transport, metrics, warnings, voters }: PenaltiesOptions): Penalize {
+  // Frames of a link may still be handled after it was closed, and each would extend the ban.
+  const banned = new WeakSet<Peer>();
+  return (peer, penalty) => {
+    if (penalty.severity !== "violation") {
+      if (voters?.has(peer) !== true) transport.penalize(peer.id, penalty);
+      return;
+    }
+    if (banned.has(peer)) return;
+    banned.add(peer);
+    const { reason } = penalty;
     metrics.count("p2p_bans_total", { reason: "protocol" });
     warnings.warn(peer.id, { peer: peer.id, reason }, "peer broke the protocol: link closed");
     transport.disconnect(peer.id, reason, BAN_MS);
   };
 }
 
-/** Punishes the sender of what is refused; whether it is. */
+/** Whether verification refused a message. If so, its sender is penalized for a violation. */
 export function isRefused(penalize: Penalize, peer: Peer, refusal: Refusal): boolean {
-  if (refusal !== undefined) penalize(peer, refusal);
+  if (refusal !== undefined) penalize(peer, violation(refusal));
   return refusal !== undefined;
 }

@@ -33,7 +33,7 @@ import type { ChainState } from "../chain/chain-state.ts";
 import { refuseCertificate } from "../chain/verify-message.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook, PeerState } from "../peers/peer-book.ts";
-import type { Penalize } from "../peers/penalties.ts";
+import { type Penalize, violation } from "../peers/penalties.ts";
 import type { Warnings } from "../peers/warnings.ts";
 
 const MAX_OPEN = 16;
@@ -85,7 +85,11 @@ export class ForkWatch {
     if (ours.length === 0) return;
     const refusal = refuseCertificate(chain.contextAt(certificate.height), certificate);
     if (refusal === undefined) this.#certified(peer, ours, certificate);
-    else penalize(peer, `certificate of another block at ${certificate.height}: ${refusal}`);
+    else
+      penalize(
+        peer,
+        violation(`certificate of another block at ${certificate.height}: ${refusal}`),
+      );
   }
 
   /** A valid certificate contradicts a decided block. The peer may be an honest node that was shown it. */
@@ -177,7 +181,7 @@ export class ForkWatch {
     const { metrics, penalize } = this.#options;
     metrics.count("fork_claims_total", { result });
     const fault = result === "unproved" ? "has no certificate of it" : "does not answer for it";
-    penalize(peer, `claims another block at height ${height} and ${fault}`);
+    penalize(peer, violation(`claims another block at height ${height} and ${fault}`));
   }
 
   #askBeside(peer: Peer, height: Height): void {

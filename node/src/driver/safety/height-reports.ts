@@ -15,7 +15,7 @@ import type { ChainState } from "../chain/chain-state.ts";
 import { allToAllMs, quietMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
-import type { Penalize } from "../peers/penalties.ts";
+import { type Penalize, violation } from "../peers/penalties.ts";
 import type { Reachability } from "../peers/reachability.ts";
 import type { SignHold } from "./sign-hold.ts";
 
@@ -96,7 +96,7 @@ export class HeightReports {
       if (report === undefined || index === chain.selfIndex || !this.#isNew(key, report)) continue;
       if (report.answers.length > chain.validators.length) continue;
       if (!verify(report.signature, heightReportSignBytes(genesisHash, report), nodeKey)) {
-        penalize(peer, "height report with a wrong signature");
+        penalize(peer, violation("height report with a wrong signature"));
         return;
       }
       this.#reports.set(key, report);

@@ -61,7 +61,7 @@ function world() {
     ),
     forks: { past: () => undefined },
     feed: (input) => fed.push(input),
-    penalize: (_peer, reason) => penalized.push(reason),
+    penalize: (_peer, { reason }) => penalized.push(reason),
     onDivergence: ({ reason }) => {
       throw new Error(reason);
     },

@@ -12,7 +12,7 @@ import { type DecidedBlock, refuseCommit } from "../chain/block-run.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Refusal } from "../chain/verify-message.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
-import type { Penalize } from "../peers/penalties.ts";
+import { type Penalize, violation } from "../peers/penalties.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
 import type { SignHold } from "../safety/sign-hold.ts";
 import type { BlockSync } from "./block-sync.ts";
@@ -105,7 +105,7 @@ export class CatchUp {
         validators: chain.validators,
       });
     sync.refused(waiting.peerId);
-    if (sender !== undefined) penalize(sender, `synced block ${height}: ${refusal}`);
+    if (sender !== undefined) penalize(sender, violation(`synced block ${height}: ${refusal}`));
   }
 
   /**

@@ -34,7 +34,7 @@ function world(isValidator = false) {
     peers,
     precisionMs: PRECISION_MS,
     offsetMs: () => own.offsetMs,
-    penalize: (_peer, reason) => caught.push(reason),
+    penalize: (_peer, { reason }) => caught.push(reason),
   });
   const takes = (height: number, timestampMs: number): void => {
     chain.head = { height, timestampMs };

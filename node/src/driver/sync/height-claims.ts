@@ -15,7 +15,7 @@ import type { Height, UnixMs } from "@timecoin/protocol/types/chain";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { Clock, Peer } from "../../ports.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
-import type { Penalize } from "../peers/penalties.ts";
+import { type Penalize, violation } from "../peers/penalties.ts";
 
 /** A lie by less than this is not told from a clock that is a little off; nor does it harm. */
 const SLACK_MS = 10_000;
@@ -69,7 +69,10 @@ export class HeightClaims {
       if (!this.#isClockGood() || this.#wasSetSince(claim)) continue;
       if (timestampMs > clock.nowMs() + CLOCKS * precisionMs) continue;
       const lateMs = timestampMs - claim.atMs;
-      penalize(peer, `claimed height ${claim.height}; block ${height} was made ${lateMs} ms later`);
+      penalize(
+        peer,
+        violation(`claimed height ${claim.height}; block ${height} was made ${lateMs} ms later`),
+      );
     }
   }
 

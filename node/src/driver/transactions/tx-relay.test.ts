@@ -92,7 +92,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
     admitted++;
   };
   const penalized: string[] = [];
-  const vain: { peer: string; holdMs: number; points: number }[] = [];
+  const charges: { peer: string; holdMs: number; points: number }[] = [];
   const ahead: Transaction[] = [];
   const verifyAhead = (all: readonly IdentifiedTx[]) => void ahead.push(...all.map(({ tx }) => tx));
   const relay = new TxRelay({
@@ -103,8 +103,11 @@ function world(peerCount = 2, options: WorldOptions = {}) {
     peers,
     pool: { ...pool, passedOver, verifyAhead },
     metrics,
-    penalize: ({ id }) => penalized.push(id),
-    inVain: ({ id }, holdMs, points) => vain.push({ peer: id, holdMs, points }),
+    penalize: ({ id }, penalty) => {
+      if (penalty.severity === "violation") penalized.push(id);
+      else charges.push({ peer: id, holdMs: 0, points: penalty.points });
+    },
+    delayWork: ({ id }, holdMs) => charges.push({ peer: id, holdMs, points: 0 }),
     isFinal,
     isCurrent,
     onAdmitted,
@@ -128,7 +131,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
     relay,
     receive,
     penalized,
-    vain,
+    charges,
     ahead,
     idsSent,
     admitted: () => admitted,
@@ -264,7 +267,7 @@ describe("TxRelay", () => {
   });
 
   it("lets the work of a peer that does not deliver wait, and charges it where it goes on announcing", () => {
-    const { clock, relay, all, vain } = world();
+    const { clock, relay, all, charges } = world();
     const ids = Array.from({ length: 60 }, (_, i) => witnessIdOf(txOf(i)));
     const check = (afterMs: number): void => {
       clock.advance(afterMs);
@@ -272,17 +275,17 @@ describe("TxRelay", () => {
     };
     relay.announced(first(all), ids);
     check(2_000);
-    expect(vain).toEqual([{ peer: "p0", holdMs: 300, points: 0 }]);
+    expect(charges).toEqual([{ peer: "p0", holdMs: 300, points: 0 }]);
     // A peer that says nothing may be cut off.
     check(60_000);
-    expect(vain.length).toBe(1);
+    expect(charges.length).toBe(1);
     relay.announced(first(all), [witnessIdOf(txOf(61))]);
     check(7_999);
-    expect(vain.filter(({ points }) => points > 0)).toEqual([]);
+    expect(charges.filter(({ points }) => points > 0)).toEqual([]);
     check(1);
-    expect(vain.at(-1)).toEqual({ peer: "p0", holdMs: 0, points: 15 });
+    expect(charges.at(-1)).toEqual({ peer: "p0", holdMs: 0, points: 15 });
     check(60_000);
-    expect(vain.filter(({ points }) => points > 0).length).toBe(1);
+    expect(charges.filter(({ points }) => points > 0).length).toBe(1);
   });
 
   it("asks a stranger nothing else while it owes an answer, for ten seconds", () => {
@@ -303,7 +306,7 @@ describe("TxRelay", () => {
   });
 
   it("takes what comes late, and charges nobody who is only slow", () => {
-    const { clock, relay, receive, all, held, sent, vain } = world(1);
+    const { clock, relay, receive, all, held, sent, charges } = world(1);
     const LATE_MS = 9_000;
     const tick = (forMs: number): void => {
       for (let i = 0; i < forMs / 500; i++) {
@@ -331,11 +334,11 @@ describe("TxRelay", () => {
       answered = questions.length;
     }
     expect(held.size).toBeGreaterThan(5_000);
-    expect(vain.filter(({ points }) => points > 0)).toEqual([]);
+    expect(charges.filter(({ points }) => points > 0)).toEqual([]);
   });
 
   it("forgives who has brought something the next hundred", () => {
-    const { clock, relay, receive, all, vain } = world();
+    const { clock, relay, receive, all, charges } = world();
     relay.announced(first(all), [witnessIdOf(txOf(0))]);
     receive(first(all), [txOf(0)]);
     const points: number[] = [];
@@ -349,7 +352,7 @@ describe("TxRelay", () => {
       relay.announced(first(all), []);
       clock.advance(8_000);
       relay.check();
-      points.push(vain.reduce((sum, each) => sum + each.points, 0));
+      points.push(charges.reduce((sum, each) => sum + each.points, 0));
     }
     expect(points).toEqual([0, 25, 50]);
   });
@@ -358,29 +361,29 @@ describe("TxRelay", () => {
     ["by a node that lags", { isCurrent: () => false }],
     ["for what is in the chain already", { isFinal: () => true }],
   ])("charges nobody %s", (_, options) => {
-    const { relay, receive, all, vain } = world(2, {
+    const { relay, receive, all, charges } = world(2, {
       refuse: () => "TX_INPUT_MISSING",
       ...options,
     });
     const txs = Array.from({ length: 100 }, (_, i) => txOf(i));
     relay.announced(first(all), txs.map(witnessIdOf));
     receive(first(all), txs);
-    expect(vain.filter(({ points }) => points > 0)).toEqual([]);
+    expect(charges.filter(({ points }) => points > 0)).toEqual([]);
     const stale = world(2, { refuse: () => "TX_INPUT_MISSING" });
     stale.relay.announced(first(stale.all), txs.map(witnessIdOf));
     stale.receive(first(stale.all), txs);
-    expect(stale.vain.reduce((sum, { points }) => sum + points, 0)).toBe(12);
+    expect(stale.charges.reduce((sum, { points }) => sum + points, 0)).toBe(12);
   });
 
   it("asks for nothing that is final, and charges nobody for it", () => {
-    const { clock, relay, all, idsSent, vain } = world();
+    const { clock, relay, all, idsSent, charges } = world();
     relay.announced(first(all), [witnessIdOf(txOf(0))]);
     relay.committed({ txids: [], witnessIds: [witnessIdOf(txOf(0)), witnessIdOf(txOf(1))] });
     relay.announced(second(all), [witnessIdOf(txOf(1))]);
     clock.advance(2_000);
     relay.check();
     expect(idsSent("getTxs")).toEqual([["p0", 1]]);
-    expect(vain).toEqual([]);
+    expect(charges).toEqual([]);
   });
 
   it("asks again for what an answer had no room for", () => {
@@ -502,13 +505,13 @@ describe("a block that overtakes an answer", () => {
 
   it("does not hold up the peer that answers", () => {
     const [taken, left] = [txOf(0), txOf(1)];
-    const { relay, all, receive, vain, held } = world(1, {
+    const { relay, all, receive, charges, held } = world(1, {
       refuse: (tx) => (tx === taken ? "TX_INPUT_MISSING" : undefined),
     });
     relay.announced(first(all), [taken, left].map(witnessIdOf));
     relay.committed(blockOf(taken));
     receive(first(all), [taken, left]);
-    expect(vain).toEqual([]);
+    expect(charges).toEqual([]);
     expect([...held.keys()]).toEqual([idOf(left)]);
   });
 
@@ -545,13 +548,13 @@ it.each([
 );
 
 it("takes the late answer of a validator, and does not let its work wait", () => {
-  const { relay, receive, all, clock, held, vain } = world(1, { areValidators: true });
+  const { relay, receive, all, clock, held, charges } = world(1, { areValidators: true });
   relay.announced(first(all), [witnessIdOf(txOf(0))]);
   clock.advance(2_000);
   relay.check();
   receive(first(all), [txOf(0)]);
   expect([...held.keys()]).toEqual([idOf(txOf(0))]);
-  expect(vain).toEqual([]);
+  expect(charges).toEqual([]);
 });
 
 it.each([
@@ -560,13 +563,13 @@ it.each([
 ])(
   "holds $holds times for a body that became final long ago: validator $areValidators",
   (given) => {
-    const { relay, receive, all, vain } = world(1, {
+    const { relay, receive, all, charges } = world(1, {
       areValidators: given.areValidators,
       refuse: () => "TX_INPUT_MISSING",
       isFinal: () => true,
     });
     relay.announced(first(all), [witnessIdOf(txOf(0))]);
     receive(first(all), [txOf(0)]);
-    expect(vain).toHaveLength(given.holds);
+    expect(charges).toHaveLength(given.holds);
   },
 );

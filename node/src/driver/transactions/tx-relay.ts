@@ -22,6 +22,7 @@ import { EarlyTransactions } from "../../mempool/early-transactions.ts";
 import type { Clock, Metrics, Peer, Transport } from "../../ports.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
+import { type Penalize, violation } from "../peers/penalties.ts";
 import { hasSendCapacity } from "../sync/block-responses.ts";
 import { LateResponses } from "./late-responses.ts";
 import { RecentIds } from "./recent-ids.ts";
@@ -95,9 +96,9 @@ export interface TxRelayOptions {
   readonly pool: TxPool;
   readonly core: Pick<CoreView, "proposeMs">;
   readonly metrics: Metrics;
-  readonly penalize: (peer: Peer, reason: string) => void;
-  /** A peer has made this node work in vain: what its work waits for, and what it is charged. */
-  readonly inVain: (peer: Peer, holdMs: number, points: number) => void;
+  readonly penalize: Penalize;
+  /** Delays the queued work of a peer that has wasted this node's time. */
+  readonly delayWork: (peer: Peer, ms: number) => void;
   /** Whether a transaction of this id is in the chain. */
   readonly isFinal: (txid: Uint8Array) => boolean;
   /** Whether this node's head is about as new as the chain: a node that lags cannot tell what is of use. */
@@ -297,7 +298,7 @@ export class TxRelay {
     const taken = this.#take(identified, "peer");
     if (taken.ok || taken.code === "TX_KNOWN") this.#undelivered.set(peer.id, -FORGIVEN_IDS);
     else if (FAULTS.has(taken.code)) {
-      this.#penalize(peer, taken.code);
+      this.#relayedInvalid(peer, taken.code);
       return false;
     } else if (taken.code === "TX_INPUT_MISSING") {
       // It spends what is not here yet, or what is not there any more, or what never was.
@@ -311,13 +312,13 @@ export class TxRelay {
     return true;
   }
 
-  #penalize(peer: Peer, code: string): void {
-    this.#options.penalize(peer, `a transaction that nobody may pass on: ${code}`);
+  #relayedInvalid(peer: Peer, code: string): void {
+    this.#options.penalize(peer, violation(`a transaction that nobody may pass on: ${code}`));
   }
 
   /** The peer's work waits for so many that did not come, or that are of no use. */
   #hold(peer: Peer, ids: number): void {
-    this.#options.inVain(peer, Math.min(MAX_HOLD_MS, ids * HOLD_MS_PER_ID), 0);
+    this.#options.delayWork(peer, Math.min(MAX_HOLD_MS, ids * HOLD_MS_PER_ID));
   }
 
   /** The peer announced so many that it never brought, or whose inputs nobody knows. */
@@ -328,7 +329,8 @@ export class TxRelay {
     this.#undelivered.set(peer.id, now);
     const pointsOf = (count: number): number => Math.floor(Math.max(0, count) / IDS_PER_POINT);
     const points = pointsOf(now) - pointsOf(before);
-    if (points > 0) this.#options.inVain(peer, 0, points);
+    const reason = "transactions that do not come, or are of no use";
+    if (points > 0) this.#options.penalize(peer, { severity: "misbehavior", points, reason });
   }
 
   /** This transaction is in the pool or in the chain: takes in those that came before it. */
@@ -339,7 +341,7 @@ export class TxRelay {
       if (taken.ok) continue;
       if (taken.code === "TX_INPUT_MISSING")
         this.#early.keep({ ...early, tx, peerId }, this.#options.clock.monotonicMs());
-      else if (FAULTS.has(taken.code) && peer !== undefined) this.#penalize(peer, taken.code);
+      else if (FAULTS.has(taken.code) && peer !== undefined) this.#relayedInvalid(peer, taken.code);
     }
   }
 }

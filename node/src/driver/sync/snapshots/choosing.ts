@@ -4,6 +4,7 @@
 // first waits until a peer has sent that block, because any peer can claim to have it.
 
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import { violation } from "../../peers/penalties.ts";
 import type { JoinedPeer } from "./joined-peers.ts";
 import type { JoinTools, Phase } from "./phase.ts";
 import { ProvingBlock } from "./proving.ts";
@@ -79,7 +80,7 @@ export class ChoosingSnapshot implements Phase {
     }
     const refusal = blocks.length > 1 ? "more than it was asked for" : refuseFirst(first);
     if (refusal !== undefined) {
-      penalize(from.peer, `block 1: ${refusal}`);
+      penalize(from.peer, violation(`block 1: ${refusal}`));
       return;
     }
     log.warn(

@@ -6,6 +6,7 @@ import { refuseChunk } from "@timecoin/protocol/ledger/snapshot";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
+import { violation } from "../../peers/penalties.ts";
 import { ChunkPlan } from "./chunk-plan.ts";
 import type { JoinedPeer } from "./joined-peers.ts";
 import { type ChunkPeerRequest, type JoinTools, MAX_WRITES, type Phase } from "./phase.ts";
@@ -91,7 +92,7 @@ export class DownloadingChunks implements Phase {
       typeof utxos === "string" ? utxos : refuseChunk(this.#chosen.offer.manifest, index, utxos);
     if (typeof utxos === "string" || refusal !== undefined) {
       plan.failed(index);
-      penalize(from.peer, `chunk ${index} of snapshot ${this.maxHeight}: ${refusal}`);
+      penalize(from.peer, violation(`chunk ${index} of snapshot ${this.maxHeight}: ${refusal}`));
       return;
     }
     from.failures = 0;

@@ -7,6 +7,7 @@ import { headOfSnapshot } from "@timecoin/protocol/ledger/snapshot";
 import type { BlockHeader, CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import { violation } from "../../peers/penalties.ts";
 import { DownloadingChunks } from "./downloading.ts";
 import type { JoinedPeer, Offer, PeerRequest } from "./joined-peers.ts";
 import { type JoinTools, MAX_WRITES, type Phase, RACE_MS } from "./phase.ts";
@@ -90,7 +91,7 @@ export class ProvingBlock implements Phase {
     const { penalize, peers, clock, sink, write, restart } = this.#tools;
     const fits = blocks.every(({ block }, i) => block.header.height === fromHeight + i);
     if (blocks.length > count || !fits) {
-      penalize(from.peer, "blocks of other heights than asked for");
+      penalize(from.peer, violation("blocks of other heights than asked for"));
       return;
     }
     if (blocks.length === 0) {
@@ -107,7 +108,7 @@ export class ProvingBlock implements Phase {
     // Also those above a false one: they are proven, and not asked for again.
     for (const block of outcome.kept) write((done) => sink.block(block, done));
     if (outcome.kind === "false") {
-      penalize(from.peer, outcome.reason);
+      penalize(from.peer, violation(outcome.reason));
       return;
     }
     from.failures = 0;
@@ -173,7 +174,7 @@ export class ProvingBlock implements Phase {
       if (!known.has(offer.key)) {
         const head = headOfSnapshot(offer.manifest, header);
         if (head.ok) known.set(offer.key, { offer, head: head.value });
-        else penalize(peer, `snapshot ${header.height}: ${head.reason}`);
+        else penalize(peer, violation(`snapshot ${header.height}: ${head.reason}`));
       }
       if (known.has(offer.key)) offering.push(one);
     }

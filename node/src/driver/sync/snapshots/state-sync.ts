@@ -12,7 +12,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import type { Peer, Timer, Transport } from "../../../ports.ts";
-import { type Penalize, penalties } from "../../peers/penalties.ts";
+import { type Penalize, type Penalty, penalties, violation } from "../../peers/penalties.ts";
 import { Warnings } from "../../peers/warnings.ts";
 import { ChoosingSnapshot } from "./choosing.ts";
 import { type JoinedPeer, JoinedPeers, offerOf, type PeerRequest } from "./joined-peers.ts";
@@ -21,7 +21,7 @@ import type { JoinTools, Phase, StateSyncOutcome } from "./phase.ts";
 const TICK_MS = 250;
 const PROGRESS_MS = 5_000;
 const REQUEST_MS = 5_000;
-const UNSOLICITED_POINTS = 5;
+const UNSOLICITED: Penalty = { severity: "load", points: 5, reason: "answers to no open question" };
 
 export interface StateSyncOptions
   extends Pick<
@@ -53,8 +53,9 @@ export class StateSync {
     this.#peers = new JoinedPeers(options);
     this.#warnings = new Warnings(options);
     const penalize = penalties({ ...options, warnings: this.#warnings });
-    this.#penalize = (peer, reason) => {
-      penalize(peer, reason);
+    this.#penalize = (peer, penalty) => {
+      penalize(peer, penalty);
+      if (penalty.severity !== "violation") return;
       // Its link ends later; it is asked nothing more.
       this.#lost(this.#peers.disconnected(peer.id));
     };
@@ -153,7 +154,10 @@ export class StateSync {
   #offered(from: JoinedPeer, maxHeight: Height, manifest: SnapshotManifest | undefined): void {
     // No block has such a height, or nobody asked for it: proving it would be in vain.
     if (manifest !== undefined && (manifest.height < 1 || manifest.height > maxHeight))
-      this.#penalize(from.peer, `offers snapshot ${manifest.height}, asked for 1 to ${maxHeight}`);
+      this.#penalize(
+        from.peer,
+        violation(`offers snapshot ${manifest.height}, asked for 1 to ${maxHeight}`),
+      );
     else from.offer = manifest === undefined ? "none" : offerOf(manifest);
   }
 
@@ -164,12 +168,7 @@ export class StateSync {
     requestId: number,
   ): PeerRequest | undefined {
     const request = this.#peers.takeRequest(from, kind, requestId);
-    if (request === undefined)
-      this.#options.transport.penalise(
-        from.peer.id,
-        UNSOLICITED_POINTS,
-        "answers to no open question",
-      );
+    if (request === undefined) this.#penalize(from.peer, UNSOLICITED);
     return request;
   }
 
@@ -178,7 +177,7 @@ export class StateSync {
       return decodeFrame(frame);
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
-      this.#penalize(peer, `${error.code}: ${error.message}`);
+      this.#penalize(peer, violation(`${error.code}: ${error.message}`));
       return undefined;
     }
   }
