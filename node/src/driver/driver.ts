@@ -1,150 +1,249 @@
-// The shell around the core: it feeds the core, performs its effects, moves the chain, and keeps the
-// node in step with its peers. Synchronous throughout: every entry (a frame, a timer, a finished write,
-// a transaction) runs to its end before the next, so a run is a function of its inputs, and a simulator
-// can drive this very class on the in-memory adapters.
+// The shell around the consensus core: it feeds the core, performs its effects, advances the chain and keeps the
+// node in step with its peers. It is synchronous throughout. Every entry (a frame, a timer, a finished write, a
+// transaction) runs to its end before the next, so a run is a function of its inputs, and the simulator can run
+// this very class on in-memory adapters.
 //
-// A broken invariant or a disk error ends in onFatal: the process must stop; the WAL and the sign state
-// make the next start safe.
+// A broken invariant or a disk error ends in onFatal, and the process must exit. The write-ahead log and the sign
+// state make the next start safe.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { CertifiedBlock, Transaction } from "@timecoin/protocol/types/chain";
 import type { Result } from "@timecoin/protocol/types/errors";
-import type { HeightContext } from "../consensus/api.ts";
+import type { Effect, HeightContext, Input } from "../consensus/api.ts";
 import type { CoreView } from "../consensus/core-view.ts";
 import type { Peer, Timer } from "../ports.ts";
 import type { DecidedBlock } from "./chain/block-run.ts";
 import { CommitMeter } from "./chain/measure-commit.ts";
-import type { CoreLoop } from "./core/core-loop.ts";
 import { replayLog } from "./core/replay.ts";
-import type { ConsensusTimers, FiredTimeout } from "./core/timers.ts";
+import type { FiredTimeout } from "./core/timers.ts";
 import type { DriverOptions } from "./driver-options.ts";
-import type { Effects } from "./effects.ts";
+import type { Feature } from "./feature.ts";
 import type { PeerBook } from "./peers/peer-book.ts";
-import { isKeyNew } from "./safety/new-key.ts";
-import type { Written } from "./sync/block-repair.ts";
-import type { CatchUp } from "./sync/catch-up.ts";
-import { isCurrent } from "./timing/pacing.ts";
-import { type Course, connectParts, type Intake, type Links, type Watches } from "./wiring.ts";
+import { buildParts, type DriverCallbacks, type Parts } from "./wiring.ts";
 
 const TICK_MS = 500;
-const LINKS_AGAIN_MS = 100;
-/** Every so many ticks each peer is pinged and told our height and further addresses. */
-const TICKS_PER_GREETING = 10;
+/** Mempool transactions that are announced to a new peer. */
+const GREETED_TXS = 1_000;
+/** How often height 1 checks whether validators are still connecting. */
+const LINKING_POLL_MS = 100;
 
-export class Driver {
+export class Driver implements DriverCallbacks {
   readonly peers: PeerBook;
-  readonly #options: DriverOptions;
-  readonly #loop: CoreLoop;
-  readonly #timers: ConsensusTimers;
-  readonly #links: Links;
-  readonly #watches: Watches;
-  readonly #course: Course;
-  readonly #catchUp: CatchUp;
-  readonly #effects: Effects;
-  readonly #intake: Intake;
+  readonly #parts: Parts;
+  /** The order in which disconnects, ticks and the stop reach them. Safety is first: it may forbid signing. */
+  readonly #features: readonly Omit<Feature<never>, "onMessage">[];
   readonly #meter: CommitMeter;
+  readonly #onFatal: DriverOptions["onFatal"];
   #tickTimer: Timer | undefined;
-  #ticks = 0;
   #committing = false;
   #whenIdle: (() => void) | undefined;
   #stopped = false;
 
   constructor(options: DriverOptions) {
-    this.#options = options;
+    this.#onFatal = options.onFatal;
     this.#meter = new CommitMeter(options);
-    const parts = connectParts(options, {
-      guard: (work) => this.#guard(work),
-      timeout: (fired) => this.#timeout(fired),
-      written: this.#written,
-      decide: (certified, blockHash) => this.#decide(certified, blockHash),
-      compared: () => this.#compare(),
-    });
-    this.#loop = parts.loop;
-    this.#timers = parts.timers;
-    this.#links = parts.links;
-    this.#watches = parts.watches;
-    this.#course = parts.course;
-    this.#catchUp = parts.catchUp;
-    this.#effects = parts.effects;
-    this.#intake = parts.intake;
-    this.peers = parts.links.peers;
+    this.#parts = buildParts(options, this);
+    const { peers, safety, gossip, transactions, effects, sync, heartbeat } = this.#parts;
+    this.#features = [safety, gossip, transactions, effects, sync, heartbeat];
+    this.peers = peers;
   }
 
-  /** The height in progress, for the status. */
   get core(): CoreView {
-    return this.#loop.view;
+    return this.#parts.core;
   }
 
-  /** From which height on it may sign, why not the one in progress, and how far the clock is off. */
+  /** The first height that it may sign, why it does not sign the current one, and how far its clock is off. */
   get signing() {
-    const { chain, hold } = this.#options;
+    const { chain, hold, safety, loop } = this.#parts;
     const held = hold.refusal(chain.head.height + 1);
-    const { advice } = this.#watches.standstill;
+    const { advice } = safety.standstill;
     const refusal =
-      held === undefined || advice === undefined
-        ? (held ?? this.#loop.refusal)
-        : `${held}; ${advice}`;
-    return { fromHeight: hold.signsFrom, refusal, clockOffsetMs: this.#watches.clocks.offsetMs };
+      held === undefined || advice === undefined ? (held ?? loop.refusal) : `${held}; ${advice}`;
+    return { fromHeight: hold.signsFrom, refusal, clockOffsetMs: safety.clocks.offsetMs };
   }
 
-  /** Replays the height in progress, then opens the links. */
+  /** Replays the current height, then opens the links. */
   start(): void {
-    this.#guard(() => {
+    this.guard(() => {
       this.#replay();
-      this.#options.transport.start({
-        connected: (peer) => this.#guard(() => this.#intake.messages.connected(peer)),
-        disconnected: (peer) =>
-          this.#guard(() => {
-            this.#intake.order.disconnected(peer);
-            this.#intake.messages.disconnected(peer);
-          }),
-        frame: (peer, frame) => this.#guard(() => this.#frame(peer, frame)),
+      this.#parts.transport.start({
+        connected: (peer) => this.guard(() => this.#onConnect(peer)),
+        disconnected: (peer) => this.guard(() => this.#onDisconnect(peer.id)),
+        frame: (peer, frame) => this.guard(() => this.#onFrame(peer, frame)),
       });
       this.#startTick();
     });
   }
 
-  /** Takes no more input; `done` follows once a block that is being written is durable. */
+  /** Accepts no more input. Calls `done` once a block that is being written is durable. */
   stop(done: () => void): void {
     this.#stopped = true;
-    this.#timers.cancelAll();
-    this.#intake.order.stop();
-    this.#intake.relay.stop();
-    this.#intake.compact.clear();
-    this.#course.votes.stop();
+    this.#parts.timers.cancelAll();
+    this.#parts.scheduler.stop();
+    for (const feature of this.#features) feature.stop?.();
     this.#tickTimer?.cancel();
     if (this.#committing) this.#whenIdle = done;
     else done();
   }
 
-  /** Takes a transaction into the pool and announces it; its txid, or why not. */
+  /** Adds a transaction to the mempool and announces it. Returns its txid, or why it was refused. */
   submit(tx: Transaction): Result<Uint8Array> {
-    return this.#intake.relay.submit(tx);
+    return this.#parts.transactions.submit(tx);
   }
 
-  #guard(work: () => void): void {
+  // Entries from the transport and the clock.
+
+  #onConnect(peer: Peer): void {
+    const { peers, reach, gossip, transactions, roundTrips, heartbeat, pool } = this.#parts;
+    if (!gossip.evidence.admits(peer)) return;
+    peers.connected(peer);
+    heartbeat.sendStatus(peer);
+    reach.connected(peer);
+    transactions.greet(peer, pool.ids(GREETED_TXS));
+    gossip.evidence.greet(peer);
+    roundTrips.ping(peer);
+    heartbeat.sendAddresses(peer);
+  }
+
+  #onDisconnect(peerId: string): void {
+    const { scheduler, peers, outbound } = this.#parts;
+    scheduler.onDisconnect(peerId);
+    peers.disconnected(peerId);
+    outbound.disconnected(peerId);
+    for (const feature of this.#features) feature.onDisconnect?.(peerId);
+  }
+
+  /** A frame that has just arrived, or that was buffered until its height began. */
+  #onFrame(sender: Peer, frame: Uint8Array): void {
+    this.#parts.reach.heard(sender.id);
+    this.#parts.scheduler.onFrame(sender, frame);
+  }
+
+  #startTick(): void {
+    this.#tickTimer = this.#parts.clock.startTimer(TICK_MS, () => {
+      for (const feature of this.#features) feature.onTick?.();
+      this.#parts.warnings.check();
+      this.#startTick();
+    });
+  }
+
+  // DriverCallbacks: entries from the driver's own parts.
+
+  guard(work: () => void): void {
     if (this.#stopped) return;
     try {
       work();
     } catch (error) {
       this.#stopped = true;
-      this.#options.onFatal(error);
+      this.#onFatal(error);
     }
   }
 
-  /** A write has ended; a disk error ends the process. */
-  readonly #written: Written = (error, next) =>
-    this.#guard(() => {
+  perform(effect: Effect): void {
+    this.#parts.effects.perform(effect);
+  }
+
+  onNewInput(input: Input, sender: Peer | undefined): void {
+    this.#parts.pace.onNewInput();
+    this.#parts.gossip.onNewInput(input, sender);
+  }
+
+  onReplayed(input: Input): void {
+    this.#parts.gossip.onReplayed(input);
+  }
+
+  onFirstHeightAllowed(): void {
+    this.#parts.effects.begin();
+    this.#takeFuture();
+  }
+
+  onHoldReviewed(): void {
+    this.#parts.effects.releaseSigns();
+  }
+
+  onTimeout(timeout: FiredTimeout): void {
+    const { reach, timers, pace, loop } = this.#parts;
+    // Height 1 waits while validators are still connecting: rounds without them would fail and slow their start.
+    if (timeout.step === "newHeight" && timeout.height === 1 && reach.isLinking) {
+      timers.start({ type: "startTimeout", ...timeout, delayMs: LINKING_POLL_MS });
+      return;
+    }
+    if (timeout.step === "newHeight") pace.begun();
+    loop.feed({ type: "timeout", ...timeout });
+  }
+
+  /** A write has finished. A disk error stops the node. */
+  onWritten(error: Error | undefined, next: () => void): void {
+    this.guard(() => {
       if (error !== undefined) throw error;
       next();
     });
+  }
+
+  onDecided(certified: CertifiedBlock, blockHash: Uint8Array): void {
+    const { chain, hold, clock, metrics, log, timers, pace, safety, gossip, sync } = this.#parts;
+    const { height } = certified.block.header;
+    const startedAtMs = clock.monotonicMs();
+    this.#committing = true;
+    timers.cancelAll();
+    safety.forks.decided(certified.certificate, this.core.quorumsOfPrecommits());
+    gossip.onDecided(certified);
+    const isSynced = sync.catchUp.brought(height);
+    const blocks = sync.catchUp.withFollowers(chain.decided(certified, toHex(blockHash)));
+    for (const { certified } of blocks) this.#parts.beforeCommit(certified.block.header);
+    // Look for this key's signatures before the blocks are durable: a restart does not look again.
+    for (const block of blocks) safety.ownSignatures.decided(block);
+    pace.decided(blocks.length > 1);
+    if (isSynced) hold.learned(height + blocks.length - 1);
+    else hold.decided(height, safety.reports.powerUpTo(height));
+    if (isSynced) metrics.count("sync_blocks_total", {}, blocks.length);
+    chain.commit(blocks, (error) => {
+      this.#committing = false;
+      // After stop() nothing else would report it. The next start finds the height uncommitted.
+      if (error !== undefined && this.#stopped) log.error({ height, error }, "block not written");
+      this.#whenIdle?.();
+      this.onWritten(error, () => {
+        const seconds = (clock.monotonicMs() - startedAtMs) / 1_000;
+        metrics.observe("db_seconds", seconds, { op: "commit" });
+        for (const { certified } of blocks.slice(1)) gossip.evidence.decided(certified, []);
+        for (const block of blocks) this.#onCommitted(block);
+        this.#onHeadMoved();
+      });
+    });
+  }
+
+  // From one height to the next.
+
+  #onCommitted({ certified, applied }: DecidedBlock): void {
+    const { pool, log, transactions, onCommit } = this.#parts;
+    const { height, round } = certified.certificate;
+    log.info({ height, round, txs: applied.txids.length }, "block committed");
+    this.#meter.committed(certified.block);
+    pool.committed(applied, certified.block);
+    transactions.committed(applied);
+    onCommit(certified, applied);
+  }
+
+  #onHeadMoved(): void {
+    const { chain, wal, metrics, safety, gossip, sync, heartbeat } = this.#parts;
+    const { height } = chain.head;
+    metrics.gauge("consensus_height", height + 1);
+    wal.reset(height + 1);
+    gossip.evidence.committed();
+    heartbeat.announceHeight(gossip.relay.wasRelayed(height));
+    safety.reviewHold();
+    safety.forks.headMoved();
+    sync.claims.headMoved();
+    this.#enterHeight();
+    sync.catchUp.advance();
+  }
 
   #replay(): void {
-    const { wal, log, clock } = this.#options;
+    const { wal, log, clock, loop, safety } = this.#parts;
     const context = this.#nextContext();
     const records = wal.replay(context.height);
     if (records.length === 0) {
-      this.#watches.past.replayed(undefined);
+      safety.ownSignatures.replayed(undefined);
       wal.reset(context.height);
       this.#enterHeight();
       return;
@@ -154,156 +253,33 @@ export class Driver {
       "replaying the height in progress",
     );
     const begin = { type: "enterHeight", context, startInMs: 0 } as const;
-    const replayed = replayLog(this.#loop, { nowMs: clock.nowMs(), input: begin }, records);
-    this.#watches.past.replayed(replayed);
-    for (const effect of replayed.effects()) this.#effects.perform(effect);
-  }
-
-  #nextContext(): HeightContext {
-    const context = this.#options.chain.nextContext();
-    const peers = this.peers.validators();
-    const { timing, votes } = this.#course;
-    const timeouts = timing.timeouts(
-      context.validators,
-      context.self,
-      peers,
-      votes.hopsOf(context),
-    );
-    votes.entered(context);
-    return { ...context, timeouts };
-  }
-
-  /** A peer has said where it is, or the head has moved. */
-  #compare(): void {
-    const { chain, hold } = this.#options;
-    const height = chain.head.height + 1;
-    const waited = !hold.mayBegin(height);
-    hold.compared(this.#watches.reports.powerUpTo(chain.head.height));
-    this.#recognizeNewKey();
-    if (waited && hold.mayBegin(height)) this.#begin();
-    this.#effects.releaseSigns();
-  }
-
-  /** A key without a sign state stops waiting once it is proven never to have signed. */
-  #recognizeNewKey(): void {
-    const { chain, hold, signer, clock, pacing } = this.#options;
-    if (signer?.isLost !== true) return;
-    const isHeadRecent = isCurrent(pacing, clock.nowMs() - chain.head.timestampMs);
-    if (!isKeyNew({ chain, peers: this.peers, isHeadRecent })) return;
-    if (hold.neverVoted()) signer.beginAsNew();
+    const replayed = replayLog(loop, { nowMs: clock.nowMs(), input: begin }, records);
+    safety.ownSignatures.replayed(replayed);
+    for (const effect of replayed.effects()) this.perform(effect);
   }
 
   #enterHeight(): void {
-    const { hold, pool } = this.#options;
+    const { hold, pool, pace, loop, sync } = this.#parts;
     const context = this.#nextContext();
-    const startInMs = this.#course.pace.delayMs(pool.size > 0);
-    this.#loop.feed({ type: "enterHeight", context, startInMs });
+    loop.feed({ type: "enterHeight", context, startInMs: pace.delayMs(pool.size > 0) });
     if (hold.mayBegin(context.height)) this.#takeFuture();
-    this.#catchUp.deliver();
+    sync.catchUp.deliver();
   }
 
-  /** A frame, just come or held back until its height began. */
-  #frame(peer: Peer, frame: Uint8Array): void {
-    this.#links.reach.heard(peer.id);
-    this.#intake.order.frame(peer, frame);
+  #nextContext(): HeightContext {
+    const { chain, peers, timing, gossip } = this.#parts;
+    const context = chain.nextContext();
+    const hops = gossip.relay.hopsOf(context);
+    const timeouts = timing.timeouts(context.validators, context.self, peers.validators(), hops);
+    gossip.relay.entered(context);
+    return { ...context, timeouts };
   }
 
-  /** Height 1 may begin. */
-  #begin(): void {
-    this.#effects.begin();
-    this.#takeFuture();
-  }
-
-  /** What peers sent for this height while it had not begun here. */
+  /** Handles what peers sent for this height before it began here. */
   #takeFuture(): void {
-    for (const { peerId, frame } of this.#intake.inbound.takeFuture()) {
+    for (const { peerId, frame } of this.#parts.gossip.takeFuture()) {
       const state = this.peers.get(peerId);
-      if (state !== undefined) this.#frame(state.peer, frame);
+      if (state !== undefined) this.#onFrame(state.peer, frame);
     }
-  }
-
-  #timeout(timeout: FiredTimeout): void {
-    // The first height waits while validators still come: rounds without them would fail, and slow their start.
-    if (timeout.step === "newHeight" && timeout.height === 1 && this.#links.reach.isLinking) {
-      this.#timers.start({ type: "startTimeout", ...timeout, delayMs: LINKS_AGAIN_MS });
-      return;
-    }
-    if (timeout.step === "newHeight") this.#course.pace.begun();
-    this.#loop.feed({ type: "timeout", ...timeout });
-  }
-
-  #decide(certified: CertifiedBlock, blockHash: Uint8Array): void {
-    const { chain, hold, clock, metrics, log } = this.#options;
-    const { height } = certified.block.header;
-    const startedAtMs = clock.monotonicMs();
-    this.#committing = true;
-    this.#timers.cancelAll();
-    this.#links.forwarding.decided(this.core.proposalOf(certified.certificate.blockHash));
-    this.#watches.forks.decided(certified.certificate, this.core.quorumsOfPrecommits());
-    this.#course.exchange.decided(certified, this.core.counted());
-    this.#intake.compact.clear();
-    const isBrought = this.#catchUp.brought(height);
-    const blocks = this.#catchUp.withFollowers(chain.decided(certified, toHex(blockHash)));
-    for (const { certified } of blocks) this.#options.beforeCommit(certified.block.header);
-    // What this node's key signed is looked for before the blocks are here for good: a start looks no more.
-    for (const block of blocks) this.#watches.past.decided(block);
-    this.#course.pace.decided(blocks.length > 1);
-    if (isBrought) hold.learned(height + blocks.length - 1);
-    else hold.decided(height, this.#watches.reports.powerUpTo(height));
-    if (isBrought) metrics.count("sync_blocks_total", {}, blocks.length);
-    chain.commit(blocks, (error) => {
-      this.#committing = false;
-      // After stop() nobody else would say it; the next start finds the height not committed.
-      if (error !== undefined && this.#stopped) log.error({ height, error }, "block not written");
-      this.#whenIdle?.();
-      this.#written(error, () => {
-        const seconds = (clock.monotonicMs() - startedAtMs) / 1_000;
-        metrics.observe("db_seconds", seconds, { op: "commit" });
-        for (const { certified } of blocks.slice(1)) this.#course.exchange.decided(certified, []);
-        for (const block of blocks) this.#final(block);
-        this.#entered();
-      });
-    });
-  }
-
-  #final({ certified, applied }: DecidedBlock): void {
-    const { pool, log, onCommit } = this.#options;
-    const { height, round } = certified.certificate;
-    log.info({ height, round, txs: applied.txids.length }, "block committed");
-    this.#meter.committed(certified.block);
-    pool.committed(applied, certified.block);
-    this.#intake.relay.committed(applied);
-    onCommit(certified, applied);
-  }
-
-  /** The head has moved: the next height begins. */
-  #entered(): void {
-    const { chain, wal, metrics } = this.#options;
-    const { height } = chain.head;
-    metrics.gauge("consensus_height", height + 1);
-    wal.reset(height + 1);
-    this.#course.exchange.committed();
-    this.#intake.messages.announceHeight(this.#course.votes.wasRelayed(height));
-    this.#compare();
-    this.#watches.forks.headMoved();
-    this.#watches.heights.headMoved();
-    this.#enterHeight();
-    this.#catchUp.advance();
-  }
-
-  #startTick(): void {
-    this.#tickTimer = this.#options.clock.startTimer(TICK_MS, () => {
-      this.#guard(() => {
-        this.#ticks++;
-        this.#watches.check();
-        this.#links.reach.check();
-        this.#intake.relay.check();
-        this.#links.warnings.check();
-        this.#effects.releaseSigns();
-        this.#catchUp.advance();
-        if (this.#ticks % TICKS_PER_GREETING === 0) this.#intake.messages.greet();
-        this.#startTick();
-      });
-    });
   }
 }

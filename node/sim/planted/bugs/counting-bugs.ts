@@ -116,9 +116,9 @@ export const COUNTING_BUGS: readonly PlantedBug[] = [
     "votes of the height before count",
     edit("consensus/vote.ts", "  if (vote.height !== state.context.height) return;\n", ""),
     edit(
-      "driver/inbound/inbound.ts",
-      "this.#votes.late(peer, message.vote);",
-      "this.#votes.current(peer, message.vote);",
+      "driver/gossip/gossip.ts",
+      "this.#votes.late(sender, message.vote);",
+      "this.#votes.current(sender, message.vote);",
     ),
   ),
   bug(

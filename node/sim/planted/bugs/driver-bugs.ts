@@ -19,9 +19,9 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
     ),
     edit(
       "driver/core/core-loop.ts",
-      "    if (changed) this.#onNews(input);",
+      "    if (changed) this.#listener.onNewInput(input, sender);",
       `    if (effects.some((effect) => SIGNS.has(effect.type))) this.#sync();
-    if (changed) this.#onNews(input);`,
+    if (changed) this.#listener.onNewInput(input, sender);`,
     ),
   ),
   bug(
@@ -150,17 +150,17 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
   ),
   bug(
     "nothing is said again",
-    edit(
-      "driver/effects.ts",
-      "        return this.#takesRebroadcast() ? this.#rebroadcast(effect) : undefined;",
-      "        return;",
-    ),
+    edit("driver/effects.ts", "        return gossip.rebroadcast(effect);", "        return;"),
   ),
   bug(
     "why a round was entered is not said again",
-    edit("driver/effects.ts", "    if (roundCertificate !== undefined) {", "    if (false) {"),
     edit(
-      "driver/effects.ts",
+      "driver/gossip/gossip.ts",
+      "    if (roundCertificate !== undefined) {",
+      "    if (false) {",
+    ),
+    edit(
+      "driver/gossip/gossip.ts",
       '    if (certificate !== undefined) outbound.toValidators({ type: "certificate", certificate });',
       "",
     ),
@@ -191,6 +191,6 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
   ),
   bug(
     "nothing is passed on to those who cannot hear it",
-    edit("driver/effects.ts", "    this.#options.forwarding.stoodStill(effect.held);", ""),
+    edit("driver/gossip/gossip.ts", "    this.#forwarding.onStall(effect.held);", ""),
   ),
 ];

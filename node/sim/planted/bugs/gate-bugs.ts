@@ -78,13 +78,17 @@ export const GATE_BUGS: readonly PlantedBug[] = [
   ),
   bug(
     "certificates are not taken",
-    edit("driver/gossip/certificate-intake.ts", 'feed({ type: "certificate", certificate });', ""),
+    edit(
+      "driver/gossip/certificate-intake.ts",
+      'loop.feed({ type: "certificate", certificate }, peer);',
+      "",
+    ),
   ),
   bug(
     "round certificates are not taken",
     edit(
       "driver/gossip/certificate-intake.ts",
-      'feed({ type: "roundCertificate", certificate });',
+      'loop.feed({ type: "roundCertificate", certificate }, peer);',
       "",
     ),
   ),
@@ -112,8 +116,8 @@ export const GATE_BUGS: readonly PlantedBug[] = [
     "own signatures are looked for in the first block of a run only",
     edit(
       "driver/driver.ts",
-      "for (const block of blocks) this.#watches.past.decided(block);",
-      "for (const block of blocks.slice(0, 1)) this.#watches.past.decided(block);",
+      "for (const block of blocks) safety.ownSignatures.decided(block);",
+      "for (const block of blocks.slice(0, 1)) safety.ownSignatures.decided(block);",
     ),
   ),
   bug(

@@ -14,7 +14,7 @@ import type { ConsensusParams, Effect, Input, TimedInput } from "../../consensus
 import { CoreView } from "../../consensus/core-view.ts";
 import { type ConsensusState, initialState } from "../../consensus/state.ts";
 import { type StepResult, step } from "../../consensus/step.ts";
-import type { Clock, Log, Metrics, Wal } from "../../ports.ts";
+import type { Clock, Log, Metrics, Peer, Wal } from "../../ports.ts";
 import { HeightLog } from "./height-log.ts";
 import { splitInput, VoteBudget } from "./logged-inputs.ts";
 
@@ -23,16 +23,26 @@ const MAX_QUEUED = 10_000;
 /** The input behind them must be durable first: a restart finds every lock that a signature stands on. */
 const SIGNS: ReadonlySet<Effect["type"]> = new Set(["signProposal", "signVote"]);
 
+export interface CoreListener {
+  perform(effect: Effect): void;
+  /** An input changed the state, and its effects have been performed. */
+  onNewInput(input: Input, sender: Peer | undefined): void;
+  /** An input from the log changed the state. */
+  onReplayed(input: Input): void;
+}
+
+interface QueuedInput extends TimedInput {
+  readonly sender: Peer | undefined;
+}
+
 export class CoreLoop {
   /** What the core holds; the state itself is nobody's else. */
   readonly view = new CoreView(() => this.#state);
   readonly #clock: Clock;
   readonly #wal: Wal;
   readonly #metrics: Metrics;
-  readonly #perform: (effect: Effect) => void;
-  readonly #onNews: (input: Input) => void;
-  readonly #onReplayed: (input: Input) => void;
-  readonly #queue: TimedInput[] = [];
+  readonly #listener: CoreListener;
+  readonly #queue: QueuedInput[] = [];
   readonly #heightLog: HeightLog;
   readonly #voteBudget = new VoteBudget();
   #state: ConsensusState;
@@ -42,21 +52,13 @@ export class CoreLoop {
   constructor(
     ports: { clock: Clock; wal: Wal; metrics: Metrics; log: Log; maxLogBytes?: number },
     params: ConsensusParams,
-    on: {
-      readonly perform: (effect: Effect) => void;
-      /** An input that changed the state, after its effects. */
-      readonly news: (input: Input) => void;
-      /** An input of the log that changed the state. */
-      readonly replayed: (input: Input) => void;
-    },
+    listener: CoreListener,
   ) {
     this.#clock = ports.clock;
     this.#wal = ports.wal;
     this.#metrics = ports.metrics;
     this.#heightLog = new HeightLog(ports);
-    this.#perform = on.perform;
-    this.#onNews = on.news;
-    this.#onReplayed = on.replayed;
+    this.#listener = listener;
     this.#state = initialState(params);
   }
 
@@ -68,9 +70,9 @@ export class CoreLoop {
   }
 
   /** Queues an input and, unless an input is being worked on already, works until none is left. */
-  feed(input: Input): void {
+  feed(input: Input, sender?: Peer): void {
     invariant(this.#queue.length < MAX_QUEUED, `more than ${MAX_QUEUED} consensus inputs wait`);
-    this.#queue.push({ nowMs: this.#clock.nowMs(), input });
+    this.#queue.push({ nowMs: this.#clock.nowMs(), input, sender });
     if (!this.#draining) this.#drain();
   }
 
@@ -82,7 +84,7 @@ export class CoreLoop {
   /** Steps through a logged input without logging it again; the effects are the caller's to judge. */
   replay(timed: TimedInput): readonly Effect[] {
     const { effects, changed } = this.#step(timed);
-    if (changed) this.#onReplayed(timed.input);
+    if (changed) this.#listener.onReplayed(timed.input);
     return effects;
   }
 
@@ -100,11 +102,11 @@ export class CoreLoop {
     }
   }
 
-  #handle({ nowMs, input }: TimedInput): void {
-    for (const part of splitInput(this.view, input)) this.#take({ nowMs, input: part });
+  #handle({ nowMs, input, sender }: QueuedInput): void {
+    for (const part of splitInput(this.view, input)) this.#take({ nowMs, input: part }, sender);
   }
 
-  #take(timed: TimedInput): void {
+  #take(timed: TimedInput, sender: Peer | undefined): void {
     invariant(!this.#failed, "an input arrived after the core had failed");
     const { input } = timed;
     if (!this.#mayLog(input)) return;
@@ -112,9 +114,9 @@ export class CoreLoop {
     if (changed) this.#log(timed);
     if (effects.some((effect) => SIGNS.has(effect.type))) this.#sync();
     for (const effect of effects) {
-      if (!this.#heightLog.isFull || !SIGNS.has(effect.type)) this.#perform(effect);
+      if (!this.#heightLog.isFull || !SIGNS.has(effect.type)) this.#listener.perform(effect);
     }
-    if (changed) this.#onNews(input);
+    if (changed) this.#listener.onNewInput(input, sender);
   }
 
   #mayLog(input: Input): boolean {

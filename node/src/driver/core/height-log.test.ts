@@ -194,8 +194,8 @@ describe("a validator whose log of the height is full", () => {
     const ports = { clock: new VirtualClock(), wal, metrics: new RecordedMetrics(), log };
     const loop = new CoreLoop({ ...ports, maxLogBytes }, PARAMS, {
       perform: (effect) => performed.push(effect),
-      news: quiet,
-      replayed: quiet,
+      onNewInput: quiet,
+      onReplayed: quiet,
     });
     const enter = (height: number): void => {
       wal.reset(height);

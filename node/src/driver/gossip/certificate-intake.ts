@@ -3,10 +3,10 @@
 
 import type { Certificate } from "@timecoin/protocol/types/chain";
 import type { RoundCertificate } from "@timecoin/protocol/types/consensus";
-import type { Input } from "../../consensus/api.ts";
 import type { Metrics, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { refuseCertificate, refuseRoundCertificate } from "../chain/verify-message.ts";
+import type { CoreLoop } from "../core/core-loop.ts";
 import { isRefused, type Penalize } from "../peers/penalties.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
 import type { KnownMessages } from "./known-messages.ts";
@@ -15,11 +15,11 @@ import type { VoteRelay } from "./vote-relay.ts";
 export interface CertificateIntakeOptions {
   readonly chain: ChainState;
   readonly known: KnownMessages;
-  readonly forks: Pick<ForkWatch, "past" | "current">;
+  readonly forks: Pick<ForkWatch, "current">;
   readonly votes: Pick<VoteRelay, "learned">;
   readonly metrics: Metrics;
   readonly penalize: Penalize;
-  readonly feed: (input: Input) => void;
+  readonly loop: Pick<CoreLoop, "feed">;
 }
 
 export class CertificateIntake {
@@ -29,14 +29,9 @@ export class CertificateIntake {
     this.#options = options;
   }
 
-  /** One of a height that is decided, or of a later one: only another block than ours matters. */
-  past(peer: Peer, certificate: Certificate): void {
-    this.#options.forks.past(peer, certificate);
-  }
-
   /** One of the height in progress. */
   current(peer: Peer, certificate: Certificate): void {
-    const { chain, known, forks, votes, penalize, feed } = this.#options;
+    const { chain, known, forks, votes, penalize, loop } = this.#options;
     const isKnown = known.hasCertificate(certificate);
     if (isKnown) this.#countKnown();
     else if (isRefused(penalize, peer, refuseCertificate(chain.verifyContext, certificate))) return;
@@ -44,13 +39,13 @@ export class CertificateIntake {
     votes.learned(peer.id, certificate);
     if (isKnown) return;
     forks.current(certificate);
-    feed({ type: "certificate", certificate });
+    loop.feed({ type: "certificate", certificate }, peer);
     known.proved(certificate);
   }
 
   /** A round certificate of the height in progress. */
   round(peer: Peer, certificate: RoundCertificate): void {
-    const { chain, known, penalize, feed } = this.#options;
+    const { chain, known, penalize, loop } = this.#options;
     if (known.hasRoundCertificate(certificate)) {
       this.#countKnown();
       return;
@@ -58,7 +53,7 @@ export class CertificateIntake {
     if (isRefused(penalize, peer, refuseRoundCertificate(chain.verifyContext, certificate))) return;
     // A certificate that moves the round may bring votes of rounds that are kept only from then on.
     const isWhole = !known.isAhead(certificate);
-    feed({ type: "roundCertificate", certificate });
+    loop.feed({ type: "roundCertificate", certificate }, peer);
     if (isWhole) known.proved(certificate);
   }
 

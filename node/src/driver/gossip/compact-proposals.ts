@@ -28,10 +28,11 @@ import type { Reachability } from "../peers/reachability.ts";
 import type { Warnings } from "../peers/warnings.ts";
 import type { TxPool } from "../transactions/tx-relay.ts";
 import { RECENT_ROUNDS } from "./known-messages.ts";
-import type { ProposalIntake } from "./proposal-intake.ts";
 
 const MAX_PER_ROUND = 2;
 const MAX_REQUESTS = 10;
+/** The share of T_propose that a peer has to respond before another one is asked. */
+const RESPONSE_SHARE = 1 / 3;
 
 interface Pending {
   /** Its block still without transactions. */
@@ -57,22 +58,30 @@ export interface CompactProposalsOptions {
   readonly outbound: Pick<Outbound, "to">;
   readonly metrics: Metrics;
   readonly warnings: Warnings;
-  readonly core: Pick<CoreView, "round" | "isDecided" | "keeps" | "blockOf" | "votersFor">;
-  /** How long a peer has to answer before another is asked: part of T_propose. */
-  readonly responseMs: () => number;
+  readonly core: Pick<
+    CoreView,
+    "round" | "isDecided" | "keeps" | "blockOf" | "votersFor" | "proposeMs"
+  >;
   readonly penalize: Penalize;
   /** Whether this peer hears this node and is heard by it. */
   readonly reach: Pick<Reachability, "isMutual">;
-  /** Takes a proposal with its whole block, or that one is given up. */
-  readonly intake: () => Pick<ProposalIntake, "complete" | "gaveUp">;
+}
+
+/** Receives the outcome of each compact proposal. */
+export interface ProposalSink {
+  /** `sender` is the peer whose message completed the block, if any. */
+  complete(message: ProposalMessage, sender: Peer | undefined): void;
+  gaveUp(proposal: Proposal): void;
 }
 
 export class CompactProposals {
   readonly #options: CompactProposalsOptions;
+  readonly #sink: ProposalSink;
   readonly #pending = new Set<Pending>();
   #requestId = 0;
 
-  constructor(options: CompactProposalsOptions) {
+  constructor(options: CompactProposalsOptions, sink: ProposalSink) {
+    this.#sink = sink;
     this.#options = options;
   }
 
@@ -99,13 +108,13 @@ export class CompactProposals {
       timer: undefined,
     };
     this.#pending.add(pending);
-    if (this.#isHeld(pending)) return;
-    if (missing.length === 0) this.#finish(pending, "pool");
-    else this.#ask(pending);
+    if (this.#isHeld(pending, peer)) return;
+    if (missing.length === 0) this.#finish(pending, "pool", peer);
+    else this.#ask(pending, peer);
   }
 
   /** An answer; only that of an open request counts. */
-  answered(peer: Peer, requestId: number, transactions: readonly Transaction[]): void {
+  onTransactions(peer: Peer, requestId: number, transactions: readonly Transaction[]): void {
     const { metrics, penalize } = this.#options;
     const pending = [...this.#pending].find(({ open }) => open.get(requestId) === peer.id);
     if (pending === undefined) {
@@ -117,18 +126,18 @@ export class CompactProposals {
     const isWhole = transactions.length === missing.length;
     if (isWhole && transactions.every((tx, i) => isThatOf(pending, missing[i], tx))) {
       for (const [i, index] of missing.entries()) found[index] = transactions[i];
-      this.#finish(pending, "asked");
+      this.#finish(pending, "asked", peer);
       return;
     }
     // Nothing at all is an honest answer: the block is not held there.
     if (transactions.length > 0)
       penalize(peer, violation("other transactions than those asked for"));
-    this.#ask(pending);
+    this.#ask(pending, peer);
   }
 
-  disconnected(peer: Peer): void {
+  disconnected(peerId: string): void {
     for (const pending of this.#pending) {
-      const lost = [...pending.open].filter(([, peerId]) => peerId === peer.id);
+      const lost = [...pending.open].filter(([, asked]) => asked === peerId);
       for (const [requestId] of lost) pending.open.delete(requestId);
       if (lost.length > 0) this.#ask(pending);
     }
@@ -151,7 +160,7 @@ export class CompactProposals {
     const { reach } = this.#options;
     const isAsked = [...pending.asked].some((id) => reach.isMutual(id));
     pending.senders.add(peer.id);
-    if (!isAsked && reach.isMutual(peer.id)) this.#ask(pending);
+    if (!isAsked && reach.isMutual(peer.id)) this.#ask(pending, peer);
     return true;
   }
 
@@ -167,10 +176,10 @@ export class CompactProposals {
   }
 
   /** Asks the next peer, and another one later should it not have answered. */
-  #ask(pending: Pending): void {
-    const { clock, outbound, responseMs } = this.#options;
+  #ask(pending: Pending, sender?: Peer): void {
+    const { clock, outbound, core } = this.#options;
     pending.timer?.cancel();
-    if (this.#isHeld(pending)) return;
+    if (this.#isHeld(pending, sender)) return;
     if (pending.asks >= MAX_REQUESTS) {
       this.#drop(pending, "incomplete");
       return;
@@ -185,17 +194,17 @@ export class CompactProposals {
       pending.open.set(requestId, peerId);
       outbound.to(peerId, { type: "getBlockTxs", request });
     }
-    pending.timer = clock.startTimer(responseMs(), () => this.#ask(pending));
+    pending.timer = clock.startTimer(core.proposeMs * RESPONSE_SHARE, () => this.#ask(pending));
   }
 
   /** The block came another way: as a whole proposal, or in another round. */
-  #isHeld(pending: Pending): boolean {
-    const { core, intake } = this.#options;
+  #isHeld(pending: Pending, sender: Peer | undefined): boolean {
+    const { core } = this.#options;
     const { message } = pending;
     const block = core.blockOf(message.proposal.blockHash);
     if (block === undefined) return false;
     this.#drop(pending, "held");
-    intake().complete({ ...message, block });
+    this.#sink.complete({ ...message, block }, sender);
     return true;
   }
 
@@ -229,8 +238,8 @@ export class CompactProposals {
     return linked.map(({ peer }) => peer.id);
   }
 
-  #finish(pending: Pending, result: "pool" | "asked"): void {
-    const { intake, warnings } = this.#options;
+  #finish(pending: Pending, result: "pool" | "asked", sender: Peer): void {
+    const { warnings } = this.#options;
     const [senderId = ""] = pending.senders;
     const transactions = pending.found.filter((tx) => tx !== undefined);
     const sizeBytes = transactions.reduce((sum, tx) => sum + transactionSizeBytes(tx), 0);
@@ -243,13 +252,12 @@ export class CompactProposals {
     }
     this.#drop(pending, result);
     const { message } = pending;
-    intake().complete({ ...message, block: { ...message.block, transactions } });
+    this.#sink.complete({ ...message, block: { ...message.block, transactions } }, sender);
   }
 
   #drop(pending: Pending, result: "pool" | "asked" | "held" | "late" | "incomplete"): void {
     pending.timer?.cancel();
-    if (result === "late" || result === "incomplete")
-      this.#options.intake().gaveUp(pending.message.proposal);
+    if (result === "late" || result === "incomplete") this.#sink.gaveUp(pending.message.proposal);
     this.#pending.delete(pending);
     this.#options.metrics.count("consensus_compact_proposals_total", { result });
   }

@@ -33,15 +33,14 @@ export interface ForwardingOptions {
 
 export class Forwarding {
   readonly #options: ForwardingOptions;
-  /** The link of the frame that is being worked on; undefined while none is. */
-  #fromPeerId: string | undefined;
+
   /** The last height that each validator voted in, by public key. */
   readonly #votedAt = new Map<HashHex, Height>();
   /** What others had said in the round that stood still last, and its height. */
   #held: HeldMessages | undefined;
   #heldHeight: Height = 0;
   /** Peers whose reach frame was answered since then. */
-  readonly #answered = new Set<string>();
+  readonly #served = new Set<string>();
   /** The proposal of the last decided block, where it came as one. */
   #decided: ProposalMessage | undefined;
 
@@ -49,34 +48,25 @@ export class Forwarding {
     this.#options = options;
   }
 
-  /** Runs `work`, all of whose news came by the link of this peer. */
-  from<T>(peerId: string, work: () => T): T {
-    const before = this.#fromPeerId;
-    this.#fromPeerId = peerId;
-    try {
-      return work();
-    } finally {
-      this.#fromPeerId = before;
-    }
-  }
-
   /** The core took this input, and it changed the core's state. */
-  news(input: Input): void {
+  onNewInput(input: Input, sender: Peer | undefined): void {
     switch (input.type) {
       case "vote": {
         const { vote } = input;
         const key = this.#keyOf(vote.validatorIndex);
         if (key === undefined) return;
         this.#votedAt.set(key, vote.height);
-        return this.#passOn(key, () => ({ type: "vote", vote }));
+        return this.#forward(key, sender, () => ({ type: "vote", vote }));
       }
       case "proposal": {
         const key = this.#keyOf(input.message.proposal.proposerIndex);
-        return key === undefined ? undefined : this.#passOn(key, () => this.#frameOf(input));
+        return key === undefined
+          ? undefined
+          : this.#forward(key, sender, () => this.#frameOf(input));
       }
       case "certificate":
       case "roundCertificate":
-        return this.#passOnProof(input);
+        return this.#forwardProof(input, sender);
       default:
         return;
     }
@@ -90,18 +80,18 @@ export class Forwarding {
   /** The height stands still in a round of which others have said this. */
   onStall(held: HeldMessages): void {
     this.#held = held;
-    this.#answered.clear();
+    this.#served.clear();
     this.#heldHeight = this.#options.chain.head.height + 1;
     if (!this.#options.reach.isPartial) return;
-    for (const state of this.#options.reach.served()) this.#show(state);
+    for (const state of this.#options.reach.served()) this.#sendHeld(state);
   }
 
   /** This peer lacks somebody new. It gets one answer between two rebroadcasts. */
   reached(peer: Peer): void {
-    if (this.#answered.has(peer.id)) return;
-    this.#answered.add(peer.id);
+    if (this.#served.has(peer.id)) return;
+    this.#served.add(peer.id);
     const state = this.#options.reach.served().find((served) => served.peer.id === peer.id);
-    if (state !== undefined) this.#show(state);
+    if (state !== undefined) this.#sendHeld(state);
   }
 
   /** The public key of a validator of the height in progress; undefined for the own one. */
@@ -116,15 +106,19 @@ export class Forwarding {
     return proposalFrame(message, chain, compactFromBytes);
   }
 
-  #passOn(signer: HashHex, message: () => Message): void {
+  #forward(signer: HashHex, sender: Peer | undefined, message: () => Message): void {
     if (!this.#options.reach.isPartial) return;
-    this.#toThose((state) => this.#options.reach.lacks(state, signer), message);
+    this.#sendToLacking(sender, (state) => this.#options.reach.lacks(state, signer), message);
   }
 
   /** A certificate has no sender of its own: it goes to whoever misses anybody that votes. */
-  #passOnProof(message: Extract<Input, { type: "certificate" | "roundCertificate" }>): void {
-    if (!this.#options.reach.isPartial || this.#fromPeerId === undefined) return;
-    this.#toThose(
+  #forwardProof(
+    message: Extract<Input, { type: "certificate" | "roundCertificate" }>,
+    sender: Peer | undefined,
+  ): void {
+    if (!this.#options.reach.isPartial || sender === undefined) return;
+    this.#sendToLacking(
+      sender,
       (state) => this.#lacksVoter(state),
       () => message,
     );
@@ -137,18 +131,21 @@ export class Forwarding {
     return [...lacked].some((key) => (this.#votedAt.get(key) ?? 0) >= since);
   }
 
-  #toThose(lack: (state: PeerState) => boolean, message: () => Message): void {
-    const from = this.#fromPeerId;
+  #sendToLacking(
+    sender: Peer | undefined,
+    lack: (state: PeerState) => boolean,
+    message: () => Message,
+  ): void {
     const takers = this.#options.reach
       .served()
-      .filter((state) => state.peer.id !== from && lack(state));
+      .filter((state) => state.peer.id !== sender?.id && lack(state));
     if (takers.length === 0) return;
     const made = message();
     for (const { peer } of takers) this.#send(peer.id, made);
   }
 
   /** What is held of the round that stands still, as far as the peer does not hear who said it. */
-  #show(state: PeerState): void {
+  #sendHeld(state: PeerState): void {
     const { chain, reach } = this.#options;
     const held = this.#held;
     if (held === undefined || this.#heldHeight !== chain.head.height + 1) return;

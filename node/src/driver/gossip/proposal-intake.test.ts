@@ -9,6 +9,7 @@ import { begun, HEIGHT, validators } from "../../../test/consensus-inputs.ts";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
+import type { Input } from "../../consensus/api.ts";
 import { CoreView } from "../../consensus/core-view.ts";
 import { step } from "../../consensus/step.ts";
 import { Timing } from "../timing/timing.ts";
@@ -38,10 +39,13 @@ it("only the check of a valid block that is the first of its round counts", () =
         return fault;
       },
     },
-    feed: (input: Parameters<ProposalIntakeOptions["feed"]>[0]) => {
-      const result = step(state, { nowMs: 1_000, input });
-      state = result.state;
-      if (result.changed) known.took(input);
+    pace: { received: () => undefined },
+    loop: {
+      feed: (input: Input) => {
+        const result = step(state, { nowMs: 1_000, input });
+        state = result.state;
+        if (result.changed) known.took(input);
+      },
     },
   } as unknown as ProposalIntakeOptions;
   const intake = new ProposalIntake(options);
@@ -50,7 +54,10 @@ it("only the check of a valid block that is the first of its round counts", () =
     const proposerIndex = leaderOf(state.context, round);
     const body = { height: HEIGHT, round, validRound: -1, proposerIndex };
     const blockHash = blockHashOf(block.header);
-    intake.complete({ proposal: { ...PROPOSAL, ...body, blockHash }, block, polc: undefined });
+    intake.complete(
+      { proposal: { ...PROPOSAL, ...body, blockHash }, block, polc: undefined },
+      undefined,
+    );
   };
   const waitsMs = (): number => timing.timeouts(validators.slice(0, 1), 0, []).proposeMs;
 

@@ -10,8 +10,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import type { HashHex } from "@timecoin/protocol/types/chain";
 import type { Proposal, ProposalMessage } from "@timecoin/protocol/types/consensus";
-import type { Input } from "../../consensus/api.ts";
-import type { Clock, Metrics, Peer } from "../../ports.ts";
+import type { Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import {
   type Refusal,
@@ -19,33 +18,39 @@ import {
   refuseCompactProposal,
   refuseProposal,
 } from "../chain/verify-message.ts";
-import { isRefused, type Penalize } from "../peers/penalties.ts";
-import type { Warnings } from "../peers/warnings.ts";
+import type { CoreLoop } from "../core/core-loop.ts";
+import { isRefused } from "../peers/penalties.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
+import type { Pace } from "../timing/pacing.ts";
 import type { Timing } from "../timing/timing.ts";
-import type { CompactProposals } from "./compact-proposals.ts";
+import {
+  CompactProposals,
+  type CompactProposalsOptions,
+  type ProposalSink,
+} from "./compact-proposals.ts";
 import type { KnownMessages } from "./known-messages.ts";
 
 type CompactProposal = Extract<Message, { type: "compactProposal" }>;
 
-export interface ProposalIntakeOptions {
-  readonly clock: Clock;
+export interface ProposalIntakeOptions extends CompactProposalsOptions {
   readonly chain: ChainState;
   readonly timing: Pick<Timing, "validated" | "awaitsProposal" | "proposalArrived">;
   readonly known: KnownMessages;
-  readonly compact: Pick<CompactProposals, "awaits" | "hasCapacity" | "received">;
+
   readonly forks: Pick<ForkWatch, "past">;
-  readonly metrics: Metrics;
-  readonly warnings: Warnings;
-  readonly penalize: Penalize;
-  readonly feed: (input: Input) => void;
+
+  readonly pace: Pick<Pace, "received">;
+  readonly loop: Pick<CoreLoop, "feed">;
 }
 
-export class ProposalIntake {
+export class ProposalIntake implements ProposalSink {
+  /** Compact proposals that wait for their transactions. */
+  readonly pending: CompactProposals;
   readonly #options: ProposalIntakeOptions;
 
   constructor(options: ProposalIntakeOptions) {
     this.#options = options;
+    this.pending = new CompactProposals(options, this);
   }
 
   /** One of the height in progress, with its block. */
@@ -57,7 +62,7 @@ export class ProposalIntake {
     }
     if (isRefused(penalize, peer, refuseProposal(chain.verifyContext, message))) return;
     this.#noteParent(peer, message);
-    this.complete(message);
+    this.complete(message, peer);
   }
 
   /**
@@ -79,25 +84,25 @@ export class ProposalIntake {
 
   /** One of the height in progress, whose block lacks its transactions. */
   compact(peer: Peer, { proposal: message, witnessIds }: CompactProposal): void {
-    const { chain, compact, penalize } = this.#options;
+    const { chain, penalize } = this.#options;
     const { proposal } = message;
     if (!this.#isWanted(peer, proposal)) {
       this.past(peer, message, witnessIds);
       return;
     }
-    if (compact.awaits(peer, proposal) || !compact.hasCapacity(proposal)) {
+    if (this.pending.awaits(peer, proposal) || !this.pending.hasCapacity(proposal)) {
       this.#drop("compactProposal");
       return;
     }
     const refusal = refuseCompactProposal(chain.verifyContext, message, witnessIds);
     if (isRefused(penalize, peer, refusal)) return;
     this.#noteParent(peer, message);
-    compact.received(peer, message, witnessIds);
+    this.pending.received(peer, message, witnessIds);
   }
 
   /** A verified proposal of the round's leader, with its whole block: judges it and hands it on. */
-  complete(message: ProposalMessage): void {
-    const { warnings, feed } = this.#options;
+  complete(message: ProposalMessage, sender: Peer | undefined): void {
+    const { warnings, pace, loop } = this.#options;
     this.#arrived(message.proposal);
     const { proposerIndex, height, round } = message.proposal;
     const blockHash = toHex(message.proposal.blockHash);
@@ -106,7 +111,9 @@ export class ProposalIntake {
       const fields = { height, round, proposerIndex, fault };
       warnings.warn(`validator ${proposerIndex}`, fields, "proposal of an invalid block");
     }
-    feed({ type: "proposal", message, valid: fault === undefined });
+    const input = { type: "proposal", message, valid: fault === undefined } as const;
+    pace.received(input);
+    loop.feed(input, sender);
   }
 
   /** It is given up: it took at least so long. */

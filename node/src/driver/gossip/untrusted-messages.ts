@@ -11,7 +11,7 @@
 // Called by scheduler.ts to choose a frame, and by the inbound gate to judge it.
 
 import type { Message, MessageType } from "@timecoin/protocol/codec/frames";
-import type { Certificate, Height } from "@timecoin/protocol/types/chain";
+import type { Height } from "@timecoin/protocol/types/chain";
 import type { Clock, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import {
@@ -22,6 +22,7 @@ import {
   type VerifyContext,
 } from "../chain/verify-message.ts";
 import { isRefused, type Penalize } from "../peers/penalties.ts";
+import type { ForkWatch } from "../safety/fork-watch.ts";
 
 export const EVERY_MS = 5_000;
 
@@ -62,8 +63,7 @@ export class UntrustedSampler {
 
 export interface UntrustedMessageOptions {
   readonly chain: ChainState;
-  /** A certificate that stands, of a height that is decided. */
-  readonly past: (peer: Peer, certificate: Certificate) => void;
+  readonly forks: Pick<ForkWatch, "past">;
   readonly penalize: Penalize;
 }
 
@@ -73,12 +73,12 @@ export function checkUntrusted(
   peer: Peer,
   message: SampledMessage,
 ): void {
-  const { chain, past, penalize } = options;
+  const { chain, forks, penalize } = options;
   const { height } = message.type === "vote" ? message.vote : message.certificate;
   const context = contextOf(chain, height);
   if (context === undefined || isRefused(penalize, peer, refusalOf(context, message))) return;
   if (message.type === "certificate" && height <= chain.head.height)
-    past(peer, message.certificate);
+    forks.past(peer, message.certificate);
 }
 
 function refusalOf(context: VerifyContext, message: SampledMessage): Refusal {

@@ -5,10 +5,10 @@
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
 import type { Vote } from "@timecoin/protocol/types/consensus";
-import type { Input } from "../../consensus/api.ts";
 import type { Metrics, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { refuseVote, type VerifyContext } from "../chain/verify-message.ts";
+import type { CoreLoop } from "../core/core-loop.ts";
 import { isRefused, type Penalize } from "../peers/penalties.ts";
 import type { Timing } from "../timing/timing.ts";
 import type { EvidenceExchange } from "./evidence-exchange.ts";
@@ -21,7 +21,7 @@ export interface VoteIntakeOptions {
   readonly exchange: Pick<EvidenceExchange, "isNewLateVote" | "noteLate">;
   readonly metrics: Metrics;
   readonly penalize: Penalize;
-  readonly feed: (input: Input) => void;
+  readonly loop: Pick<CoreLoop, "feed">;
 }
 
 export class VoteIntake {
@@ -33,7 +33,7 @@ export class VoteIntake {
 
   /** A vote of the height in progress. */
   current(peer: Peer, vote: Vote): void {
-    const { chain, known, exchange, feed } = this.#options;
+    const { chain, known, exchange, loop } = this.#options;
     const isDecided = known.isDecided;
     const isNew = isDecided
       ? chain.wantsPrecommit(vote) || exchange.isNewLateVote(vote)
@@ -42,16 +42,16 @@ export class VoteIntake {
       this.#count(vote, "known");
       return;
     }
-    const isTaken = this.#isTaken(peer, vote, chain.verifyContext);
-    this.#count(vote, isTaken ? "taken" : "refused");
-    if (!isTaken) return;
+    const isValid = this.#verify(peer, vote, chain.verifyContext);
+    this.#count(vote, isValid ? "taken" : "refused");
+    if (!isValid) return;
     chain.notePrecommit(vote);
     // Decided and not yet written: the core takes no more of this height.
     if (isDecided) {
       exchange.noteLate(vote);
       return;
     }
-    feed({ type: "vote", vote });
+    loop.feed({ type: "vote", vote }, peer);
     known.contradicted(vote);
   }
 
@@ -62,12 +62,12 @@ export class VoteIntake {
     const isOfBlock = type === PRECOMMIT && equalBytes(blockHash, chain.head.blockHash);
     const completes = isOfBlock && chain.wantsPrecommit(vote);
     if (!completes && !exchange.isNewLateVote(vote)) return;
-    if (!this.#isTaken(peer, vote, chain.contextAt(vote.height))) return;
+    if (!this.#verify(peer, vote, chain.contextAt(vote.height))) return;
     if (completes) chain.notePrecommit(vote);
     exchange.noteLate(vote);
   }
 
-  #isTaken(peer: Peer, vote: Vote, context: VerifyContext): boolean {
+  #verify(peer: Peer, vote: Vote, context: VerifyContext): boolean {
     const { penalize, timing } = this.#options;
     if (isRefused(penalize, peer, refuseVote(context, vote))) return false;
     const signer = context.validators[vote.validatorIndex];

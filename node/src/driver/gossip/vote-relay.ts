@@ -38,7 +38,7 @@ const OWN_DECISION_MS = 200;
 
 export interface VoteRelayOptions {
   readonly clock: Clock;
-  readonly mode: VoteRelayMode;
+  readonly voteRelay: VoteRelayMode;
   readonly peers: PeerBook;
   readonly outbound: Pick<Outbound, "to" | "toValidators">;
   readonly reach: Pick<Reachability, "isPartial">;
@@ -109,7 +109,7 @@ export class VoteRelay {
   }
 
   /** The core has taken an input that was news: what the votes of round 0 ask for, while they are relayed. */
-  news(): void {
+  onNewInput(): void {
     const { context, round, isDecided } = this.#options.core;
     if (!this.#isOn(context) || round !== 0 || isDecided) return;
     this.#spread(context.height);
@@ -240,7 +240,7 @@ export class VoteRelay {
   }
 
   #isOn({ validators }: HeightContext): boolean {
-    const { mode } = this.#options;
+    const { voteRelay: mode } = this.#options;
     return mode === "leader" || (mode === "auto" && validators.length > MESH_VALIDATORS);
   }
 

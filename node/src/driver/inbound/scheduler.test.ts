@@ -25,9 +25,9 @@ function charged(frame: Uint8Array, isAsked = false) {
     penalize: (_peer, penalty) => charges.push(penalty),
     transport: { workWaitMs: () => 0, worked: () => undefined },
     metrics: new RecordedMetrics(),
-    handle: () => undefined,
+    inbound: { dispatch: () => undefined },
   });
-  order.frame(PEER, frame);
+  order.onFrame(PEER, frame);
   return charges;
 }
 
@@ -55,13 +55,13 @@ it.each([true, false])("nobody waits for a stranger that is held; a validator: %
       worked: () => undefined,
     },
     metrics: new RecordedMetrics(),
-    handle: ({ id }) => void handled.push(id),
+    inbound: { dispatch: ({ id }) => void handled.push(id) },
   });
   const frame = encodeFrame({ type: "txIds", witnessIds: [new Uint8Array(32)] });
   order.delay(PEER, 500);
-  order.frame(PEER, frame);
+  order.onFrame(PEER, frame);
   clock.advance(10);
-  order.frame({ ...PEER, id: "other" }, frame);
+  order.onFrame({ ...PEER, id: "other" }, frame);
   clock.advance(1);
   expect(handled).toEqual(["other"]);
   clock.advance(500);

@@ -15,7 +15,8 @@ import { UntrustedSampler } from "../gossip/untrusted-messages.ts";
 import { isResponse, type OpenRequests } from "../peers/open-requests.ts";
 import type { Penalize } from "../peers/penalties.ts";
 import { IS_OF_VOTERS, type VoterLinks } from "../peers/voter-links.ts";
-import { type Work, WorkLane, type WorkShare } from "./work-lane.ts";
+import type { Inbound } from "./inbound.ts";
+import { WorkLane, type WorkShare } from "./work-lane.ts";
 
 /** Milliseconds a second of work for validators beside consensus, and how much at once after a quiet time. */
 const VALIDATORS_MS_PER_SEC = 500;
@@ -56,8 +57,7 @@ export interface InboundSchedulerOptions {
   readonly transport: Pick<Transport, "workWaitMs" | "worked">;
   readonly penalize: Penalize;
   readonly metrics: Metrics;
-  /** Handles a frame; what is left to do of it, if it is done in pieces. */
-  readonly handle: (peer: Peer, frame: Uint8Array) => Work | undefined;
+  readonly inbound: Pick<Inbound, "dispatch">;
 }
 
 export class InboundScheduler {
@@ -72,13 +72,13 @@ export class InboundScheduler {
 
   constructor(options: InboundSchedulerOptions) {
     this.#options = options;
-    const { clock, handle, metrics, transport } = options;
+    const { clock, inbound, metrics, transport } = options;
     this.#voters = options.voters;
     this.#sampler = new UntrustedSampler(clock);
     const lane = (whose: string, share: WorkShare, maxBytes: number): WorkLane => {
       const worked = (ms: number): void =>
         metrics.count("p2p_work_seconds_total", { lane: whose }, ms / 1_000);
-      return new WorkLane({ clock, share, maxBytes, handle, worked });
+      return new WorkLane({ clock, share, maxBytes, inbound, worked });
     };
     this.#validators = lane("validators", validatorsShare(clock), VALIDATOR_BYTES);
     const untrustedShare: WorkShare = {
@@ -88,19 +88,18 @@ export class InboundScheduler {
     this.#untrusted = lane("strangers", untrustedShare, UNTRUSTED_BYTES);
   }
 
-  /** A frame has come. */
-  frame(peer: Peer, frame: Uint8Array): void {
+  onFrame(peer: Peer, frame: Uint8Array): void {
     const type = frameTypeOf(frame);
     const isVoter = this.#voters.has(peer);
     if (IS_OF_VOTERS.has(type) && !isVoter) {
-      if (this.#sampler.takes(peer.id, type)) this.#later(peer, frame);
+      if (this.#sampler.takes(peer.id, type)) this.#enqueue(peer, frame);
       else this.#drop(peer, frame, "notValidator");
     } else if (isResponse(type) && !this.#options.requests.answered(peer.id, type)) {
       this.#drop(peer, frame, "unsolicited");
     } else if (MAY_WAIT.has(type) || (!isVoter && !isResponse(type))) {
-      this.#later(peer, frame);
+      this.#enqueue(peer, frame);
     } else {
-      this.#options.handle(peer, frame);
+      this.#options.inbound.dispatch(peer, frame);
     }
   }
 
@@ -109,10 +108,10 @@ export class InboundScheduler {
     this.#laneOf(peer).hold(peer.id, ms);
   }
 
-  disconnected(peer: Peer): void {
-    this.#validators.disconnected(peer.id);
-    this.#untrusted.disconnected(peer.id);
-    this.#sampler.disconnected(peer.id);
+  onDisconnect(peerId: string): void {
+    this.#validators.disconnected(peerId);
+    this.#untrusted.disconnected(peerId);
+    this.#sampler.disconnected(peerId);
   }
 
   stop(): void {
@@ -126,7 +125,7 @@ export class InboundScheduler {
     return this.#voters.has(peer) ? this.#validators : this.#untrusted;
   }
 
-  #later(peer: Peer, frame: Uint8Array): void {
+  #enqueue(peer: Peer, frame: Uint8Array): void {
     if (!this.#laneOf(peer).add(peer, frame)) {
       this.#drop(peer, frame, "load");
     } else if (this.#timer === undefined || this.#isResting) {

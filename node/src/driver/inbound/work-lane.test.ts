@@ -5,7 +5,8 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import type { Peer } from "../../ports.ts";
-import { SLICE_MS, type Work, WorkLane } from "./work-lane.ts";
+import type { Work } from "../feature.ts";
+import { SLICE_MS, WorkLane } from "./work-lane.ts";
 
 const peerOf = (id: string): Peer => ({
   id,
@@ -33,9 +34,11 @@ function world(workOf: (peer: Peer) => Work | undefined = () => undefined) {
       spend: (_peerId, ms) => void bucket.take(ms, clock.monotonicMs()),
     },
     maxBytes: 256 * 1024,
-    handle: (peer) => {
-      handled.push(peer.id);
-      return workOf(peer);
+    inbound: {
+      dispatch: (peer) => {
+        handled.push(peer.id);
+        return workOf(peer);
+      },
     },
     worked: (ms) => {
       workedMs += ms;

@@ -9,9 +9,8 @@
 
 import { frameCostMs } from "@timecoin/protocol/codec/frame-costs";
 import type { Clock, Peer } from "../../ports.ts";
-
-/** Does one piece of work and says what it costs at least, in ms; undefined where nothing was left to do. */
-export type Work = () => number | undefined;
+import type { Work } from "../feature.ts";
+import type { Inbound } from "./inbound.ts";
 
 /** A lane works so long, then the links have their turn. */
 export const SLICE_MS = 5;
@@ -33,8 +32,7 @@ export interface WorkLaneOptions {
   readonly share: WorkShare;
   /** Above this no further frame of a peer waits. */
   readonly maxBytes: number;
-  /** Handles a frame; what is left to do of it, if it is done in pieces. */
-  readonly handle: (peer: Peer, frame: Uint8Array) => Work | undefined;
+  readonly inbound: Pick<Inbound, "dispatch">;
   /** Told what was charged. */
   readonly worked: (ms: number) => void;
 }
@@ -141,7 +139,7 @@ export class WorkLane {
     if (frame === undefined) return 0;
     queue.bytes -= frame.length;
     this.#gone(frame);
-    queue.work = this.#options.handle(queue.peer, frame);
+    queue.work = this.#options.inbound.dispatch(queue.peer, frame);
     return frameCostMs(frame);
   }
 

@@ -2,6 +2,8 @@
 // each other one, the work grows with n². Validators that share a machine need seconds for it. A node that
 // reacts sooner with still more frames keeps the network overloaded for good.
 
+/** With more links to validators than this, periodic messages are sent less often. */
+export const MANY_LINKS = 30;
 const MS_PER_LINK = 1;
 const MAX_MS = 3_000;
 

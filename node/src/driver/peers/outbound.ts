@@ -64,3 +64,30 @@ export class Outbound {
     return sent;
   }
 }
+
+/** A large response is started only while at most this much is queued for its peer. */
+const MAX_QUEUED_BYTES = 512 * 1024;
+/** The same for all untrusted peers together. */
+const MAX_UNTRUSTED_BYTES = 32 * 1024 * 1024;
+
+export interface SendCapacityOptions {
+  readonly peers: PeerBook;
+  readonly transport: Pick<Transport, "queuedBytes">;
+  readonly metrics: Pick<Metrics, "count">;
+}
+
+/** Whether a link can take a response of up to MAX_SYNC_ANSWER_BYTES. If not, the request counts as dropped. */
+export function hasSendCapacity(options: SendCapacityOptions, peerId: string): boolean {
+  const isFull = isSendQueueFull(options, peerId);
+  if (isFull) options.metrics.count("p2p_dropped_total", { reason: "answerRoom" });
+  return !isFull;
+}
+
+function isSendQueueFull({ peers, transport }: SendCapacityOptions, peerId: string): boolean {
+  if (transport.queuedBytes(peerId) > MAX_QUEUED_BYTES) return true;
+  if (peers.get(peerId)?.validatorIndex !== undefined) return false;
+  let queuedBytes = 0;
+  for (const { peer, validatorIndex } of peers.all())
+    if (validatorIndex === undefined) queuedBytes += transport.queuedBytes(peer.id);
+  return queuedBytes > MAX_UNTRUSTED_BYTES;
+}

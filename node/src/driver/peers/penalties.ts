@@ -5,6 +5,8 @@
 // Only the sender's own faults count. Every validator verifies a message before it forwards it, so a wrong
 // signature is the sender's fault, but an invalid block under a valid signature is not.
 
+import { decodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import type { Metrics, Peer, ScoredPenalty, Transport } from "../../ports.ts";
 import type { Refusal } from "../chain/verify-message.ts";
 import type { VoterLinks } from "./voter-links.ts";
@@ -47,4 +49,19 @@ export function penalties({ transport, metrics, warnings, voters }: PenaltiesOpt
 export function isRefused(penalize: Penalize, peer: Peer, refusal: Refusal): boolean {
   if (refusal !== undefined) penalize(peer, violation(refusal));
   return refusal !== undefined;
+}
+
+/** The message of a frame. A frame that does not decode is a violation. */
+export function decodeOrPenalize(
+  options: { readonly penalize: Penalize; readonly decode?: typeof decodeFrame | undefined },
+  peer: Peer,
+  frame: Uint8Array,
+): Message | undefined {
+  try {
+    return (options.decode ?? decodeFrame)(frame);
+  } catch (error) {
+    if (!(error instanceof CodedError)) throw error;
+    options.penalize(peer, violation(`${error.code}: ${error.message}`));
+    return undefined;
+  }
 }

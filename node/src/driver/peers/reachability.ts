@@ -9,11 +9,11 @@
 // validators have signed. Bound: one set of at most MAX_VALIDATORS keys for each linked validator.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import type { HashHex, Height } from "@timecoin/protocol/types/chain";
 import type { Clock, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { allToAllMs, quietMs } from "./all-to-all.ts";
-import { Linking } from "./linking.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
 
@@ -205,3 +205,40 @@ export class Reachability {
 }
 
 const keyOf = (keys: readonly Uint8Array[]): string => keys.map((key) => toHex(key)).join();
+
+/**
+ * Whether this node is still making its first links (docs/adr/0045). Rebroadcasts and forwarding would only take the
+ * time that the handshakes need. Linking ends when all validators are connected, or when no further one has come for
+ * quietMs. Validators that come late on purpose cannot prolong it:
+ * - a link that breaks and comes back does not count again;
+ * - it ends at most two quietMs after a quorum was connected;
+ * - on a chain with blocks it never begins again.
+ */
+class Linking {
+  readonly #options: ReachabilityOptions;
+  #mostLinks = 0;
+  #untilMs = -Infinity;
+  #deadlineMs = Infinity;
+
+  constructor(options: ReachabilityOptions) {
+    this.#options = options;
+  }
+
+  get isOn(): boolean {
+    return this.#options.clock.monotonicMs() < Math.min(this.#untilMs, this.#deadlineMs);
+  }
+
+  /** A link stands. */
+  linked(): void {
+    const { clock, chain, peers } = this.#options;
+    const { validators, head } = chain;
+    const links = peers.validators().length;
+    const isOver = this.#mostLinks > 0 && head.height > 0 && !this.isOn;
+    if (isOver || links <= this.#mostLinks) return;
+    this.#mostLinks = links;
+    const nowMs = clock.monotonicMs();
+    this.#untilMs = links + 1 >= validators.length ? nowMs : nowMs + quietMs(validators);
+    if (links + 1 >= quorumPower(validators.length))
+      this.#deadlineMs = Math.min(this.#deadlineMs, nowMs + 2 * quietMs(validators));
+  }
+}

@@ -28,10 +28,10 @@ import type { Certificate, CertifiedBlock, Height } from "@timecoin/protocol/typ
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { Conflict, ForkFound } from "@timecoin/protocol/types/fork";
 import { analyseConflict, isCommit, isConflict } from "../../consensus/conflict.ts";
-import type { Clock, Metrics, Peer, Store } from "../../ports.ts";
+import type { Metrics, Peer, Store } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { refuseCertificate } from "../chain/verify-message.ts";
-import type { Outbound } from "../peers/outbound.ts";
+import type { BlockRequest, BlockRequester } from "../peers/block-requester.ts";
 import type { PeerBook, PeerState } from "../peers/peer-book.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
 import type { Warnings } from "../peers/warnings.ts";
@@ -41,15 +41,12 @@ const MAX_OPEN = 16;
 const ASKED = 3;
 /** Twice what catch-up gives a peer by default. */
 const RESPONSE_MS = 10_000;
-/** Request ids of this watch; those of catch-up lie below. */
-const FIRST_ID = 2 ** 31;
 
 export interface ForkWatchOptions {
-  readonly clock: Clock;
   readonly chain: ChainState;
   readonly store: Pick<Store, "block" | "heightOf">;
   readonly peers: PeerBook;
-  readonly outbound: Pick<Outbound, "to">;
+  readonly requester: BlockRequester;
   readonly metrics: Metrics;
   readonly penalize: Penalize;
   readonly warnings: Pick<Warnings, "error">;
@@ -57,19 +54,9 @@ export interface ForkWatchOptions {
   readonly onFork: (found: ForkFound) => never;
 }
 
-interface PeerRequest {
-  readonly requestId: number;
-  readonly peer: Peer;
-  readonly height: Height;
-  readonly sentAtMs: number;
-  /** Whether this peer named another block itself. */
-  readonly claimed: boolean;
-}
-
 export class ForkWatch {
   readonly #options: ForkWatchOptions;
-  #open: PeerRequest[] = [];
-  #nextId = FIRST_ID;
+
   /** The first verified commit certificate of the height in progress that came. */
   #current: Certificate | undefined;
 
@@ -136,11 +123,12 @@ export class ForkWatch {
     if (blockHash === undefined || height < 1 || height > head.height) return;
     if (this.#isTooOld(height) || this.#isOurs(height, blockHash)) return;
     // It has its turn to prove one claim before it may make another.
-    if (this.#open.some((open) => open.claimed && open.peer.id === state.peer.id)) return;
-    if (!this.#ask(state.peer, height, true)) return;
+    const { requester } = this.#options;
+    if (requester.open("forkClaim").some(({ peerId }) => peerId === state.peer.id)) return;
+    if (!this.#ask(state.peer, height, "forkClaim")) return;
     this.#options.metrics.count("fork_claims_total", { result: "asked" });
     const others = this.#options.peers.having(height).filter((other) => other !== state);
-    for (const { peer } of others.slice(0, ASKED - 1)) this.#askBeside(peer, height);
+    for (const { peer } of others.slice(0, ASKED - 1)) this.#askWitness(peer, height);
   }
 
   /** The head has moved: a peer may have claimed another block at this height before. */
@@ -149,56 +137,44 @@ export class ForkWatch {
     for (const state of peers.all()) if (state.height === chain.head.height) this.claimed(state);
   }
 
-  /** True where the blocks answer a question of this watch. */
-  answered(peer: Peer, requestId: number, blocks: readonly CertifiedBlock[]): boolean {
-    const question = this.#open.find((open) => open.requestId === requestId);
-    if (question === undefined || question.peer.id !== peer.id) return false;
-    this.#open = this.#open.filter((open) => open !== question);
+  onBlocks(peer: Peer, request: BlockRequest, blocks: readonly CertifiedBlock[]): void {
     const certificate = blocks[0]?.certificate;
-    if (certificate?.height === question.height && this.#oursAgainst(certificate).length > 0) {
+    if (certificate?.height === request.fromHeight && this.#oursAgainst(certificate).length > 0) {
       this.past(peer, certificate);
-    } else if (question.claimed) {
-      this.#disprove(question, "unproved");
+    } else if (request.purpose === "forkClaim") {
+      this.#disprove(request, "unproved");
     }
-    return true;
   }
 
-  disconnected(peerId: string): void {
-    this.#open = this.#open.filter(({ peer }) => peer.id !== peerId);
-  }
-
-  /** Called periodically. Ends overdue questions, and punishes each claimer that did not answer. */
+  /** Closes overdue requests, and penalizes each claimer that did not respond. */
   check(): void {
-    const nowMs = this.#options.clock.monotonicMs();
-    const isOver = ({ sentAtMs }: PeerRequest): boolean => nowMs - sentAtMs >= RESPONSE_MS;
-    const over = this.#open.filter(isOver);
-    if (over.length === 0) return;
-    this.#open = this.#open.filter((open) => !isOver(open));
-    for (const question of over) if (question.claimed) this.#disprove(question, "unanswered");
+    const { requester } = this.#options;
+    requester.expire("forkWitness");
+    for (const request of requester.expire("forkClaim")) this.#disprove(request, "unanswered");
   }
 
-  #disprove({ peer, height }: PeerRequest, result: "unproved" | "unanswered"): void {
-    const { metrics, penalize } = this.#options;
+  #disprove({ peerId, fromHeight }: BlockRequest, result: "unproved" | "unanswered"): void {
+    const { metrics, peers, penalize } = this.#options;
     metrics.count("fork_claims_total", { result });
     const fault = result === "unproved" ? "has no certificate of it" : "does not answer for it";
-    penalize(peer, violation(`claims another block at height ${height} and ${fault}`));
+    const peer = peers.get(peerId)?.peer;
+    if (peer !== undefined)
+      penalize(peer, violation(`claims another block at height ${fromHeight} and ${fault}`));
   }
 
-  #askBeside(peer: Peer, height: Height): void {
-    const beside = this.#open.filter(({ claimed }) => !claimed);
-    const isAsked = this.#open.some((open) => open.peer.id === peer.id && open.height === height);
-    if (!isAsked && beside.length < MAX_OPEN) this.#ask(peer, height, false);
+  #askWitness(peer: Peer, height: Height): void {
+    const { requester } = this.#options;
+    const witnesses = requester.open("forkWitness");
+    const isAsked = [...requester.open("forkClaim"), ...witnesses].some(
+      ({ peerId, fromHeight }) => peerId === peer.id && fromHeight === height,
+    );
+    if (!isAsked && witnesses.length < MAX_OPEN) this.#ask(peer, height, "forkWitness");
   }
 
-  /** False where the link does not take the question. */
-  #ask(peer: Peer, height: Height, claimed: boolean): boolean {
-    const requestId = this.#nextId;
-    this.#nextId = requestId + 1 < 2 ** 32 ? requestId + 1 : FIRST_ID;
-    const request = { requestId, fromHeight: height, count: 1 };
-    if (!this.#options.outbound.to(peer.id, { type: "getBlocks", request })) return false;
-    const sentAtMs = this.#options.clock.monotonicMs();
-    this.#open.push({ requestId, peer, height, sentAtMs, claimed });
-    return true;
+  /** False if the link does not accept the request. */
+  #ask({ id: peerId }: Peer, fromHeight: Height, purpose: "forkClaim" | "forkWitness"): boolean {
+    const request = { purpose, peerId, fromHeight, count: 1, timeoutMs: RESPONSE_MS };
+    return this.#options.requester.send(request);
   }
 
   /** Our certificates that contradict it: the one it was decided by, and the one of the next block. */

@@ -2,6 +2,7 @@
 // written down, and stops the process for good. Called by the driver's fork watch.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Divergence } from "@timecoin/protocol/types/divergence";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { type ForkFound, namedIn } from "@timecoin/protocol/types/fork";
 import type { Log } from "../../ports.ts";
@@ -40,3 +41,31 @@ const sideOf = ({ round, blockHash }: ForkFound["ours"]) => ({
   round,
   blockHash: toHex(blockHash),
 });
+
+/**
+ * Never returns. `record` makes it durable; where that fails, the process ends all the same, and the next one
+ * finds it again at the same block.
+ * @throws CodedError STATE_DIVERGED.
+ */
+export function haltOnDivergence(
+  found: Divergence,
+  { log, record }: { log: Log; record: (found: Divergence) => void },
+): never {
+  const { header } = found.certified.block;
+  const { height, stateRoot } = header;
+  const blockHash = toHex(found.certified.certificate.blockHash);
+  log.error(
+    { height, blockHash, stateRoot: toHex(stateRoot), reason: found.reason },
+    "the ledger here refuses a block that validators of quorum power certified; halting",
+  );
+  try {
+    record(found);
+  } catch (cause) {
+    log.error({ height, cause }, "the halt marker cannot be written");
+  }
+  throw new CodedError(
+    "STATE_DIVERGED",
+    `block ${blockHash} of height ${height} is certified, and the ledger here refuses it: ${found.reason}`,
+    { details: { height } },
+  );
+}

@@ -10,11 +10,11 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { blockHashOf, storedBlockOf } from "@timecoin/protocol/crypto/ids";
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import type { StoredBlock } from "@timecoin/protocol/types/ledger";
-import type { Clock, Log, Metrics, Peer, Store } from "../../ports.ts";
+import type { Clock, Log, Metrics, Store } from "../../ports.ts";
 import { refuseCommit } from "../chain/block-run.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { bodyMatchesHeader } from "../chain/verify-message.ts";
-import type { Outbound } from "../peers/outbound.ts";
+import type { BlockRequest, BlockRequester } from "../peers/block-requester.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 
 const SLICE_BLOCKS = 32;
@@ -26,8 +26,6 @@ const RESPONSE_MS = 10_000;
 const MAX_RESPONSE_MS = 80_000;
 /** After every peer was asked in vain. */
 const PAUSE_MS = 10_000;
-/** Request ids of this watch; those of catch-up lie below, those of the fork watch above. */
-const FIRST_ID = 2 ** 30;
 
 /** A write has ended: goes on with `next`, or ends the process where the disk failed. */
 export type Written = (error: Error | undefined, next: () => void) => void;
@@ -39,22 +37,15 @@ export interface BlockRepairOptions {
   readonly chain: ChainState;
   readonly store: Pick<Store, "base" | "block" | "holes" | "audit" | "restore">;
   readonly peers: PeerBook;
-  readonly outbound: Pick<Outbound, "to">;
+  readonly requester: BlockRequester;
   readonly written: Written;
-}
-
-interface PeerRequest {
-  readonly requestId: number;
-  readonly peerId: string;
-  readonly height: Height;
-  readonly sentAtMs: number;
 }
 
 export class BlockRepair {
   readonly #options: BlockRepairOptions;
   /** The next height of the walk; 0: it has ended. */
   #walkAt: Height;
-  #open: PeerRequest | undefined;
+
   #writing = false;
   /** Peers that did not have the block that is wanted. */
   readonly #asked = new Set<string>();
@@ -63,7 +54,7 @@ export class BlockRepair {
   readonly #unavailable = new Set<Height>();
   #responseMs = RESPONSE_MS;
   #pausedUntilMs = 0;
-  #nextId = FIRST_ID;
+
   /** Whether the log has said that blocks are lost. */
   #logged = false;
 
@@ -74,11 +65,10 @@ export class BlockRepair {
 
   /** On each tick. */
   check(): void {
-    const { clock, metrics, store } = this.#options;
-    const sentAtMs = this.#open?.sentAtMs;
-    if (sentAtMs !== undefined && clock.monotonicMs() - sentAtMs >= this.#responseMs) {
+    const { requester, metrics, store } = this.#options;
+    for (const { peerId } of requester.expire("repair")) {
       this.#responseMs = Math.min(MAX_RESPONSE_MS, 2 * this.#responseMs);
-      this.#failed();
+      this.failed(peerId);
     }
     if (this.#walkAt > 0 && store.holes().size < MAX_WALKED_HOLES && !this.#writing) this.#walk();
     metrics.gauge("store_lost_blocks", store.holes().size);
@@ -86,25 +76,18 @@ export class BlockRepair {
     this.#ask();
   }
 
-  /** True where the blocks answer a question of this watch. */
-  answered(peer: Peer, requestId: number, blocks: readonly CertifiedBlock[]): boolean {
-    const question = this.#open;
-    if (question?.requestId !== requestId || question.peerId !== peer.id) return false;
-    const { height } = question;
+  onBlocks({ peerId, fromHeight: height }: BlockRequest, blocks: readonly CertifiedBlock[]): void {
     const proven = blocks[0] === undefined ? "not here" : this.#prove(height, blocks[0]);
     if (typeof proven === "string") {
-      this.#options.log.debug({ peer: peer.id, height, refusal: proven }, "no lost block");
-      this.#failed();
+      this.#options.log.debug({ peer: peerId, height, refusal: proven }, "no lost block");
+      this.failed(peerId);
       this.#ask();
-      return true;
-    }
-    this.#open = undefined;
-    this.#write(storedBlockOf(proven));
-    return true;
+    } else this.#write(storedBlockOf(proven));
   }
 
-  disconnected(peerId: string): void {
-    if (this.#open?.peerId === peerId) this.#failed();
+  /** The peer did not deliver the requested block, so the next peer is asked. */
+  failed(peerId: string): void {
+    this.#asked.add(peerId);
   }
 
   /** Looks at some of the blocks below the last ones that it looked at. */
@@ -136,9 +119,9 @@ export class BlockRepair {
 
   /** Asks the next peer for the highest lost block that can be proven and that some peer may have. */
   #ask(): void {
-    const { clock, store, outbound } = this.#options;
+    const { clock, store, requester } = this.#options;
     const nowMs = clock.monotonicMs();
-    if (this.#open !== undefined || this.#writing || nowMs < this.#pausedUntilMs) return;
+    if (requester.open("repair").length > 0 || this.#writing || nowMs < this.#pausedUntilMs) return;
     if (store.holes().size === 0) return;
     const next = this.#nextRequest();
     if (next === undefined) {
@@ -148,15 +131,11 @@ export class BlockRepair {
       return;
     }
     const { height, peerId } = next;
-    const requestId = this.#nextId;
-    this.#nextId = requestId + 1 < 2 * FIRST_ID ? requestId + 1 : FIRST_ID;
-    const request = { requestId, fromHeight: height, count: 1 };
-    if (outbound.to(peerId, { type: "getBlocks", request }))
-      this.#open = { requestId, peerId, height, sentAtMs: nowMs };
-    else this.#asked.add(peerId);
+    const request = { peerId, fromHeight: height, count: 1, timeoutMs: this.#responseMs };
+    if (!requester.send({ ...request, purpose: "repair" })) this.failed(peerId);
   }
 
-  #nextRequest(): Pick<PeerRequest, "height" | "peerId"> | undefined {
+  #nextRequest(): { readonly height: Height; readonly peerId: string } | undefined {
     const { store, peers } = this.#options;
     const holes = store.holes();
     const wanted = [...holes].filter(
@@ -170,11 +149,6 @@ export class BlockRepair {
       this.#unavailable.add(height);
     }
     return undefined;
-  }
-
-  #failed(): void {
-    if (this.#open !== undefined) this.#asked.add(this.#open.peerId);
-    this.#open = undefined;
   }
 
   #write(block: StoredBlock): void {

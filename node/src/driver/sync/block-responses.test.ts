@@ -4,8 +4,9 @@ import { MAX_SYNC_ANSWER_BYTES, MAX_SYNC_BLOCKS } from "@timecoin/protocol/types
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { Peer, Store } from "../../ports.ts";
+import { hasSendCapacity } from "../peers/outbound.ts";
 import { PeerBook } from "../peers/peer-book.ts";
-import { blockResponse, hasSendCapacity } from "./block-responses.ts";
+import { blockResponse } from "./block-responses.ts";
 
 const network = new DriverNetwork({ validators: 1 });
 network.start();
@@ -91,7 +92,14 @@ describe("room for an answer", () => {
     const peers = new PeerBook([]);
     peers.connected(peerOf("a"));
     const roomWith = (queuedBytes: number): boolean =>
-      hasSendCapacity({ peers, transport: { queuedBytes: () => queuedBytes } }, "a");
+      hasSendCapacity(
+        {
+          peers,
+          metrics: { count: () => undefined },
+          transport: { queuedBytes: () => queuedBytes },
+        },
+        "a",
+      );
     expect(roomWith(0)).toBe(true);
     expect(roomWith(MAX_SYNC_ANSWER_BYTES)).toBe(false);
   });
@@ -103,7 +111,14 @@ describe("room for an answer", () => {
     for (let i = 0; i < 100; i++) peers.connected(peerOf(`stranger-${i}`));
     peers.connected({ ...peerOf("validator"), nodeKey: validator.nodeKey });
     const roomWith = (queuedBytes: number, peerId: string): boolean =>
-      hasSendCapacity({ peers, transport: { queuedBytes: () => queuedBytes } }, peerId);
+      hasSendCapacity(
+        {
+          peers,
+          metrics: { count: () => undefined },
+          transport: { queuedBytes: () => queuedBytes },
+        },
+        peerId,
+      );
     expect(roomWith(100_000, "stranger-1")).toBe(true);
     expect(roomWith(400_000, "stranger-1")).toBe(false);
     expect(roomWith(400_000, "validator")).toBe(true);

@@ -9,30 +9,8 @@ import { blockCostMs } from "@timecoin/protocol/codec/frame-costs";
 import type { BlocksRequest } from "@timecoin/protocol/codec/frames";
 import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import { MAX_SYNC_ANSWER_BYTES, MAX_SYNC_BLOCKS } from "@timecoin/protocol/types/limits";
-import type { Peer, Store, Transport } from "../../ports.ts";
+import type { Peer, Store } from "../../ports.ts";
 import type { Outbound } from "../peers/outbound.ts";
-import type { PeerBook } from "../peers/peer-book.ts";
-
-const MAX_QUEUED_BYTES = 512 * 1024;
-const MAX_UNTRUSTED_BYTES = 32 * 1024 * 1024;
-
-export interface SendCapacityOptions {
-  readonly peers: PeerBook;
-  readonly transport: Pick<Transport, "queuedBytes">;
-}
-
-/** Whether a link has room for an answer of up to MAX_SYNC_ANSWER_BYTES. */
-export function hasSendCapacity(
-  { peers, transport }: SendCapacityOptions,
-  peerId: string,
-): boolean {
-  if (transport.queuedBytes(peerId) > MAX_QUEUED_BYTES) return false;
-  if (peers.get(peerId)?.validatorIndex !== undefined) return true;
-  let queuedBytes = 0;
-  for (const { peer, validatorIndex } of peers.all())
-    if (validatorIndex === undefined) queuedBytes += transport.queuedBytes(peer.id);
-  return queuedBytes <= MAX_UNTRUSTED_BYTES;
-}
 
 /** The blocks for a request, as many as fit; none where the first is not here. Each call does one piece. */
 export function blockResponse(

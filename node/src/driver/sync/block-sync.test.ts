@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import type { Peer } from "../../ports.ts";
+import { BlockRequester } from "../peers/block-requester.ts";
 import { PeerBook } from "../peers/peer-book.ts";
 import { BlockSync } from "./block-sync.ts";
 
@@ -41,9 +42,14 @@ function world(...peerIds: readonly string[]) {
     peers.claim(id, { height: 20, baseHeight: 1, blockHash: new Uint8Array(32) });
   };
   for (const id of peerIds) connect(id);
-  const sync = new BlockSync({ clock, outbound, peers }, OPTIONS);
+  const requester = new BlockRequester({ clock, outbound });
+  const sync = new BlockSync({ clock, requester, peers }, OPTIONS);
+  const respond = (peerId: string, requestId: number, sent: readonly CertifiedBlock[]) => {
+    const request = requester.take(peerId, requestId);
+    return request === undefined ? "blocks that were not asked for" : sync.onBlocks(request, sent);
+  };
   const advance = (headHeight = 0, votes = false): void => sync.advance({ headHeight, votes });
-  return { clock, peers, asked, sync, advance, connect };
+  return { clock, peers, asked, sync, requester, respond, advance, connect };
 }
 
 describe("BlockSync", () => {
@@ -67,7 +73,7 @@ describe("BlockSync", () => {
   });
 
   it("asks each peer for a range of its own and hands blocks out lowest first", () => {
-    const { asked, sync, advance } = world("a", "b");
+    const { asked, sync, respond, advance } = world("a", "b");
     advance();
     expect(asked.map(({ peerId, request }) => [peerId, request.fromHeight, request.count])).toEqual(
       [
@@ -76,52 +82,53 @@ describe("BlockSync", () => {
       ],
     );
     const [first, second] = asked;
-    expect(sync.answered("b", second?.request.requestId ?? 0, blocks(5, 4))).toBeUndefined();
+    expect(respond("b", second?.request.requestId ?? 0, blocks(5, 4))).toBeUndefined();
     expect(sync.take(1)).toBeUndefined();
-    expect(sync.answered("a", first?.request.requestId ?? 0, blocks(1, 4))).toBeUndefined();
+    expect(respond("a", first?.request.requestId ?? 0, blocks(1, 4))).toBeUndefined();
     expect(sync.take(1)?.certified).toBe(chain[0]);
     expect(sync.take(5)).toMatchObject({ peerId: "b" });
     expect(sync.take(2)).toBeUndefined();
   });
 
   it("takes an answer only from the peer that it asked, once, and as it was asked", () => {
-    const { asked, sync, advance } = world("a", "b");
+    const { asked, respond, advance } = world("a", "b");
     advance();
     const requestId = asked[0]?.request.requestId ?? 0;
     const unasked = "blocks that were not asked for";
-    expect(sync.answered("b", requestId, blocks(1, 4))).toBe(unasked);
-    expect(sync.answered("a", 999, blocks(1, 4))).toBe(unasked);
-    expect(sync.answered("a", requestId, blocks(1, 2))).toBeUndefined();
-    expect(sync.answered("a", requestId, blocks(1, 2))).toBe(unasked);
+    expect(respond("b", requestId, blocks(1, 4))).toBe(unasked);
+    expect(respond("a", 999, blocks(1, 4))).toBe(unasked);
+    expect(respond("a", requestId, blocks(1, 2))).toBeUndefined();
+    expect(respond("a", requestId, blocks(1, 2))).toBe(unasked);
   });
 
   it.each([
     ["more blocks", blocks(1, 5)],
     ["other heights", blocks(2, 4)],
   ])("asks others first after an answer with %s than asked for", (what, answer) => {
-    const { asked, sync, advance } = world("a", "b");
+    const { asked, respond, advance } = world("a", "b");
     advance();
-    expect(sync.answered("a", asked[0]?.request.requestId ?? 0, answer)).toContain(what);
-    expect(sync.answered("b", asked[1]?.request.requestId ?? 0, blocks(5, 4))).toBeUndefined();
+    expect(respond("a", asked[0]?.request.requestId ?? 0, answer)).toContain(what);
+    expect(respond("b", asked[1]?.request.requestId ?? 0, blocks(5, 4))).toBeUndefined();
     asked.length = 0;
     advance();
     expect(asked[0]).toMatchObject({ peerId: "b", request: { fromHeight: 1 } });
   });
 
   it("believes a peer no further than it answered", () => {
-    const { asked, sync, advance, peers } = world("a");
+    const { asked, respond, advance, peers } = world("a");
     advance();
-    expect(sync.answered("a", asked[0]?.request.requestId ?? 0, [])).toBeUndefined();
+    expect(respond("a", asked[0]?.request.requestId ?? 0, [])).toBeUndefined();
     expect(peers.get("a")?.height).toBe(0);
     advance();
     expect(asked.length).toBe(1);
   });
 
   it("asks another peer where an answer is overdue or its peer is gone", () => {
-    const { asked, sync, advance, clock } = world("a", "b", "c");
+    const { asked, sync, requester, respond, advance, clock } = world("a", "b", "c");
     advance();
-    sync.answered("b", asked[1]?.request.requestId ?? 0, blocks(5, 4));
+    respond("b", asked[1]?.request.requestId ?? 0, blocks(5, 4));
     clock.advance(OPTIONS.requestTimeoutMs);
+    requester.disconnected("c");
     sync.disconnected("c");
     asked.length = 0;
     advance();
@@ -130,7 +137,7 @@ describe("BlockSync", () => {
   });
 
   it("takes an answer that comes too late, and gives its peer longer the next time", () => {
-    const { asked, sync, advance, clock } = world("a");
+    const { asked, sync, respond, advance, clock } = world("a");
     advance();
     const requestId = asked[0]?.request.requestId ?? 0;
     clock.advance(OPTIONS.requestTimeoutMs);
@@ -139,16 +146,16 @@ describe("BlockSync", () => {
     clock.advance(OPTIONS.requestTimeoutMs);
     advance();
     expect(asked.length).toBe(2);
-    expect(sync.answered("a", requestId, blocks(1, 4))).toBeUndefined();
+    expect(respond("a", requestId, blocks(1, 4))).toBeUndefined();
     expect(sync.take(1)?.certified).toBe(chain[0]);
-    expect(sync.answered("a", requestId, blocks(1, 4))).toContain("not asked for");
+    expect(respond("a", requestId, blocks(1, 4))).toContain("not asked for");
   });
 
   it("remembers over a reconnect who failed", () => {
-    const { asked, sync, advance, connect } = world("a", "b");
+    const { asked, sync, respond, advance, connect } = world("a", "b");
     advance();
-    sync.answered("a", asked[0]?.request.requestId ?? 0, blocks(2, 4));
-    sync.answered("b", asked[1]?.request.requestId ?? 0, blocks(5, 4));
+    respond("a", asked[0]?.request.requestId ?? 0, blocks(2, 4));
+    respond("b", asked[1]?.request.requestId ?? 0, blocks(5, 4));
     sync.disconnected("a");
     connect("a");
     asked.length = 0;
@@ -157,10 +164,10 @@ describe("BlockSync", () => {
   });
 
   it("keeps no block that is decided already", () => {
-    const { asked, sync, advance } = world("a");
+    const { asked, sync, respond, advance } = world("a");
     advance();
     sync.reached(2);
-    sync.answered("a", asked[0]?.request.requestId ?? 0, blocks(1, 4));
+    respond("a", asked[0]?.request.requestId ?? 0, blocks(1, 4));
     expect([1, 2, 3, 4].map((height) => sync.waitingAt(height) !== undefined)).toEqual([
       false,
       false,
@@ -170,9 +177,9 @@ describe("BlockSync", () => {
   });
 
   it("forgets what a peer sent when it goes", () => {
-    const { asked, sync, advance } = world("a");
+    const { asked, sync, respond, advance } = world("a");
     advance();
-    sync.answered("a", asked[0]?.request.requestId ?? 0, blocks(1, 4));
+    respond("a", asked[0]?.request.requestId ?? 0, blocks(1, 4));
     sync.disconnected("a");
     expect(sync.take(1)).toBeUndefined();
   });

@@ -8,15 +8,13 @@
 import { certifiedBlockSizeBytes } from "@timecoin/protocol/codec/chain";
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import type { Clock } from "../../ports.ts";
-import type { Outbound } from "../peers/outbound.ts";
+import type { BlockRequest, BlockRequester } from "../peers/block-requester.ts";
 import type { PeerBook, PeerState } from "../peers/peer-book.ts";
 import {
   isOwnConsensusEnough,
-  overdue,
   planRequests,
   type SyncOptions,
   type SyncPeer,
-  type SyncRequest,
 } from "./plan/planner.ts";
 import { SyncScores } from "./plan/scores.ts";
 
@@ -37,17 +35,14 @@ export interface SyncPosition {
 
 export class BlockSync {
   readonly #clock: Clock;
-  readonly #outbound: Pick<Outbound, "to">;
+  readonly #requester: BlockRequester;
   readonly #peers: PeerBook;
   readonly #options: SyncOptions;
   readonly #scores: SyncScores;
   readonly #waiting = new Map<Height, WaitingBlock>();
   #waitingBytes = 0;
   #reachedHeight: Height = 0;
-  #open: SyncRequest[] = [];
-  /** By peer: a request that was too late. */
-  readonly #late = new Map<string, SyncRequest>();
-  #nextRequestId = 1;
+
   /** The height whose certificate is held without its block. */
   #urgentHeight: Height | undefined;
   /** The head above which peers have more, and when that was first heard. */
@@ -56,11 +51,11 @@ export class BlockSync {
   #responseMs = 0;
 
   constructor(
-    ports: { clock: Clock; outbound: Pick<Outbound, "to">; peers: PeerBook },
+    ports: { clock: Clock; requester: BlockRequester; peers: PeerBook },
     options: SyncOptions,
   ) {
     this.#clock = ports.clock;
-    this.#outbound = ports.outbound;
+    this.#requester = ports.requester;
     this.#peers = ports.peers;
     this.#options = options;
     this.#scores = new SyncScores(options);
@@ -73,18 +68,22 @@ export class BlockSync {
   /** Sends what the planner wants now; called on every status, commit, answer and tick. */
   advance(position: SyncPosition): void {
     // As it is nearly always: nothing is asked for, and nobody has more.
-    if (this.#open.length === 0 && this.#peers.highest() <= position.headHeight) return;
+    if (
+      this.#requester.open("catchUp").length === 0 &&
+      this.#peers.highest() <= position.headHeight
+    )
+      return;
     const nowMs = this.#clock.monotonicMs();
     const { headHeight } = position;
     if (this.#ahead.headHeight !== headHeight) this.#ahead = { headHeight, sinceMs: nowMs };
-    for (const request of overdue({ open: this.#open, nowMs })) this.#isLate(request);
+    for (const { peerId } of this.#requester.expire("catchUp")) this.#scores.late(peerId);
     const facts = {
       ...position,
       nowMs,
       aheadSinceMs: this.#ahead.sinceMs,
       urgent: this.#urgentHeight === headHeight + 1,
       peers: this.#peers.all().map((state) => this.#peerOf(state)),
-      open: this.#open,
+      open: this.#requester.open("catchUp"),
       waiting: new Set(this.#waiting.keys()),
       isFull: this.#waitingBytes >= MAX_WAITING_BYTES,
       gracePeriodMs: Math.max(MIN_GRACE_MS, 2 * this.#responseMs),
@@ -92,22 +91,13 @@ export class BlockSync {
     if (isOwnConsensusEnough(facts, this.#options)) return;
     for (const range of planRequests(facts)) {
       const { timeoutMs } = this.#scores.of(range.peerId);
-      const request = { ...range, requestId: this.#nextRequestId++, sentAtMs: nowMs, timeoutMs };
-      const { requestId, fromHeight, count } = request;
-      const asked = { requestId, fromHeight, count };
-      if (this.#outbound.to(request.peerId, { type: "getBlocks", request: asked }))
-        this.#open.push(request);
+      this.#requester.send({ ...range, purpose: "catchUp", timeoutMs });
     }
   }
 
-  /** Takes an answer; a reason where the peer sent what nobody asked of it. */
-  answered(
-    peerId: string,
-    requestId: number,
-    blocks: readonly CertifiedBlock[],
-  ): string | undefined {
-    const request = this.#takeRequest(peerId, requestId);
-    if (request === undefined) return "blocks that were not asked for";
+  /** Keeps the blocks of a response, or returns why they do not match the request. */
+  onBlocks(request: BlockRequest, blocks: readonly CertifiedBlock[]): string | undefined {
+    const { peerId } = request;
     if (blocks.length === 0) {
       // It does not have what it claimed: believe it no further until its next status.
       const state = this.#peers.get(peerId);
@@ -145,15 +135,12 @@ export class BlockSync {
     this.take(height);
   }
 
-  /** A block of this peer was refused. */
-  refused(peerId: string): void {
+  /** A block of this peer was invalid, or its link closed with a request open. */
+  failed(peerId: string): void {
     this.#scores.failed(peerId);
   }
 
   disconnected(peerId: string): void {
-    for (const { peerId: asked } of this.#open) if (asked === peerId) this.#scores.failed(peerId);
-    this.#open = this.#open.filter((open) => open.peerId !== peerId);
-    this.#late.delete(peerId);
     for (const [height, waiting] of this.#waiting)
       if (waiting.peerId === peerId) this.#drop(height);
   }
@@ -163,19 +150,6 @@ export class BlockSync {
     const tier =
       validatorIndex === undefined ? (proven ? "proven" : "untrusted") : ("validator" as const);
     return { id, height, baseHeight, tier, failures, window };
-  }
-
-  #takeRequest(peerId: string, requestId: number): SyncRequest | undefined {
-    const late = this.#late.get(peerId);
-    if (late?.requestId === requestId) {
-      this.#late.delete(peerId);
-      return late;
-    }
-    const request = this.#open.find(
-      (open) => open.requestId === requestId && open.peerId === peerId,
-    );
-    this.#open = this.#open.filter((open) => open !== request);
-    return request;
   }
 
   /** Of two peers that send the same height, the first counts until it is refused. */
@@ -191,15 +165,9 @@ export class BlockSync {
     this.#waitingBytes -= this.#waiting.get(height)?.sizeBytes ?? 0;
     this.#waiting.delete(height);
   }
-
-  #isLate(request: SyncRequest): void {
-    this.#open = this.#open.filter((open) => open !== request);
-    this.#late.set(request.peerId, request);
-    this.#scores.late(request.peerId);
-  }
 }
 
-function faultOf(request: SyncRequest, blocks: readonly CertifiedBlock[]): string | undefined {
+function faultOf(request: BlockRequest, blocks: readonly CertifiedBlock[]): string | undefined {
   if (blocks.length > request.count) return "more blocks than were asked for";
   const fits = blocks.every(({ block }, i) => block.header.height === request.fromHeight + i);
   return fits ? undefined : "blocks of other heights than asked for";

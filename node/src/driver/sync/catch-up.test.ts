@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import type { Input } from "../../consensus/api.ts";
+import { BlockRequester } from "../peers/block-requester.ts";
 import { PeerBook } from "../peers/peer-book.ts";
 import { SignHold } from "../safety/sign-hold.ts";
 import { BlockSync } from "./block-sync.ts";
@@ -44,6 +45,11 @@ function world() {
   };
   const fed: Input[] = [];
   const penalized: string[] = [];
+  const requester = new BlockRequester({ clock, outbound });
+  const sync = new BlockSync(
+    { clock, requester, peers },
+    { window: 3, requestTimeoutMs: 1_000, graceMs: 300 },
+  );
   const catchUp = new CatchUp({
     chain: network.at(4).node.chain,
     hold: new SignHold({
@@ -55,20 +61,22 @@ function world() {
       head: 0,
     }),
     peers,
-    sync: new BlockSync(
-      { clock, outbound, peers },
-      { window: 3, requestTimeoutMs: 1_000, graceMs: 300 },
-    ),
+    sync,
     forks: { past: () => undefined },
-    feed: (input) => fed.push(input),
+    loop: { feed: (input) => fed.push(input) },
     penalize: (_peer, { reason }) => penalized.push(reason),
     onDivergence: ({ reason }) => {
       throw new Error(reason);
     },
   });
   catchUp.advance();
-  const answer = (...blocks: readonly CertifiedBlock[]) =>
-    catchUp.answered(peer, asked.at(-1)?.requestId ?? 0, blocks);
+  const answer = (...blocks: readonly CertifiedBlock[]) => {
+    const request = requester.take(peer.id, asked.at(-1)?.requestId ?? 0);
+    const fault = request === undefined ? "no open request" : sync.onBlocks(request, blocks);
+    catchUp.deliver();
+    catchUp.advance();
+    return fault;
+  };
   return { catchUp, asked, fed, penalized, answer };
 }
 

@@ -4,13 +4,11 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
-import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import type { Height } from "@timecoin/protocol/types/chain";
 import type { Divergence } from "@timecoin/protocol/types/divergence";
-import type { Input } from "../../consensus/api.ts";
-import type { Peer } from "../../ports.ts";
 import { type DecidedBlock, refuseCommit } from "../chain/block-run.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import type { Refusal } from "../chain/verify-message.ts";
+import type { CoreLoop } from "../core/core-loop.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
@@ -26,7 +24,7 @@ export interface CatchUpOptions {
   readonly hold: SignHold;
   readonly peers: PeerBook;
   readonly sync: BlockSync;
-  readonly feed: (input: Input) => void;
+  readonly loop: Pick<CoreLoop, "feed">;
   readonly forks: Pick<ForkWatch, "past">;
   readonly penalize: Penalize;
   /** Does not return: the node stops. */
@@ -64,21 +62,9 @@ export class CatchUp {
     });
   }
 
-  answered(peer: Peer, requestId: number, blocks: readonly CertifiedBlock[]): Refusal {
-    const fault = this.#options.sync.answered(peer.id, requestId, blocks);
-    this.deliver();
-    this.advance();
-    return fault;
-  }
-
-  disconnected(peer: Peer): void {
-    this.#options.sync.disconnected(peer.id);
-    this.advance();
-  }
-
   /** Hands the block of the height in progress to the core, if it is here and stands. */
   deliver(): void {
-    const { chain, hold, sync, peers, forks, feed, penalize } = this.#options;
+    const { chain, hold, sync, peers, forks, loop, penalize } = this.#options;
     const height = chain.head.height + 1;
     // It is on its way to the disk, or is not to be taken.
     if (this.#deliveredHeight >= height || height > hold.stopHeight) return;
@@ -94,7 +80,7 @@ export class CatchUp {
     const refusal = unproved ?? chain.judge(block, toHex(blockHash));
     if (refusal === undefined) {
       this.#deliveredHeight = height;
-      feed({ type: "certifiedBlock", certified: waiting.certified, blockHash });
+      loop.feed({ type: "certifiedBlock", certified: waiting.certified, blockHash });
       return;
     }
     // It is what its certificate commits, on the parent that is the head here: the sender is not to blame.
@@ -104,7 +90,7 @@ export class CatchUp {
         reason: refusal,
         validators: chain.validators,
       });
-    sync.refused(waiting.peerId);
+    sync.failed(waiting.peerId);
     if (sender !== undefined) penalize(sender, violation(`synced block ${height}: ${refusal}`));
   }
 

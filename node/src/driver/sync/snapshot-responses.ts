@@ -3,16 +3,14 @@
 
 import { chunkCostMs } from "@timecoin/protocol/codec/frame-costs";
 import type { ChunkRequest, GetSnapshotMessage } from "@timecoin/protocol/codec/snapshot-frames";
-import type { Metrics, Peer, Snapshots, Transport } from "../../ports.ts";
-import type { Outbound } from "../peers/outbound.ts";
-import { hasSendCapacity, type SendCapacityOptions } from "./block-responses.ts";
+import type { Peer, Snapshots, Transport } from "../../ports.ts";
+import { hasSendCapacity, type Outbound, type SendCapacityOptions } from "../peers/outbound.ts";
 
 export interface SnapshotResponsesOptions extends SendCapacityOptions {
   /** Undefined: this node makes none. */
-  readonly snapshots: Snapshots | undefined;
+  readonly snapshots?: Snapshots | undefined;
   readonly transport: Pick<Transport, "queuedBytes" | "worked">;
   readonly outbound: Pick<Outbound, "to">;
-  readonly metrics: Pick<Metrics, "count">;
 }
 
 export class SnapshotResponses {
@@ -22,15 +20,15 @@ export class SnapshotResponses {
     this.#options = options;
   }
 
-  asked({ id }: Peer, { requestId, maxHeight }: GetSnapshotMessage): void {
-    if (!this.#hasSendCapacity(id)) return;
+  sendManifest({ id }: Peer, { requestId, maxHeight }: GetSnapshotMessage): void {
+    if (!hasSendCapacity(this.#options, id)) return;
     const manifest = this.#options.snapshots?.newest(maxHeight);
     this.#options.outbound.to(id, { type: "snapshot", requestId, manifest });
   }
 
-  askedChunk({ id }: Peer, { requestId, height, index }: ChunkRequest): void {
+  sendChunk({ id }: Peer, { requestId, height, index }: ChunkRequest): void {
     const { snapshots, transport, outbound } = this.#options;
-    if (!this.#hasSendCapacity(id)) return;
+    if (!hasSendCapacity(this.#options, id)) return;
     const respond = (found?: Uint8Array): void => {
       const records = found ?? new Uint8Array(0);
       transport.worked(id, chunkCostMs(records.length));
@@ -38,11 +36,5 @@ export class SnapshotResponses {
     };
     if (snapshots === undefined) respond();
     else snapshots.chunk(height, index, respond);
-  }
-
-  #hasSendCapacity(peerId: string): boolean {
-    const isFree = hasSendCapacity(this.#options, peerId);
-    if (!isFree) this.#options.metrics.count("p2p_dropped_total", { reason: "answerRoom" });
-    return isFree;
   }
 }

@@ -94,7 +94,7 @@ export class Pace {
   }
 
   /** The core has taken an input that was news. */
-  news(): void {
+  onNewInput(): void {
     const { timers, core } = this.#options;
     // Of more than f power one is honest, and has begun.
     if (timers.waitsForHeight && core.othersPower > core.faultyPower) this.hurry();

@@ -51,11 +51,16 @@ interface WorldOptions {
   readonly proposeMs?: number;
   /** All peers are validators. */
   readonly areValidators?: boolean;
-  readonly isCurrent?: () => boolean;
+  readonly isHeadRecent?: () => boolean;
 }
 
 function world(peerCount = 2, options: WorldOptions = {}) {
-  const { refuse, passedOver = () => [], isFinal = () => false, isCurrent = () => true } = options;
+  const {
+    refuse,
+    passedOver = () => [],
+    isFinal = () => false,
+    isHeadRecent = () => true,
+  } = options;
   const clock = new VirtualClock();
   const { nodeKey } = peerOf("any");
   const peers = new PeerBook(
@@ -109,7 +114,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
     },
     delayWork: ({ id }, holdMs) => charges.push({ peer: id, holdMs, points: 0 }),
     isFinal,
-    isCurrent,
+    isHeadRecent,
     onAdmitted,
   });
   /** Takes bodies to the end. */
@@ -212,10 +217,10 @@ describe("TxRelay", () => {
     expect(idsSent("getTxs")).toEqual([["p0", 1]]);
     clock.advance(1_999);
     relay.announced(second(all), ids);
-    relay.check();
+    relay.onTick();
     expect(idsSent("getTxs").length).toBe(1);
     clock.advance(1);
-    relay.check();
+    relay.onTick();
     expect(idsSent("getTxs")).toEqual([
       ["p0", 1],
       ["p1", 1],
@@ -243,7 +248,7 @@ describe("TxRelay", () => {
     expect(idsSent("getTxs")).toEqual([["p0", 100]]);
     for (let i = 0; i < 100; i++) {
       clock.advance(2_000);
-      relay.check();
+      relay.onTick();
     }
     const total = idsSent("getTxs").reduce((sum, [, count]) => sum + count, 0);
     expect(total).toBeLessThanOrEqual(1_200);
@@ -271,7 +276,7 @@ describe("TxRelay", () => {
     const ids = Array.from({ length: 60 }, (_, i) => witnessIdOf(txOf(i)));
     const check = (afterMs: number): void => {
       clock.advance(afterMs);
-      relay.check();
+      relay.onTick();
     };
     relay.announced(first(all), ids);
     check(2_000);
@@ -296,7 +301,7 @@ describe("TxRelay", () => {
     );
     for (let passedMs = 0; passedMs < 29_500; passedMs += 500) {
       clock.advance(500);
-      relay.check();
+      relay.onTick();
     }
     expect(idsSent("getTxs")).toEqual([
       ["p0", 100],
@@ -311,7 +316,7 @@ describe("TxRelay", () => {
     const tick = (forMs: number): void => {
       for (let i = 0; i < forMs / 500; i++) {
         clock.advance(500);
-        relay.check();
+        relay.onTick();
       }
     };
     let answered = 0;
@@ -348,17 +353,17 @@ describe("TxRelay", () => {
         Array.from({ length: 100 }, (_, j) => sha256(Uint8Array.of(i, j))),
       );
       clock.advance(2_000);
-      relay.check();
+      relay.onTick();
       relay.announced(first(all), []);
       clock.advance(8_000);
-      relay.check();
+      relay.onTick();
       points.push(charges.reduce((sum, each) => sum + each.points, 0));
     }
     expect(points).toEqual([0, 25, 50]);
   });
 
   it.each([
-    ["by a node that lags", { isCurrent: () => false }],
+    ["by a node that lags", { isHeadRecent: () => false }],
     ["for what is in the chain already", { isFinal: () => true }],
   ])("charges nobody %s", (_, options) => {
     const { relay, receive, all, charges } = world(2, {
@@ -381,7 +386,7 @@ describe("TxRelay", () => {
     relay.committed({ txids: [], witnessIds: [witnessIdOf(txOf(0)), witnessIdOf(txOf(1))] });
     relay.announced(second(all), [witnessIdOf(txOf(1))]);
     clock.advance(2_000);
-    relay.check();
+    relay.onTick();
     expect(idsSent("getTxs")).toEqual([["p0", 1]]);
     expect(charges).toEqual([]);
   });
@@ -539,10 +544,10 @@ it.each([
     const { relay, all, clock, idsSent } = world(2, given);
     for (const peer of all) relay.announced(peer, [witnessIdOf(txOf(0))]);
     clock.advance(given.waitMs - 1);
-    relay.check();
+    relay.onTick();
     expect(idsSent("getTxs")).toHaveLength(1);
     clock.advance(1);
-    relay.check();
+    relay.onTick();
     expect(idsSent("getTxs")).toHaveLength(2);
   },
 );
@@ -551,7 +556,7 @@ it("takes the late answer of a validator, and does not let its work wait", () =>
   const { relay, receive, all, clock, held, charges } = world(1, { areValidators: true });
   relay.announced(first(all), [witnessIdOf(txOf(0))]);
   clock.advance(2_000);
-  relay.check();
+  relay.onTick();
   receive(first(all), [txOf(0)]);
   expect([...held.keys()]).toEqual([idOf(txOf(0))]);
   expect(charges).toEqual([]);

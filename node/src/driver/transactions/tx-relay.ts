@@ -20,12 +20,11 @@ import { MAX_SYNC_ANSWER_BYTES, MAX_TX_IDS } from "@timecoin/protocol/types/limi
 import type { CoreView } from "../../consensus/core-view.ts";
 import { EarlyTransactions } from "../../mempool/early-transactions.ts";
 import type { Clock, Metrics, Peer, Transport } from "../../ports.ts";
-import type { Outbound } from "../peers/outbound.ts";
+import type { Feature, MessageOf, Work } from "../feature.ts";
+import { hasSendCapacity, type Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
-import { hasSendCapacity } from "../sync/block-responses.ts";
 import { LateResponses } from "./late-responses.ts";
-import { RecentIds } from "./recent-ids.ts";
 import { TxAnnouncements } from "./tx-announcements.ts";
 import { RESPONSE_MS, TxWants, type WantLimits } from "./tx-wants.ts";
 
@@ -102,12 +101,14 @@ export interface TxRelayOptions {
   /** Whether a transaction of this id is in the chain. */
   readonly isFinal: (txid: Uint8Array) => boolean;
   /** Whether this node's head is about as new as the chain: a node that lags cannot tell what is of use. */
-  readonly isCurrent: () => boolean;
+  readonly isHeadRecent: () => boolean;
   /** A transaction entered the pool. */
   readonly onAdmitted: () => void;
 }
 
-export class TxRelay {
+type TxType = "txIds" | "getTxs" | "txs";
+
+export class TxRelay implements Feature<TxType> {
   readonly #options: TxRelayOptions;
   readonly #announcements: TxAnnouncements;
   readonly #wants = new TxWants();
@@ -122,6 +123,13 @@ export class TxRelay {
   constructor(options: TxRelayOptions) {
     this.#options = options;
     this.#announcements = new TxAnnouncements(options);
+  }
+
+  onMessage(sender: Peer, message: MessageOf<TxType>): Work | undefined {
+    if (message.type === "txs") return this.received(sender, message.transactions);
+    if (message.type === "txIds") this.announced(sender, message.witnessIds);
+    else this.requested(sender, message.witnessIds);
+    return undefined;
   }
 
   /** Takes a transaction into the pool and announces it; the value is its txid. */
@@ -161,10 +169,7 @@ export class TxRelay {
 
   /** Answers a peer's request with what is here and fits. */
   requested(peer: Peer, witnessIds: readonly Uint8Array[]): void {
-    if (!hasSendCapacity(this.#options, peer.id)) {
-      this.#options.metrics.count("p2p_dropped_total", { reason: "answerRoom" });
-      return;
-    }
+    if (!hasSendCapacity(this.#options, peer.id)) return;
     const transactions: Transaction[] = [];
     let sizeBytes = 0;
     for (const witnessId of witnessIds) {
@@ -178,7 +183,7 @@ export class TxRelay {
   }
 
   /** Takes bodies, one a piece; of a stranger only those that were asked for count. What a piece costs at least, in ms. */
-  received(peer: Peer, transactions: readonly Transaction[]): () => number | undefined {
+  received(peer: Peer, transactions: readonly Transaction[]): Work {
     // Not for strangers: the work of other threads is in nobody's budget.
     const most = this.#isValidator(peer.id) ? VALIDATOR_WANTS.perRequest : 0;
     const named = transactions.slice(0, most).map(identify);
@@ -220,7 +225,7 @@ export class TxRelay {
   }
 
   /** From time to time: a peer that does not deliver waits, and in the end is charged; the next one is asked. */
-  check(): void {
+  onTick(): void {
     const { clock, peers } = this.#options;
     const nowMs = clock.monotonicMs();
     this.#early.expire(nowMs);
@@ -241,7 +246,7 @@ export class TxRelay {
     for (const peerId of this.#wants.announcers()) this.#ask(peerId);
   }
 
-  disconnected(peerId: string): void {
+  onDisconnect(peerId: string): void {
     this.#wants.disconnected(peerId);
     this.#late.disconnected(peerId);
     this.#undelivered.delete(peerId);
@@ -323,7 +328,7 @@ export class TxRelay {
 
   /** The peer announced so many that it never brought, or whose inputs nobody knows. */
   #charge(peer: Peer, ids: number): void {
-    if (!this.#options.isCurrent()) return;
+    if (!this.#options.isHeadRecent()) return;
     const before = this.#undelivered.get(peer.id) ?? 0;
     const now = before + ids;
     this.#undelivered.set(peer.id, now);
@@ -343,5 +348,28 @@ export class TxRelay {
         this.#early.keep({ ...early, tx, peerId }, this.#options.clock.monotonicMs());
       else if (FAULTS.has(taken.code) && peer !== undefined) this.#relayedInvalid(peer, taken.code);
     }
+  }
+}
+
+/** The last ids that were added: `most` at least and twice as many at most. */
+export class RecentIds {
+  readonly #most: number;
+  #newer = new Set<HashHex>();
+  #older = new Set<HashHex>();
+
+  constructor(most: number) {
+    this.#most = most;
+  }
+
+  add(id: HashHex): void {
+    if (this.#newer.size >= this.#most) {
+      this.#older = this.#newer;
+      this.#newer = new Set();
+    }
+    this.#newer.add(id);
+  }
+
+  has(id: HashHex): boolean {
+    return this.#newer.has(id) || this.#older.has(id);
   }
 }

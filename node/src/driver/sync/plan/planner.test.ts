@@ -4,7 +4,6 @@ import {
   isOwnConsensusEnough,
   MAX_AHEAD,
   MAX_PARALLEL,
-  overdue,
   planRequests,
   type SyncFacts,
   type SyncPeer,
@@ -33,12 +32,10 @@ const peer = (id: string, height: number, more: Partial<SyncPeer> = {}): SyncPee
   ...more,
 });
 const request = (peerId: string, fromHeight: number, sentAtMs = 9_900) => ({
-  requestId: fromHeight,
   peerId,
   fromHeight,
   count: 20,
   sentAtMs,
-  timeoutMs: 5_000,
 });
 
 describe("planRequests", () => {
@@ -153,16 +150,5 @@ describe("isOwnConsensusEnough", () => {
   it("is not hurried by what strangers claim", () => {
     expect(isEnough({ peers: [peer("s", 2 ** 40, { tier: "untrusted" })] })).toBe(true);
     expect(isEnough({ peers: [peer("p", 12, { tier: "proven" })] })).toBe(false);
-  });
-});
-
-describe("overdue", () => {
-  it("names the requests past their own time", () => {
-    const open = [
-      request("a", 11, 5_000),
-      request("b", 31, 5_001),
-      { ...request("c", 51, 5_000), timeoutMs: 10_000 },
-    ];
-    expect(overdue({ open, nowMs: 10_000 }).map(({ peerId }) => peerId)).toEqual(["a"]);
   });
 });

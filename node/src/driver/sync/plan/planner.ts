@@ -40,12 +40,10 @@ export interface SyncPeer {
 }
 
 export interface SyncRequest {
-  readonly requestId: number;
   readonly peerId: string;
   readonly fromHeight: Height;
   readonly count: number;
   readonly sentAtMs: number;
-  readonly timeoutMs: number;
 }
 
 export type SyncRange = Pick<SyncRequest, "peerId" | "fromHeight" | "count">;
@@ -79,13 +77,6 @@ export function planRequests(facts: SyncFacts): readonly SyncRange[] {
   const second = open.length === 0 ? undefined : backupRequest(facts, plan.busy);
   return second === undefined ? plan.ranges : [...plan.ranges, second];
 }
-
-/** Requests that have waited too long. */
-export const overdue = ({
-  open,
-  nowMs,
-}: Pick<SyncFacts, "open" | "nowMs">): readonly SyncRequest[] =>
-  open.filter(({ sentAtMs, timeoutMs }) => nowMs - sentAtMs >= timeoutMs);
 
 /**
  * Whether a voter leaves the next block to its own consensus. What a stranger claims does not hurry it: it

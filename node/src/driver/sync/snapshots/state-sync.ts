@@ -6,13 +6,17 @@
 // No await: frames, timers and finished writes come one after the other, as in the driver. What is proven goes to
 // the sink, which makes a database of it. Bound: one question open for each peer.
 
-import { decodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import type { Height } from "@timecoin/protocol/types/chain";
-import { CodedError } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import type { Peer, Timer, Transport } from "../../../ports.ts";
-import { type Penalize, type Penalty, penalties, violation } from "../../peers/penalties.ts";
+import {
+  decodeOrPenalize,
+  type Penalize,
+  type Penalty,
+  penalties,
+  violation,
+} from "../../peers/penalties.ts";
 import { Warnings } from "../../peers/warnings.ts";
 import { ChoosingSnapshot } from "./choosing.ts";
 import { type JoinedPeer, JoinedPeers, offerOf, type PeerRequest } from "./joined-peers.ts";
@@ -124,7 +128,7 @@ export class StateSync {
 
   #frame(peer: Peer, frame: Uint8Array): void {
     const from = this.#peers.get(peer.id);
-    const message = from && this.#decode(peer, frame);
+    const message = from && decodeOrPenalize(this.#tools, peer, frame);
     if (from === undefined || message === undefined) return;
     switch (message.type) {
       case "status":
@@ -170,16 +174,6 @@ export class StateSync {
     const request = this.#peers.takeRequest(from, kind, requestId);
     if (request === undefined) this.#penalize(from.peer, UNSOLICITED);
     return request;
-  }
-
-  #decode(peer: Peer, frame: Uint8Array): Message | undefined {
-    try {
-      return decodeFrame(frame);
-    } catch (error) {
-      if (!(error instanceof CodedError)) throw error;
-      this.#penalize(peer, violation(`${error.code}: ${error.message}`));
-      return undefined;
-    }
   }
 
   /** A question that will not be answered. */
