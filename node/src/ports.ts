@@ -1,8 +1,8 @@
-// The ports: everything of the world that the driver may touch, on one page. Each has a real adapter
-// and an in-memory twin (node/test/memory), and the simulator runs the production driver on the twins.
+// The ports: everything outside the process that the driver may touch. Each has a real adapter and an in-memory one
+// (node/test/memory), on which the simulator runs the production driver.
 //
-// Reads are synchronous; what must reach the disk reports back through `done`. So the driver has no
-// await in it: it drains one input queue, and a run is a pure function of its inputs (docs/adr/0005).
+// Reads are synchronous, and writes report back through `done`. So the driver has no await: it drains one input
+// queue, and a run is a pure function of its inputs (docs/adr/0005).
 
 import type {
   CertifiedBlock,
@@ -44,20 +44,20 @@ export interface Random {
   bytes(sizeBytes: number): Uint8Array;
 }
 
-/** Verifies the signatures of transactions, on other cores where it can (docs/adr/0063). */
+/** Verifies the signatures of transactions, on other cores if it can (docs/adr/0063). */
 export interface Verifier {
-  /** The signatures of these transactions will be asked for soon. It returns at once, and changes no verdict. */
+  /** A hint that these signatures will be verified soon. It returns at once and changes no result. */
   readonly verifyAhead: (
     transactions: readonly { readonly tx: Transaction; readonly txid: Uint8Array }[],
   ) => void;
-  /** The verdict of the one verify rule, whatever was announced. It never waits for another thread. */
+  /** The same result as the node's verify rule, with or without a hint. It never waits for another thread. */
   readonly verify: (signature: Uint8Array, message: Uint8Array, publicKey: Uint8Array) => boolean;
 }
 
-/** Is told every unspent output of a state, in order; ledger/snapshot.ts makes a manifest of them. */
+/** Receives every unspent output of a state in order, and builds the snapshot's manifest from them. */
 export interface SnapshotSums {
   add(utxo: Utxo): void;
-  /** Or why there is none. */
+  /** The manifest, or why there is none. */
   manifest(): Result<SnapshotManifest>;
 }
 
@@ -66,8 +66,8 @@ export interface Snapshots {
   /** The newest at or below `maxHeight`. */
   newest(maxHeight: Height): SnapshotManifest | undefined;
   /**
-   * The records (codec/output-records.ts) of one chunk of the snapshot of `height`; undefined where it is not
-   * here, or where too many are being read.
+   * The encoded output records of one chunk of the snapshot at `height`. Undefined if it is not stored, or if too
+   * many chunks are being read.
    */
   chunk(height: Height, index: number, done: (records: Uint8Array | undefined) => void): void;
 }
@@ -83,16 +83,16 @@ export interface Store {
     head: ChainHead,
     done: (error?: Error) => void,
   ): void;
-  /** The lowest height whose block is kept; 1 where none was dropped. */
+  /** The lowest height whose block is kept; 1 if none was dropped. */
   base(): Height;
-  /** Undefined above the head, below the base, and where the block cannot be read: a hole. */
+  /** Undefined above the head, below the base, and if the block cannot be read: a hole. */
   block(height: Height): CertifiedBlock | undefined;
-  /** Undefined for a block that is not in the chain, and where the index is damaged. */
+  /** Undefined for a block that is not in the chain, and if the index is damaged. */
   heightOf(blockHash: Uint8Array): Height | undefined;
   utxo(outPoint: OutPoint): Utxo | undefined;
   /**
-   * At most `limit`, the largest first, and equal ones in the order of outpoints (txid, then index), as of one
-   * committed block. For RPC only: it walks an index on disk, so the answer comes later (docs/adr/0007).
+   * At most `limit` outputs as of one committed block: the largest first, ties in outpoint order (txid, then index).
+   * For RPC only: it walks an index on disk, so the result is asynchronous (docs/adr/0007).
    */
   utxosOf(
     address: Uint8Array,
@@ -102,7 +102,7 @@ export interface Store {
   /** Sum of all unspent outputs of the address. */
   balanceOf(address: Uint8Array): Satoshi;
   transaction(txid: Uint8Array): TxLocation | undefined;
-  /** Blocks that follow the head and each other: all of them in one atomic, synced batch. */
+  /** Appends consecutive blocks to the head, in one atomic, synced batch. */
   commit(blocks: readonly BlockCommit[], done: (error?: Error) => void): void;
   /** Heights from the base to the head whose blocks are known to be lost. */
   holes(): ReadonlySet<Height>;
@@ -111,21 +111,21 @@ export interface Store {
    * becomes a hole. One whose index is wrong is returned, for restore().
    */
   audit(height: Height): StoredBlock | undefined;
-  /** Writes a block of the chain again, with its index records. Other writes may be on their way. */
+  /** Rewrites a block of the chain and its index records. Other writes may be in flight. */
   restore(block: StoredBlock, done: (error?: Error) => void): void;
   close(done: (error?: Error) => void): void;
 }
 
 /**
- * The write-ahead log of consensus inputs of the height in progress. Append order is replay order.
- * After sync() returns, all that was appended survives a crash; a torn tail is dropped on open.
+ * The write-ahead log of consensus inputs of the current height. Append order is replay order. After sync() returns,
+ * all that was appended survives a crash; a torn tail is dropped on open.
  */
 export interface Wal {
-  /** The height that the log is of; 0 for a new one. */
+  /** The height that it logs; 0 for a new log. */
   readonly height: Height;
   append(record: Uint8Array): void;
   sync(): void;
-  /** Records of `height` in order; empty where the log is of another height. */
+  /** Records of `height` in order; empty if the log is of another height. */
   replay(height: Height): readonly Uint8Array[];
   /** Drops everything and starts the log of `height`. Durable before the next sync() returns. */
   reset(height: Height): void;
@@ -135,7 +135,7 @@ export interface Wal {
 /** 1 proposal, 2 prevote, 3 precommit: the order of signing within a round. */
 export type SignStep = 1 | 2 | 3;
 
-/** A place in the order of signing: by height, then round, then step. */
+/** A position in the signing order: by height, then round, then step. */
 export interface SignPlace {
   readonly height: Height;
   readonly round: number;
@@ -153,29 +153,29 @@ export type SignResult =
   | { readonly ok: false; readonly code: SignRefusal; readonly reason: string };
 
 /**
- * Holds the validator key behind the double-sign guard: a signature leaves only after its (height,
- * round, step) and bytes are durable; the same bytes give the stored signature again; other bytes at
- * the same place, or an earlier place, are refused. A disk error throws: nothing may be signed then.
+ * Holds the validator key behind the double-sign guard. A signature is returned only after its position and bytes are
+ * durable. The same bytes get the stored signature again. Other bytes at the same position, or an earlier position,
+ * are refused. A disk error throws, and nothing may be signed after it.
  */
 export interface Signer {
   readonly publicKey: Uint8Array;
   sign(request: SignRequest): SignResult;
 }
 
-/** A signer whose guard outlives the process, and what it remembers. */
+/** A signer whose sign state survives a restart. */
 export interface LastingSigner extends Signer {
-  /** The last place signed under this genesis, as far as this disk knows. */
+  /** The last position signed under this genesis, as far as this disk knows. */
   readonly last: SignPlace | undefined;
-  /** What the key signed before is not known: its memory began where an earlier one may have been lost. */
+  /** The key's earlier signatures are unknown, because an earlier sign state may have been lost. */
   readonly isLost: boolean;
   /** Nothing is signed at or below this height. */
   readonly minHeight: Height;
   /**
-   * The key has signed `height`, of which this memory knows nothing: it counts as lost from here on, also after
-   * the next start, and nothing is signed at or below that height. Durable when it returns. A disk error throws.
+   * Records that the key signed `height` without this sign state knowing. The state counts as lost from now on, also
+   * after a restart, and nothing is signed at or below that height. Durable on return. A disk error throws.
    */
   forget(height: Height): void;
-  /** A lost memory becomes a new one: the key is known to have signed nothing. Durable as `forget` is. */
+  /** Turns a lost sign state into a new one, for a key that is known to have signed nothing. Durable on return. */
   beginAsNew(): void;
 }
 
@@ -193,9 +193,9 @@ export interface Peer {
   readonly id: string;
   readonly nodeKey: Uint8Array;
   readonly role: PeerRole;
-  /** Where it was dialled, or says that it listens. */
+  /** The address that was dialled, or the one that it claims to listen on. */
   readonly address: string;
-  /** The IP address at the other end of the link, which bans of addresses look at; undefined where there is none. */
+  /** The remote IP address, to which address bans apply; undefined if there is none. */
   readonly linkIp?: string | undefined;
   readonly outbound: boolean;
   readonly connectedAtMs: UnixMs;
@@ -224,22 +224,22 @@ export interface TransportEvents {
 }
 
 export interface Transport {
-  /** A second call hands the links over: each that stands is told to `events` as connected. */
+  /** A second call hands the links over: each open link is reported to `events` as connected. */
   start(events: TransportEvents): void;
-  /** False where the peer is gone or its send buffer is full (the frame is then dropped). */
+  /** False if the peer is gone or its send buffer is full (the frame is then dropped). */
   send(peerId: string, frame: Uint8Array): boolean;
   peers(): readonly Peer[];
   /** Closes the link; `banMs` > 0 also refuses the peer for that long. */
   disconnect(peerId: string, reason: string, banMs: number): void;
-  /** Bytes that wait to be sent to the peer; 0 where it is gone. */
+  /** Bytes that wait to be sent to the peer; 0 if it is gone. */
   queuedBytes(peerId: string): number;
-  /** How long work for a stranger must wait: strangers share a part of this node's time (docs/adr/0019). */
+  /** How long work for an untrusted peer must wait. Such peers share a part of this node's time (docs/adr/0019). */
   workWaitMs(peerId: string): number;
-  /** Work for a stranger took so long, beside what the transport measures itself: the handing over of frames. */
+  /** Charges work to an untrusted peer. The transport itself measures only the delivery of frames. */
   worked(peerId: string, ms: number): void;
   /** Adds points to the peer's score, which may close its link (docs/adr/0019). */
   penalize(peerId: string, penalty: ScoredPenalty): void;
-  /** A peer tells of further addresses, "nodeId@host:port". */
+  /** Addresses that a peer sent, as "nodeId@host:port". */
   learn(addresses: readonly string[], fromPeerId: string): void;
   known(): readonly string[];
   stop(done: () => void): void;

@@ -1,5 +1,4 @@
-// What a driver is given: its ports, the chain, and what the configuration and genesis say. Made by
-// daemon/consensus-node.ts.
+// A driver's ports, chain and settings.
 
 import type { Message } from "@timecoin/protocol/codec/frames";
 import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
@@ -31,25 +30,25 @@ export interface DriverOptions {
   readonly wal: Wal;
   readonly store: Store;
   readonly transport: Transport;
-  /** What nodes that join are offered; undefined: nothing. */
+  /** The snapshots offered to joining nodes; undefined if there are none. */
   readonly snapshots?: Snapshots | undefined;
   /** Undefined for a node without a vote. */
   readonly signer: LastingSigner | undefined;
   readonly identity: NodeSigner;
-  /** 64 random bits, new at each start and never 0. They tell an answer from a replay (driver/safety/height-reports.ts). */
+  /** 64 random bits, new at each start and never 0. They distinguish a fresh height report from a replayed one. */
   readonly startNonce: bigint;
   readonly metrics: Metrics;
   readonly log: Log;
   readonly chain: ChainState;
-  /** Reads what peers send; by default decodeFrame. For nodes that share a process and each frame. */
+  /** Defaults to decodeFrame. Simulated nodes in one process decode each frame once for all of them. */
   readonly decode?: ((frame: Uint8Array) => Message) | undefined;
   readonly pool: DriverPool;
   readonly evidence: EvidencePool;
   readonly hold: SignHold;
   readonly consensus: ConsensusParams;
-  /** Whether timeouts follow the links' delay; those of `consensus` are then the least. */
+  /** Whether timeouts follow the measured delay. Those of `consensus` are then the minimum. */
   readonly adaptive: boolean;
-  /** Proposals with so many bytes of transactions are sent compact. */
+  /** Proposals with at least this many bytes of transactions are sent compact. */
   readonly compactFromBytes: number;
   /** Whether votes go to all or by way of the leader. */
   readonly voteRelay: VoteRelayMode;
@@ -57,12 +56,12 @@ export interface DriverOptions {
   readonly sync: SyncOptions;
   /** The process cannot go on; called once. */
   readonly onFatal: (error: unknown) => void;
-  /** Two certified blocks at one height: makes it durable; onFatal follows with CHAIN_FORKED. */
+  /** Persists a fork. onFatal follows with CHAIN_FORKED. */
   readonly onFork: (found: ForkFound) => void;
-  /** The ledger here refuses a certified block: makes it durable; onFatal follows with STATE_DIVERGED. */
+  /** Persists that the local ledger refuses a certified block. onFatal follows with STATE_DIVERGED. */
   readonly onDivergence: (found: Divergence) => void;
-  /** A decided block is about to be written. What this throws ends the node, and nothing is written. */
+  /** A decided block is about to be written. If this throws, the node stops and nothing is written. */
   readonly beforeCommit: (header: BlockHeader) => void;
-  /** A block is durable. Of several that were written together, each in turn, with what it changed. */
+  /** A block is durable. Called once for each block of a batch, in order. */
   readonly onCommit: (certified: CertifiedBlock, applied: AppliedBlock) => void;
 }

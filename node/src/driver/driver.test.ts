@@ -29,7 +29,7 @@ describe("a network of drivers", () => {
     network.checkSafety();
   });
 
-  it("stands still with two of four, within bounds, and goes on after the heal", () => {
+  it("is stalled with two of four, within bounds, and goes on after the heal", () => {
     const network = new DriverNetwork();
     network.start();
     network.untilHeight(3);

@@ -1,5 +1,5 @@
-// Performs what the core asks for. An own message is sent first and then fed back to the core as the
-// input that everybody else sees; the signer has made it durable before it comes here.
+// Performs the core's effects. This node's own messages are sent first, then fed back to the core like anybody
+// else's. The signer has made them durable by then.
 
 import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import type { Effect } from "../consensus/api.ts";
@@ -42,7 +42,7 @@ export class Effects {
   readonly #options: EffectsOptions;
   readonly #signs: SignQueue;
   readonly #signing: Signing;
-  /** The start of height 1, as long as the node may not begin it. */
+  /** The timer that starts height 1, withheld until the node may begin it. */
   #withheld: StartTimeout | undefined;
 
   constructor(options: EffectsOptions) {
@@ -54,7 +54,7 @@ export class Effects {
     });
   }
 
-  /** What may be signed has changed. */
+  /** Signs what the sign hold now allows. */
   releaseSigns(): void {
     this.#signs.release();
   }
@@ -80,7 +80,7 @@ export class Effects {
         return this.#signs.add(effect);
       case "startTimeout":
         if (effect.step === "propose") timing.entered(effect, chain.otherLeader(effect.round));
-        // Height 1 waits until others have said that they are no further (sign-hold.ts).
+        // Height 1 waits until other validators have reported that they are not ahead (safety/sign-hold.ts).
         if (effect.step === "newHeight" && !hold.mayBegin(effect.height)) this.#withheld = effect;
         else timers.start(effect);
         return;

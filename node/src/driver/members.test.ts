@@ -142,7 +142,7 @@ describe("a validator that joins", () => {
     network.checkSafety();
   });
 
-  it("is needed at once where one of the others is silent", () => {
+  it("is needed at once if one of the others is silent", () => {
     const world = networkWithJoiner();
     const { network } = world;
     network.start();
@@ -155,7 +155,7 @@ describe("a validator that joins", () => {
     network.checkSafety();
   });
 
-  it("stops the chain where it dies after `ready` beside a silent one, until it is back", () => {
+  it("stops the chain if it dies after `ready` beside a silent one, until it is back", () => {
     const world = networkWithJoiner();
     const { network, joiner } = world;
     network.start();
@@ -189,7 +189,7 @@ describe("a validator that joins", () => {
     expect(heightsOf(network, "joiner")).toEqual(before);
   });
 
-  it("is not taken for new where it loses its disk together with a quorum of the genesis", () => {
+  it("is not taken for new if it loses its disk together with a quorum of the genesis", () => {
     const world = networkWithJoiner();
     const { network, joiner } = world;
     network.start();
@@ -204,7 +204,7 @@ describe("a validator that joins", () => {
     expect(joiner.signer?.isLost).toBe(true);
   });
 
-  it("does not stop the chain where its node never ran, and is refused where it is not registered", () => {
+  it("does not stop the chain if its node never ran, and is refused if it is not registered", () => {
     const world = networkWithJoiner();
     const { network, joiner, key } = world;
     network.start(...network.nodes.filter((node) => node !== joiner));
@@ -339,7 +339,7 @@ describe("a twin with the old key", () => {
     const { network, old, next, successor, from } = rotated();
     network.at(3).crash();
     network.run(20_000);
-    // The node with the old key runs, and two others are no quorum with it.
+    // The node with the old key runs, and two others are not a quorum with it.
     expect(network.at(1).height).toBe(from - 1);
     network.at(0).crash();
     const twin = network.loosePeer(0);

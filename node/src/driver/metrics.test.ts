@@ -93,7 +93,7 @@ describe("the driver's metrics", () => {
     expect(metrics.observed("block_interval_seconds").length).toBe(height - 1);
   });
 
-  it("show that a height is said again where it stands still", () => {
+  it("show that a height is sent again if it is stalled", () => {
     const network = new DriverNetwork();
     network.start(network.at(0), network.at(1), network.at(2));
     network.untilHeight(2);

@@ -1,7 +1,6 @@
-// Certified blocks that follow a decided one, executed one on the other before one write takes them all
-// (docs/adr/0020). Each must have a commit certificate of its own height's set, and pass every rule of the
-// ledger on top of the one before. So a run is what the same blocks would be if they came one by one. Used
-// for catch-up only; nothing in between is ever entered, voted on or signed.
+// Executes consecutive certified blocks during catch-up, so that one write can store them all (docs/adr/0020). Each
+// needs a commit certificate from the set of its height and must pass every ledger rule on top of its parent, so the
+// result is the same as one by one. The heights in between are never entered, voted on or signed.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
@@ -33,7 +32,7 @@ export interface BlockRunOptions {
   readonly rules: TxRules;
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly metrics: Pick<Metrics, "observe">;
-  /** For what validators of this set have signed. */
+  /** The context for verifying signatures of this set. */
   readonly context: (validators: ValidatorSet) => VerifyContext;
   /** Signatures of this height and the next are worth remembering. */
   readonly reached: (height: Height) => void;
@@ -53,7 +52,7 @@ export class BlockRun {
     this.blocks = [first];
   }
 
-  /** Adds the next block, or says why it cannot be that. */
+  /** Adds the next block, or returns why it does not follow. */
   add(certified: CertifiedBlock): Refusal {
     const { rules, context, reached, clock, metrics } = this.#options;
     const head = this.#head;
@@ -75,7 +74,7 @@ export class BlockRun {
   }
 }
 
-/** A block's own certificate: a commit of this very block by its height's set. */
+/** Checks that the certificate commits this very block, and that the set of its height signed it. */
 export function refuseCommit({ certificate, block }: CertifiedBlock, set: VerifyContext): Refusal {
   if (certificate.type !== PRECOMMIT || certificate.height !== block.header.height) {
     return "its certificate is not a commit of its height";
@@ -85,7 +84,7 @@ export function refuseCommit({ certificate, block }: CertifiedBlock, set: Verify
   return refuseCertificate(set, certificate);
 }
 
-/** The certificate of its parent that a block carries; that it is of the parent is the ledger's to say. */
+/** Verifies the parent's certificate that a block carries. The ledger checks that it names the parent. */
 export function refuseParents(lastCommit: Certificate | undefined, set: VerifyContext): Refusal {
   const refusal = lastCommit === undefined ? undefined : refuseCertificate(set, lastCommit);
   return refusal === undefined ? undefined : `its certificate of the parent: ${refusal}`;

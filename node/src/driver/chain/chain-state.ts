@@ -1,6 +1,6 @@
-// The chain as the driver holds it: its head, the judgement of blocks on top of it, and the one write
-// that moves it. A judged block's changes are kept until its height is decided, so that a decision costs
-// no second execution. Bound: at most MAX_JUDGED blocks of the height in progress.
+// The chain as the driver holds it: its head, the validation of blocks on top of it, and the one write that advances
+// it. A valid block's state changes are kept until its height is decided, so a decision needs no second execution.
+// Bound: MAX_JUDGED blocks of the current height.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -38,12 +38,12 @@ const MAX_JUDGED = 16;
 export interface ChainStateOptions {
   readonly genesisHash: Uint8Array;
   readonly rules: TxRules;
-  /** The same, for transactions that are met once, in catch-up: their signatures are not remembered. */
+  /** The rules for catch-up, which sees each transaction once: signatures are not cached. */
   readonly rulesOnce: TxRules;
   readonly verify: VerifyFunction;
   /** Own validator key, if the node holds one. */
   readonly self: Uint8Array | undefined;
-  /** Its next key. It votes with that at heights whose set does not have `self`. */
+  /** Its next key, used at heights whose set does not contain `self`. */
   readonly nextSelf?: Uint8Array | undefined;
   /** For block_apply_seconds only. */
   readonly clock: Clock;
@@ -57,11 +57,11 @@ export class ChainState {
   readonly #verified: VerifiedVotes;
   readonly #judged = new BoundedMap<HashHex, AppliedBlock>(MAX_JUDGED);
   #head: ChainHead;
-  /** What fixes the height after the head. */
+  /** The context of the height after the head. */
   #next: HeightContext;
   #lastCommit: Certificate | undefined;
 
-  /** @throws CodedError STORE_CORRUPT where the head's block is missing from the store. */
+  /** @throws CodedError STORE_CORRUPT if the head's block is missing from the store. */
   constructor(store: Store, options: ChainStateOptions) {
     const head = store.head();
     invariant(head !== undefined, "the store is initialised before the driver starts");
@@ -87,7 +87,7 @@ export class ChainState {
     return this.#late.wants(vote);
   }
 
-  /** A verified vote of the height in progress or of the head, which may complete its certificate. */
+  /** A verified vote of the current height or of the head, which may complete its certificate. */
   notePrecommit(vote: Vote): void {
     this.#late.note(vote);
   }
@@ -150,27 +150,27 @@ export class ChainState {
     return [self, nextSelf].some((own) => own !== undefined && equalBytes(publicKey, own));
   }
 
-  /** So many blocks after its height evidence still convicts. */
+  /** How many blocks after its height evidence is still valid. */
   get evidenceAgeBlocks(): number {
     return this.#options.rules.params.maxEvidenceAgeBlocks;
   }
 
-  /** For what is said at the height after the head. */
+  /** For verifying messages of the height after the head. */
   get verifyContext(): VerifyContext {
     return this.#verifyContext(this.#next.validators);
   }
 
-  /** For what is said of `height`, the head's or before. */
+  /** For verifying messages of the head's height or an earlier one. */
   contextAt(height: Height): VerifyContext {
     return this.#verifyContext(this.validatorsAt(height));
   }
 
-  /** What fixes the height after the head. */
+  /** The context of the height after the head. */
   nextContext(): HeightContext {
     return this.#next;
   }
 
-  /** The public key of whoever leads `round` of the height after the head; undefined where that is this node. */
+  /** The public key of whoever leads `round` of the height after the head; undefined if that is this node. */
   otherLeader(round: Round): Uint8Array | undefined {
     const leader = leaderOf(this.#next, round);
     return leader === this.#next.self ? undefined : this.#next.validators[leader]?.publicKey;
@@ -186,7 +186,7 @@ export class ChainState {
     return this.#judged.get(blockHash)?.witnessIds;
   }
 
-  /** Why a block cannot follow the head, or undefined where it can. */
+  /** Why a block cannot follow the head, or undefined if it can. */
   judge(block: Block, blockHash: HashHex): Refusal {
     // The hash is the header's alone: the same header may come again with another body.
     if (this.#judged.has(blockHash))
@@ -207,10 +207,7 @@ export class ChainState {
     return equalBytes(block.header.parentHash, this.#head.blockHash) && bodyMatchesHeader(block);
   }
 
-  /**
-   * A new block on the head of what is offered and may stand in it, and the witness ids of candidates
-   * that turned out invalid.
-   */
+  /** Builds a block on the head from the valid candidates. Also returns the witness ids of the invalid ones. */
   build(
     round: Round,
     nowMs: UnixMs,
@@ -237,7 +234,7 @@ export class ChainState {
 
   /** A block that the core has decided, with what it changes. */
   decided(certified: CertifiedBlock, blockHash: HashHex): DecidedBlock {
-    // What was judged is not hashed again: the core holds the very block that was.
+    // A validated block is not hashed again: the core holds that very block.
     const refusal = this.#judged.has(blockHash)
       ? undefined
       : this.judge(certified.block, blockHash);

@@ -1,9 +1,8 @@
-// Precommits for a block that arrive after it was decided. The quorum that ends a height is the first
-// one seen, and in a healthy network it lacks the slowest f validators every time; the next proposer
-// puts every precommit that it holds into its block (docs/reference/protocol.md#blocks), since rewards and the count of
-// missed blocks are read from there. Called with verified votes only.
+// Verified precommits that arrive after their block was decided. A height ends with the first quorum, which in a
+// healthy network always lacks the slowest f validators. Rewards and missed blocks are read from the certificate in
+// the next block, so its proposer includes every precommit that it holds (docs/reference/protocol.md#blocks).
 //
-// Bound: one vote per validator for the height in progress and for the one before it.
+// Bound: one vote per validator, for the current height and the one before it.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { type Certificate, type Height, PRECOMMIT } from "@timecoin/protocol/types/chain";

@@ -1,6 +1,5 @@
-// What a committed block tells the metrics: the chain's pace, its load, and who signed. Who signed is
-// read from the certificate that the block contains: that one is the same on every node, and its
-// proposer had the time to gather late votes, which the quorum that a node saw first lacks.
+// The metrics of a committed block: pace, load and signers. Signers are read from the parent's certificate inside the
+// block. That one is the same on every node and includes late votes, unlike the first quorum that a node sees.
 
 import { blockSizeBytes } from "@timecoin/protocol/codec/chain";
 import { totalPowerOf } from "@timecoin/protocol/crypto/certificate";

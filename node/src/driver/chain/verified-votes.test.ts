@@ -61,7 +61,7 @@ describe("a certificate of votes that were verified", () => {
     expect(cost(() => refuseCertificate(context, more))).toBe(4);
   });
 
-  it("costs nothing where it is a round certificate, either", () => {
+  it("costs nothing if it is a round certificate, either", () => {
     const { context, cost } = world();
     const mixed = [voteOf(0), voteOf(1, { blockHash: NIL }), voteOf(2)];
     const groups = groupVotes(mixed, VALIDATORS.length);
@@ -71,7 +71,7 @@ describe("a certificate of votes that were verified", () => {
     for (const vote of mixed) expect(cost(() => refuseVote(context, vote))).toBe(0);
   });
 
-  it("is refused where one of its signatures is forged beside the good ones, whichever it is", () => {
+  it("is refused if one of its signatures is forged beside the good ones, whichever it is", () => {
     for (const forged of [0, 1, 2]) {
       const { context } = world();
       for (const vote of votes) refuseVote(context, vote);
@@ -89,7 +89,7 @@ describe("a certificate of votes that were verified", () => {
     }
   });
 
-  it("is refused where true signatures stand under another claim", () => {
+  it("is refused if true signatures are under another claim", () => {
     const { context } = world();
     for (const vote of votes) refuseVote(context, vote);
     const claims: Partial<Certificate>[] = [
@@ -118,7 +118,7 @@ describe("VerifiedVotes", () => {
   const bodyAt = (height: number, round: number) =>
     ({ type: PREVOTE, height, round, blockHash: BLOCK }) as const;
 
-  it("remembers the height in progress and the one before it", () => {
+  it("remembers the current height and the one before it", () => {
     const verified = new VerifiedVotes(HEIGHT);
     for (const height of [4, 5, 6, 7]) verified.add(bodyAt(height, 0), signed(0));
     const has = () => [4, 5, 6, 7].map((height) => verified.has(bodyAt(height, 0), signed(0)));

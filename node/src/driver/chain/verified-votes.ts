@@ -1,10 +1,8 @@
-// Votes whose signatures were verified here, so that a certificate that is made of them costs no second
-// verification. What is remembered is all that was verified: height, round, type, block, the signature and
-// the key; a signature that differs in one byte is another one and is verified.
+// Caches verified vote signatures, so that a certificate made of them needs no second verification. A hit must match
+// height, round, type, block, signature and key exactly.
 //
-// Bounds: the height in progress and the one before it; of each validator the last MAX_EACH votes of a
-// height. An entry is made by a valid signature only, so a validator can push out nobody's entries but its
-// own. Owned by ChainState, used by verify-message.ts.
+// Bounds: the current height and the one before it, and the last MAX_EACH votes of each validator at each. Only a
+// valid signature adds an entry, so a validator can evict only its own.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Certificate, Height } from "@timecoin/protocol/types/chain";
@@ -12,10 +10,8 @@ import { BoundedMap } from "@timecoin/runtime/pure/bounded-map";
 
 const MAX_EACH = 64;
 
-/** What a vote says. */
 export type VoteBody = Pick<Certificate, "type" | "height" | "round" | "blockHash">;
 
-/** Who said it. */
 export interface Signed {
   readonly validatorIndex: number;
   /** 64 bytes. */

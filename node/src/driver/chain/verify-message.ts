@@ -1,6 +1,5 @@
-// The gate before the core: who signed this, and is it so? Every index is checked against the set of
-// the height before it is used; every signature is verified, once (verified-votes.ts). What passes is
-// attributed to a validator.
+// Verifies votes, proposals and certificates before they reach the core. Every index is checked against the set of
+// the height before it is used, and every signature is verified once (verified-votes.ts).
 
 import { equalBytes, ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
@@ -18,14 +17,14 @@ import type { ProposalMessage, RoundCertificate, Vote } from "@timecoin/protocol
 import type { VerifiedVotes } from "./verified-votes.ts";
 
 export interface VerifyContext extends Omit<CertificateContext, "isVerified"> {
-  /** What was verified before; undefined: nothing is remembered. */
+  /** The cache of verified votes, if any. */
   readonly verified?: VerifiedVotes | undefined;
 }
 
-/** The reason a message must be refused, or undefined where it stands. */
+/** Why a message is refused; undefined if it is valid. */
 export type Refusal = string | undefined;
 
-/** A vote's index and signature. */
+/** Verifies a vote's validator index and signature. */
 export function refuseVote(context: VerifyContext, vote: Vote): Refusal {
   const validator = context.validators[vote.validatorIndex];
   if (validator === undefined)
@@ -41,12 +40,12 @@ export function refuseVote(context: VerifyContext, vote: Vote): Refusal {
   return undefined;
 }
 
-/** A proposal's index, signature, block hash and PoLC. The block's own rules are the ledger's. */
+/** Verifies a proposal's index, signature, block hash and PoLC. The ledger validates the block itself. */
 export function refuseProposal(context: VerifyContext, message: ProposalMessage): Refusal {
   return refuse(context, message, () => bodyMatchesHeader(message.block));
 }
 
-/** The same of a proposal whose block comes without its transactions, for which these ids stand. */
+/** The same for a compact proposal, which has witness ids instead of transactions. */
 export function refuseCompactProposal(
   context: VerifyContext,
   message: ProposalMessage,
@@ -79,8 +78,8 @@ function refuse(
 }
 
 /**
- * Whether transactions, evidence and certificate are those that the header names. Only the header stands under the
- * proposer's signature: with another body the message is the sender's fault, not the proposer's.
+ * Whether transactions, evidence and certificate match the header. The proposer signs only the header, so a wrong
+ * body is the sender's fault.
  */
 export function bodyMatchesHeader(block: Block): boolean {
   return contentsMatchHeader(block, block.transactions.map(witnessIdOf));
@@ -118,7 +117,7 @@ export function refuseRoundCertificate(
   return undefined;
 }
 
-/** The context with its memory of votes as certificates ask for it. */
+/** Adapts the cache of verified votes to the certificate checks. */
 function remembering({ verified, ...context }: VerifyContext): CertificateContext {
   if (verified === undefined) return context;
   return {
@@ -128,7 +127,7 @@ function remembering({ verified, ...context }: VerifyContext): CertificateContex
   };
 }
 
-/** All signatures of these votes are valid. */
+/** Caches the signatures of votes that have been verified. */
 function remember({ verified, validators }: VerifyContext, votes: SignedVotes): void {
   if (verified === undefined) return;
   const signatures = votes.signatures.values();

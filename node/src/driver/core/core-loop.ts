@@ -1,13 +1,12 @@
-// The one input queue around the core: step, log the input, perform its effects, in that order. Stepping
-// changes nothing but memory. A signature waits for the log (persist -> sign -> send), so the log is synced
-// before the first signature of an input. What others can prove for themselves, as a certificate or a decided
-// block, does not wait. There is no await in here, so inputs never interleave. Only an input that changed the
-// state is logged, so that a height that stands still keeps a log of bounded size (logged-inputs.ts). Where it gets too
-// large all the same, nothing is signed any more at the height (height-log.ts).
+// The one input queue around the core. For each input it steps the core, logs the input and performs the effects, in
+// that order. The log is synced before the first signature (persist, sign, send). Certificates and decided blocks
+// prove themselves, so they do not wait for the log. There is no await, so inputs never interleave.
 //
-// Bound: the queue holds what one input's effects feed back (own messages) plus what arrives while a
-// block is being written; MAX_QUEUED is a broken invariant, not back-pressure, since the gate in front
-// admits only messages of the current height.
+// Only inputs that changed the state are logged, so the log of a stalled height stays bounded (logged-inputs.ts). If
+// it fills up anyway, nothing more is signed at that height (height-log.ts).
+//
+// Bound: the queue holds this node's own messages, plus what arrives while a block is being written. Only messages of
+// the current height are fed in, so reaching MAX_QUEUED is a broken invariant, not back-pressure.
 
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { ConsensusParams, Effect, Input, TimedInput } from "../../consensus/api.ts";
@@ -20,7 +19,7 @@ import { splitInput, VoteBudget } from "./logged-inputs.ts";
 
 const MAX_QUEUED = 10_000;
 
-/** The input behind them must be durable first: a restart finds every lock that a signature stands on. */
+/** Their input must be durable first, so that a restart finds every lock that a signature depends on. */
 const SIGNS: ReadonlySet<Effect["type"]> = new Set(["signProposal", "signVote"]);
 
 export interface CoreListener {
@@ -36,7 +35,7 @@ interface QueuedInput extends TimedInput {
 }
 
 export class CoreLoop {
-  /** What the core holds; the state itself is nobody's else. */
+  /** Read-only access to the state, which no other module holds. */
   readonly view = new CoreView(() => this.#state);
   readonly #clock: Clock;
   readonly #wal: Wal;
@@ -62,26 +61,26 @@ export class CoreLoop {
     this.#state = initialState(params);
   }
 
-  /** Why nothing is signed at the height in progress; undefined where it may be. */
+  /** Why nothing is signed at the current height; undefined if it may be. */
   get refusal(): string | undefined {
     return this.#heightLog.isFull
       ? "the write-ahead log of this height is full: it signs again from the next height on"
       : undefined;
   }
 
-  /** Queues an input and, unless an input is being worked on already, works until none is left. */
+  /** Queues an input, and drains the queue unless that is already under way. `sender` is the peer that sent it. */
   feed(input: Input, sender?: Peer): void {
     invariant(this.#queue.length < MAX_QUEUED, `more than ${MAX_QUEUED} consensus inputs wait`);
     this.#queue.push({ nowMs: this.#clock.nowMs(), input, sender });
     if (!this.#draining) this.#drain();
   }
 
-  /** The input of the next record of the log of this height. */
+  /** Decodes the next record of this height's log. */
   read(record: Uint8Array): TimedInput {
     return this.#heightLog.read(record);
   }
 
-  /** Steps through a logged input without logging it again; the effects are the caller's to judge. */
+  /** Steps through a logged input without logging it again. The caller decides which effects to perform. */
   replay(timed: TimedInput): readonly Effect[] {
     const { effects, changed } = this.#step(timed);
     if (changed) this.#listener.onReplayed(timed.input);

@@ -126,7 +126,7 @@ describe("the log of a height", () => {
     expect(last?.type === "proposal" ? last.message.block : undefined).toEqual(large);
   });
 
-  it("takes nothing more once something did not fit, says so once, and begins anew", () => {
+  it("takes nothing more once something did not fit, reports it once, and begins again", () => {
     const { wal, errors, open } = openLog(500);
     const log = open();
     const vote = timed({ type: "vote", vote: VOTE });

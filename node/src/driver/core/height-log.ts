@@ -1,11 +1,9 @@
-// What the write-ahead log holds of the height in progress: a block's bytes once, however often it is
-// proposed (a locked one is said again in each round), and no more than MAX_LOG_BYTES in all. Called by the
-// core loop, for every input that changed the state, and by the replay.
+// The write-ahead log of the current height. It stores each block once, although a locked block is proposed again in
+// every round, and holds at most MAX_LOG_BYTES.
 //
-// A full log takes nothing more until the next height begins. The node then follows the height without a
-// vote in it: what it sees from there on would be missing from a replay, so no signature may depend on it.
-// It has signed nothing that the log does not cover, so it forgets no lock; after a restart it is where the
-// log ends, and full again with the next input that does not fit. The next height is logged as ever.
+// A full log accepts nothing until the next height. The node then follows the height without voting: later inputs
+// would be missing from a replay, so no signature may depend on them. The log covers all that was signed, so no lock
+// is forgotten. After a restart the node resumes where the log ends.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Block, HashHex } from "@timecoin/protocol/types/chain";
@@ -14,11 +12,9 @@ import type { Log, Wal } from "../../ports.ts";
 import { decodeWalRecord, encodeWalRecord } from "./wal-record.ts";
 
 /**
- * A failed round writes 2 KiB with four validators, 40 KiB with 100 and 100 KiB with 256: room for 2,000
- * rounds or more, and late rounds take 10 s each. Where its leader is Byzantine it also writes up to two
- * blocks of 1 MiB; with a third of all leaders, that is room for 280 rounds. A replay reads the log whole,
- * so it must fit into memory beside all else. The log stays whole on the disk: a node that is allowed more
- * goes on from there.
+ * A failed round writes 2 KiB with four validators, 40 KiB with 100 and 100 KiB with 256. So this holds about 2,000
+ * rounds or more, and late rounds take 10 s each. A Byzantine leader adds up to two blocks of 1 MiB; if a third of
+ * the leaders do, it holds 280 rounds. A replay reads the whole log, so it must fit in memory.
  */
 const MAX_LOG_BYTES = 192 * 1024 * 1024;
 
@@ -42,7 +38,7 @@ export class HeightLog {
     this.#maxBytes = options.maxLogBytes ?? MAX_LOG_BYTES;
   }
 
-  /** Something of this height is missing from it: nothing may be signed on what is known now. */
+  /** An input of this height was not logged, so nothing more may be signed. */
   get isFull(): boolean {
     return this.#isFull;
   }

@@ -66,7 +66,7 @@ describe("VoteBudget", () => {
     return count;
   }
 
-  it("bounds each validator by itself, grows with the rounds, and begins anew", () => {
+  it("bounds each validator by itself, grows with the rounds, and begins again", () => {
     const budget = new VoteBudget();
     expect(logged(budget, 0, 0)).toBe(512);
     expect(logged(budget, 1, 0)).toBe(512);

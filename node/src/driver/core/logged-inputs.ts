@@ -1,10 +1,8 @@
-// What the log of a height takes. The core says which inputs changed its state (consensus/step.ts), and only
-// those are logged: what is said again, by a height that stands still or by many peers, changes nothing.
-// A full log costs the node its vote at the height (height-log.ts), so what one validator can put into it
-// is bounded. Called by the core loop.
+// Bounds what one validator can add to the log of a height, because a full log costs this node its vote
+// (height-log.ts). Repeated messages do not change the core's state, so they are never logged.
 //
-// Bound: MAX_VOTES votes of a validator, and VOTES_PER_ROUND more for each round that has begun here; an
-// honest one casts two per round.
+// Bound: MAX_VOTES votes of each validator, plus VOTES_PER_ROUND for each round begun here. An honest validator casts
+// two per round.
 
 import type { Round } from "@timecoin/protocol/types/chain";
 import type { Input } from "../../consensus/api.ts";
@@ -15,8 +13,8 @@ const MAX_VOTES = 512;
 const VOTES_PER_ROUND = 8;
 
 /**
- * The inputs that take the place of `input`: a round certificate that does not move the round is only
- * its votes, each worth no more than if it had come alone, and the quorums among them.
+ * Splits a round certificate that does not advance the round into its quorums and single votes. Each then counts no
+ * more than if it had arrived alone.
  */
 export function splitInput(core: CoreView, input: Input): readonly Input[] {
   if (input.type !== "roundCertificate" || input.certificate.round > core.round) return [input];

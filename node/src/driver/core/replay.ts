@@ -1,13 +1,12 @@
-// Start-up replay of the height in progress. The core is fed what it saw before the crash; effects are
-// not performed but remembered, and what the log shows as done is forgotten again. What is left at the
-// end is performed once: timers still running, a vote decided on but not yet signed (the signer gives
-// the stored signature where it had been made), a block to build.
+// Replays the current height at startup. The core is fed what it saw before the crash. Effects are collected instead
+// of performed, and those that the log shows as done are dropped. The rest are performed once: running timers, a vote
+// not yet signed (the signer returns the stored signature if there is one), a block to build.
 
 import type { Effect, Input, TimedInput } from "../../consensus/api.ts";
 import type { SignPlace } from "../../ports.ts";
 import { signPositionOf } from "./sign-position.ts";
 
-/** Effects that are still due after `inputs`, given what each input's step answered. */
+/** The effects that are still due after the inputs replayed so far. */
 export class Outstanding {
   readonly #due = new Map<string, Effect>();
   readonly #asked = new Set<string>();
@@ -54,20 +53,20 @@ export class Outstanding {
   }
 
   /**
-   * Whether the replay came to where `last` was signed. The log is durable before a signature is made,
-   * so a log that is whole does; where it does not, locks may be missing from it.
+   * Whether the replay reached the position of the last signature. An intact log always does, because it is synced
+   * before signing. Otherwise locks may be missing from it.
    */
   covers(last: SignPlace): boolean {
     return this.#asked.has(positionKey(last));
   }
 
-  /** What must still be done, in the order in which it came up. */
+  /** In the order in which they arose. */
   effects(): readonly Effect[] {
     return [...this.#due.values()];
   }
 }
 
-/** Feeds the core the start of a height and the log of it; what is still due, and what was asked for. */
+/** Feeds the core the start of a height and then its log. */
 export function replayLog(
   core: {
     read(record: Uint8Array): TimedInput;
@@ -108,7 +107,7 @@ function dueKey(effect: Effect): string | undefined {
       return "fetchBlock";
     case "fetchProposal":
       return "fetchProposal";
-    // Others were shown it, but who knows whether they still are there.
+    // Sent again, because the peers that received it may be gone.
     case "evidence":
       return `evidence/${effect.validatorIndex}`;
     case "broadcastCertificate":

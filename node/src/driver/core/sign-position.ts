@@ -1,5 +1,4 @@
-// The place of a signature that the core asks for: height, round and step, as the signer keeps it. A key
-// signs once for each place. Read by the signing and by the replay, which must name it alike.
+// The position (height, round, step) of a signature that the core requests. Signing and replay must agree on it.
 
 import { PREVOTE } from "@timecoin/protocol/types/chain";
 import type { Effect } from "../../consensus/api.ts";

@@ -1,7 +1,7 @@
-// The consensus timeouts that run now. A timer that fires after its height is over is harmless (the
-// core checks), but all are cancelled when a height ends, so their number is bounded by its rounds.
+// The running consensus timeouts. A timer that fires after its height is harmless, because the core checks. All are
+// cancelled when a height ends, so its rounds bound their number.
 //
-// The wait before a height (step newHeight) is special: it can be cut short when there is work.
+// The wait before a height (step newHeight) is special: it is cut short when there is work.
 
 import type { Effect, Step } from "../../consensus/api.ts";
 import type { Clock, Timer } from "../../ports.ts";
@@ -39,8 +39,8 @@ export class ConsensusTimers {
   }
 
   /**
-   * Restarts the wait before the height with a shorter delay; nothing where no such wait runs. A wait is restarted
-   * only once. Each new transaction asks for it, and a timer that is restarted for each of a flood never fires.
+   * Restarts the wait before the height with a shorter delay, if it is running. This happens only once: each new
+   * transaction asks for it, and under a flood the timer would never fire.
    */
   hurry(delayMs: number): void {
     const waiting = this.#beforeHeight;

@@ -87,7 +87,7 @@ describe("a WAL record", () => {
     expect(decodeWalRecord(buffer.subarray(7, 7 + record.length))).toEqual(given);
   });
 
-  it("is not made of a height's beginning, which each start makes anew", () => {
+  it("is not made of a height's beginning, which each start makes again", () => {
     const context = {
       height: 1,
       validators: [],

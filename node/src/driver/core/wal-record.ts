@@ -1,7 +1,6 @@
-// Consensus inputs as WAL records and back: kind byte, wall clock, then the message as its frame. Only
-// inputs that reached the core are logged, so replay feeds the core exactly what it saw, in order. A
-// proposal of a block that an earlier record of the log holds is written with the block's header only: the
-// driver has checked that the header names everything else in it.
+// Encodes consensus inputs as WAL records: a kind byte, the wall clock, then the message as a frame. A replay feeds
+// the core exactly what it saw, in order. If an earlier record holds a proposal's block, only the header is written;
+// the driver has checked that the body matches it.
 
 import {
   decodeBlock,
@@ -33,7 +32,7 @@ const NO_BODY = new Uint8Array(0);
 export type LoggedBlocks = ReadonlyMap<HashHex, Block>;
 const NO_BLOCKS: LoggedBlocks = new Map();
 
-/** The record of one input, or undefined for enterHeight, which the driver makes anew at start. */
+/** Undefined for enterHeight, which the driver recreates at startup. */
 export function encodeWalRecord(
   { nowMs, input }: TimedInput,
   blocks: LoggedBlocks = NO_BLOCKS,
@@ -68,10 +67,7 @@ export function encodeWalRecord(
   }
 }
 
-/**
- * The input of a record that this program wrote; the WAL's checksum stands behind it. A block that is not
- * among those of the earlier records is left with its header alone.
- */
+/** Decodes a record that the WAL's checksum has vouched for. A block missing from `blocks` keeps only its header. */
 export function decodeWalRecord(bytes: Uint8Array, blocks: LoggedBlocks = NO_BLOCKS): TimedInput {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const nowMs = view.getFloat64(1);

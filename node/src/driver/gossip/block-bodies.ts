@@ -1,8 +1,7 @@
-// Answers to validators that lack some transactions of a proposed block: from the blocks that the core
-// holds at the height in progress, or from the last committed one.
+// Serves the transactions that a validator lacks for a compact proposal, from a block of the current height or from
+// the last committed one.
 //
-// Bound: answers within a validator's budget (response-quota.ts), each at most a block's bytes; nobody else is
-// answered, as nobody else is sent compact proposals.
+// Bound: the validator's budget (response-quota.ts). Other peers get no compact proposals, and so no response.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { BlockTxsRequest } from "@timecoin/protocol/codec/compact-frames";

@@ -1,5 +1,5 @@
-// Certificates from peers: of a quorum for one value, or of why a round may be entered. A certificate that proves what
-// is known already is dropped before its signatures are verified.
+// Verifies certificates and round certificates of the current height, and feeds them to the core. One that proves
+// nothing new is dropped before its signatures are verified.
 
 import type { Certificate } from "@timecoin/protocol/types/chain";
 import type { RoundCertificate } from "@timecoin/protocol/types/consensus";
@@ -29,13 +29,12 @@ export class CertificateIntake {
     this.#options = options;
   }
 
-  /** One of the height in progress. */
   current(peer: Peer, certificate: Certificate): void {
     const { chain, known, forks, votes, penalize, loop } = this.#options;
     const isKnown = known.hasCertificate(certificate);
     if (isKnown) this.#countKnown();
     else if (isRefused(penalize, peer, refuseCertificate(chain.verifyContext, certificate))) return;
-    // A peer that shows a certificate has it, also where it is known here.
+    // The sender has this certificate, even if it is not new here.
     votes.learned(peer.id, certificate);
     if (isKnown) return;
     forks.current(certificate);
@@ -43,7 +42,6 @@ export class CertificateIntake {
     known.proved(certificate);
   }
 
-  /** A round certificate of the height in progress. */
   round(peer: Peer, certificate: RoundCertificate): void {
     const { chain, known, penalize, loop } = this.#options;
     if (known.hasRoundCertificate(certificate)) {
@@ -51,7 +49,7 @@ export class CertificateIntake {
       return;
     }
     if (isRefused(penalize, peer, refuseRoundCertificate(chain.verifyContext, certificate))) return;
-    // A certificate that moves the round may bring votes of rounds that are kept only from then on.
+    // A certificate that advances the round may hold votes of rounds that the core keeps only from then on.
     const isWhole = !known.isAhead(certificate);
     loop.feed({ type: "roundCertificate", certificate }, peer);
     if (isWhole) known.proved(certificate);

@@ -86,7 +86,7 @@ const hasPayment = ({ nodes }: DriverNetwork): boolean =>
   nodes.every(({ commits }) => commits.some(({ block }) => block.transactions.length > 0));
 
 describe("a compact proposal", () => {
-  it("is completed from the pool where all its transactions are there", () => {
+  it("is completed from the pool if all its transactions are there", () => {
     const world = scene();
     for (const node of [...world.others, world.leader]) submit(node, world.txs);
     expectDecided(world, world.network.nodes);
@@ -98,7 +98,7 @@ describe("a compact proposal", () => {
     expect(sent(world.leader, "compactProposal")).toBe(3);
   });
 
-  it("is completed by its sender where some or all are missing", () => {
+  it("is completed by its sender if some or all are missing", () => {
     const world = scene();
     const [a, b, c] = world.others;
     submit(a, world.txs.slice(0, 1));
@@ -114,7 +114,7 @@ describe("a compact proposal", () => {
 
   it("is waited for longer from round to round, so that slow answers come in time", () => {
     const world = scene({
-      // Three times what round 0 gives a peer for its answer.
+      // Three times what round 0 gives a peer for its response.
       delayMs: (_from, _to, frame) =>
         isGossip(frame) ? undefined : frame?.[0] === BLOCK_TXS ? 3_000 : 2,
     });

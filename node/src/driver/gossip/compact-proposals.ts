@@ -1,16 +1,16 @@
-// Rebuilds blocks from compact proposals. Transactions come from the pool. Missing ones are requested from a peer that
-// sent the proposal. After a deadline the node asks the other senders, and validators that voted for the block. A link
-// may work in one direction only, so a peer that cannot hear the request is asked last.
+// Rebuilds blocks from compact proposals. Transactions come from the pool. Missing ones are requested from a peer
+// that sent the proposal. After a deadline the node asks the other senders, and validators that voted for the block.
+// A link may work in one direction only, so a peer that cannot hear the request is asked last.
 //
 // A block is complete when every id has its transaction. The ids match the header's txRoot, so it is the leader's
-// block. It is then handled like a whole proposal. An incomplete block is never handed on or voted for, and no peer is
-// punished for it. A peer that sends other transactions than those requested loses its link.
+// block. It is then handled like a whole proposal. An incomplete block is never handed on or voted for, and no peer
+// is penalized for it. A peer that sends other transactions than those requested loses its link.
 //
 // Bounds:
 // - Two proposals per round, for rounds near the current one. Two are enough to convict a leader that signs more. The
 //   bound is per round, so one leader cannot use up the places of another.
 // - MAX_REQUESTS requests per proposal, and MAX_BLOCK_BYTES of transactions per block.
-// - An answer counts once, and only from the peer that was asked, with the id of the request. It may be late.
+// - A response counts once, and only from the peer that was asked, with the id of the request. It may be late.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
@@ -35,15 +35,15 @@ const MAX_REQUESTS = 10;
 const RESPONSE_SHARE = 1 / 3;
 
 interface Pending {
-  /** Its block still without transactions. */
+  /** Its block has no transactions yet. */
   readonly message: ProposalMessage;
   readonly witnessIds: readonly Uint8Array[];
   readonly found: (Transaction | undefined)[];
-  /** The places in `found` that the pool could not fill. */
+  /** The positions in `found` that the pool could not fill. */
   readonly missing: readonly number[];
-  /** The peers that showed it, by id, the first one first: asked before others. */
+  /** The peers that sent it, in order. They are asked first. */
   readonly senders: Set<string>;
-  /** Asked since everybody had been asked. */
+  /** The peers asked in this turn. */
   readonly asked: Set<string>;
   asks: number;
   /** The peer that may answer, by request id. */
@@ -85,10 +85,7 @@ export class CompactProposals {
     this.#options = options;
   }
 
-  /**
-   * A proposal of the height in progress, verified but for its transactions, from its round's leader, for
-   * which there is room.
-   */
+  /** Starts on a verified compact proposal from the round's leader. The caller has checked hasCapacity(). */
   received(peer: Peer, message: ProposalMessage, witnessIds: readonly Uint8Array[]): void {
     const { pool, core } = this.#options;
     for (const old of this.#pending) {
@@ -113,7 +110,7 @@ export class CompactProposals {
     else this.#ask(pending, peer);
   }
 
-  /** An answer; only that of an open request counts. */
+  /** A response counts only if its request is open. */
   onTransactions(peer: Peer, requestId: number, transactions: readonly Transaction[]): void {
     const { metrics, penalize } = this.#options;
     const pending = [...this.#pending].find(({ open }) => open.get(requestId) === peer.id);
@@ -129,7 +126,7 @@ export class CompactProposals {
       this.#finish(pending, "asked", peer);
       return;
     }
-    // Nothing at all is an honest answer: the block is not held there.
+    // An empty response is honest: the peer does not hold the block.
     if (transactions.length > 0)
       penalize(peer, violation("other transactions than those asked for"));
     this.#ask(pending, peer);
@@ -143,15 +140,12 @@ export class CompactProposals {
     }
   }
 
-  /** The height is over, or the node stops: nothing of it is wanted any more. */
+  /** Drops everything, when the height ends or the node stops. */
   clear(): void {
     for (const pending of this.#pending) this.#drop(pending, "late");
   }
 
-  /**
-   * Whether this very proposal waits for its transactions already. The peer that shows it is asked at once
-   * where nobody has been asked who can answer.
-   */
+  /** Whether this proposal is already pending. Its new sender is asked at once if no peer asked so far can respond. */
   awaits(peer: Peer, { round, signature }: Proposal): boolean {
     const pending = this.#ofRound(round).find(({ message }) =>
       equalBytes(message.proposal.signature, signature),
@@ -175,7 +169,7 @@ export class CompactProposals {
     return isWanted && this.#ofRound(round).length < MAX_PER_ROUND;
   }
 
-  /** Asks the next peer, and another one later should it not have answered. */
+  /** Asks the next peer, and another one later if it does not respond. */
   #ask(pending: Pending, sender?: Peer): void {
     const { clock, outbound, core } = this.#options;
     pending.timer?.cancel();
@@ -208,10 +202,7 @@ export class CompactProposals {
     return true;
   }
 
-  /**
-   * First the peers that showed it, then those that have voted for the block, and those that cannot hear the question
-   * last; all over again where all were asked.
-   */
+  /** Senders first, then voters for the block, and last the peers that cannot hear this node. Then it starts over. */
   #nextPeer(pending: Pending): string | undefined {
     const { peers, reach } = this.#options;
     const holders = [...pending.senders, ...this.#votersFor(pending)];

@@ -1,12 +1,9 @@
-// The votes of the height decided last. A validator that says the second of two contradicting things
-// only after the decision has still signed both: what comes late is compared with what the core counted,
-// with the certificate that decided, and with the one that the next block carries. Says which two votes
-// contradict each other; the evidence exchange makes evidence of them. Called with verified votes only,
-// all of one set: that of the height. Not kept over a restart, but for the head's certificate.
+// Detects double votes at the last decided height. A validator that sends the second vote only after the decision has
+// still signed both. So late verified votes are compared with those that the core counted, with the deciding
+// certificate and with the one in the next block. Only the head's certificate survives a restart.
 //
 // Bound: one vote per validator and type in each round that the core had seen when it decided (at most
-// RETAINED_ROUNDS + FUTURE_ROUNDS + 2) and in the round of the certificate: 2n per round. One report for
-// each place.
+// RETAINED_ROUNDS + FUTURE_ROUNDS + 2) and in the certificate's round. One report per validator, round and type.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import {
@@ -20,7 +17,7 @@ import type { Vote } from "@timecoin/protocol/types/consensus";
 import type { CountedVotes } from "../../consensus/core-view.ts";
 import { slots, voteIn } from "../../consensus/tally.ts";
 
-/** Two votes of one validator for one place and different blocks. */
+/** Two votes of one validator, round and type for different blocks. */
 export interface DoubleVote {
   readonly first: Vote;
   readonly second: Vote;
@@ -46,8 +43,8 @@ export class DecidedVotes {
   }
 
   /**
-   * A height is decided: takes its votes over from the core, and forgets those of the height before.
-   * The double votes that both certificates of the block bring to light.
+   * Takes over the votes of a decided height from the core, and forgets the previous height. Returns the double votes
+   * that the block's two certificates reveal.
    */
   decided(
     { block, certificate }: CertifiedBlock,
@@ -70,7 +67,7 @@ export class DecidedVotes {
     return known === undefined || !equalBytes(known.blockHash, blockHash);
   }
 
-  /** Takes a verified vote; the other vote of its validator that it contradicts, once for each place. */
+  /** Adds a verified vote. Returns the pair if it contradicts an earlier one, once per validator, round and type. */
   take(vote: Vote): DoubleVote | undefined {
     const slot = this.#slots.get(keyOf(vote.type, vote.round));
     if (slot === undefined || !this.isNew(vote)) return undefined;
@@ -102,7 +99,7 @@ const newSlot = (validatorCount: number): Slot => ({
   accused: new Set(),
 });
 
-/** A copy: what was counted is the core's. */
+/** Copies, because the counted votes belong to the core. */
 const slotOf = ({ votes, accused }: CountedVotes): Slot => ({
   votes: votes.slice(),
   accused: new Set(accused),

@@ -163,7 +163,7 @@ describe("evidence from a peer", () => {
     network.checkSafety();
   });
 
-  it("costs the link where it proves nothing, and nothing where it is out of place", () => {
+  it("costs the link if it proves nothing, and nothing if it is out of place", () => {
     const { network, honest } = worldOf(4);
     const place = { kind: "doublePrecommit", height: 2, round: 0 } as const;
     const evidence = doubleSigned(network.keyOf(CULPRIT), place, network.genesisHash);

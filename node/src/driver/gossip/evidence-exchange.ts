@@ -1,7 +1,6 @@
-// Brings evidence into a block (docs/reference/protocol.md#evidence, docs/adr/0012). Evidence comes from the core, or later from
-// the votes of a decided height. It is put into a form that anyone can verify. Then it is sent to the other validators
-// and offered to the next block that this node builds. An ejected validator stops being a peer. A node never accuses
-// its own key: it leaves that to the others.
+// Gets evidence into a block (docs/adr/0012). A double signature, seen by the core or among late votes, becomes
+// evidence that anyone can verify. It is sent to the other validators and offered to the next block that this node
+// builds. An ejected validator stops being a peer. A node never reports its own key: it leaves that to the others.
 
 import { newEvidence } from "@timecoin/protocol/codec/evidence";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -34,7 +33,7 @@ export interface EvidenceExchangeOptions {
   readonly warnings: Warnings;
 }
 
-/** Two messages of one validator for one place. */
+/** Two conflicting messages of one validator. */
 type Equivocation = Omit<Extract<Effect, { type: "evidence" }>, "type">;
 
 export class EvidenceExchange {
@@ -58,13 +57,13 @@ export class EvidenceExchange {
     return this.#options.evidence.all();
   }
 
-  /** Two verified messages of one validator exclude each other: the core saw them, or late votes show it. */
+  /** Turns two verified, conflicting messages into evidence. */
   reportEquivocation({ validatorIndex, kind, first, second }: Equivocation): void {
     const { chain, warnings, metrics } = this.#options;
     const { height, round } = slotOf(first);
     metrics.count("evidence_total", { type: kind });
     const publicKey = chain.validatorsAt(height)[validatorIndex]?.publicKey;
-    invariant(publicKey !== undefined, "who is accused was a validator of that height");
+    invariant(publicKey !== undefined, "an offender was a validator of that height");
     const validator = toHex(publicKey);
     if (chain.isSelf(publicKey)) {
       warnings.error(
@@ -100,13 +99,13 @@ export class EvidenceExchange {
     if (double !== undefined) this.#reportDoubleVote(double);
   }
 
-  /** A peer's evidence; why the peer must go, where it proves nothing. */
+  /** Adds a peer's evidence. Returns a refusal if it proves nothing. */
   received(evidence: Evidence): Refusal {
     const admitted = this.#admit(evidence);
     return admitted === "EVIDENCE_FALSE" ? "evidence that proves nothing" : undefined;
   }
 
-  /** Whether a link may stand: one of an ejected validator is closed. */
+  /** False, after closing the link, if the peer is an ejected validator. */
   admits(peer: Peer): boolean {
     if (!this.#ejected.has(toHex(peer.nodeKey))) return true;
     this.#options.log.info({ peer: peer.id }, "link of an ejected validator closed");
@@ -114,7 +113,7 @@ export class EvidenceExchange {
     return false;
   }
 
-  /** A new link to a validator: what waits here may be news there. */
+  /** Sends the pending evidence to a newly connected validator. */
   greet(peer: Peer): void {
     const { peers, outbound, evidence } = this.#options;
     if (peers.get(peer.id)?.validatorIndex === undefined) return;
@@ -139,7 +138,7 @@ export class EvidenceExchange {
     this.#height = head.height;
     const before = this.#ejected;
     this.#ejected = this.#ejectedNodeKeys();
-    // By name: those whose bond is paid back are forgotten, so a new one may leave the number as it was.
+    // Compared by key, not by count: validators are forgotten once their bond is paid back.
     if ([...this.#ejected].every((key) => before.has(key))) return;
     for (const { peer } of peers.all()) this.admits(peer);
   }
@@ -164,7 +163,7 @@ export class EvidenceExchange {
     return "new";
   }
 
-  /** While a convicted validator is still in the set of the height in progress, its votes count. */
+  /** While a convicted validator is still in the set of the current height, its votes count. */
   #ejectedNodeKeys(): ReadonlySet<string> {
     const { head, ejected } = this.#options.chain;
     const gone = ejected.filter(({ height }) => height < head.height);

@@ -22,7 +22,7 @@ interface World {
   readonly height: number;
 }
 
-/** Two of four stand still beside a validator that is the test. */
+/** Two of four stall beside a validator that is the test. */
 function stalled(): World {
   const network = new DriverNetwork();
   network.start();
@@ -67,7 +67,7 @@ function ledBy(world: World, from: Round): Round {
   return round;
 }
 
-/** A block of the height in progress that nobody has made: the `nth`. */
+/** A block of the current height that nobody has made: the `nth`. */
 function blockOf({ node, height }: World, nth: number): Block {
   const block = node.store.block(height - 1)?.block;
   invariant(block !== undefined, "the head's block is held");
@@ -223,7 +223,7 @@ describe("a leader that floods proposals", () => {
     expectUnharmed(world);
   });
 
-  it("of one round has two of them executed, also where the node restarts in between", () => {
+  it("of one round has two of them executed, even if the node restarts in between", () => {
     const world = stalled();
     const { network, node } = world;
     const round = ledBy(world, node.node.driver.core.round);

@@ -56,7 +56,7 @@ class ShapedNetwork {
   }
 }
 
-/** All start as a mesh; then the last `down` of them die, and links that the shape lacks break for good. */
+/** All start as a mesh; then the last `down` of them die, and links that the shape lacks break permanently. */
 function begin(
   n: number,
   { down, shape }: { readonly down: number; readonly shape: Shape },
@@ -112,7 +112,7 @@ describe("the chain goes on", () => {
   });
 
   it.each([4, 5, 7])("in a ring of all: n = %i", (n) => {
-    // With four, each sees votes of a quorum itself, so no round lasts long enough to be said again.
+    // With four, each sees votes of a quorum itself, so no round lasts long enough to be sent again.
     const { network, up } = begin(n, { down: 0, shape: ringOf(n) });
     goesOn(network, up);
   });
@@ -145,7 +145,7 @@ describe("the chain goes on", () => {
     );
   });
 
-  it("where two large groups have one link between them, and validators share the forwarding", () => {
+  it("if two large groups have one link between them, and validators share the forwarding", () => {
     const shape = bothWays((low, high) => low >= 9 || high < 9 || (low === 0 && high === 9));
     const { network, up } = begin(18, { down: 0, shape });
     goesOn(network, up, 3);
@@ -162,13 +162,13 @@ describe("the chain goes on", () => {
     expect(network.at(0).height).toBeGreaterThanOrEqual(5);
   });
 
-  it("where a link is dead one way only, and one is down", () => {
+  it("if a link is dead one way only, and one is down", () => {
     const shape: Shape = (from, to) => from !== 0 || to !== 1;
     const { network, up } = begin(4, { down: 1, shape });
     goesOn(network, up);
   });
 
-  it("where each is heard only by the next one, whatever the order of the leaders", () => {
+  it("if each is heard only by the next one, whatever the order of the leaders", () => {
     const shape: Shape = (from, to) => (from + 1) % 4 === to;
     // Each genesis has an order of its own.
     for (let maxBlockTxs = 4_000; maxBlockTxs < 4_024; maxBlockTxs++) {
@@ -185,7 +185,7 @@ describe("the chain goes on", () => {
 
   it.each([
     { links: "a ring", n: 7, down: 2, shape: ringOf(5) },
-    // The neighbour that shows a proposal first cannot hear a question.
+    // The neighbour that shows a proposal first cannot hear a request.
     { links: "a ring and short cuts one way", n: 10, down: 3, shape: oneWayCutsOf(7) },
   ])("with compact blocks of payments that one member was given: $links", ({ n, down, shape }) => {
     const more = { consensus: { compactFromBytes: 1 } };
@@ -195,7 +195,7 @@ describe("the chain goes on", () => {
     network.until("the payment is final everywhere", () =>
       up.every(({ commits }) => commits.some(({ block }) => block.transactions.length === 1)),
     );
-    // Where questions go to peers that cannot hear them, it takes 30 heights.
+    // If requests go to peers that cannot hear them, it takes 30 heights.
     expect(up[0]?.commits.length).toBeLessThan(12);
     network.checkSafety();
   });
@@ -239,7 +239,7 @@ describe("a validator with fewer than f + 1 links", () => {
 });
 
 describe("what it costs", () => {
-  it("is one answer for each rebroadcast, for a liar that names somebody new in each frame", () => {
+  it("is one response for each rebroadcast, for a dishonest peer that names somebody new in each frame", () => {
     const { network, up } = begin(7, { down: 3, shape: mesh });
     const liar = network.loosePeer(6);
     network.run(5_000);
@@ -272,7 +272,7 @@ describe("what it costs", () => {
     expect(forwarded(up)).toBe(0);
   });
 
-  it("ends with the fault: a node that hears everybody again says so", () => {
+  it("ends with the fault: a node that hears everybody again reports it", () => {
     const shape = bothWays((low, high) => low !== 0 || high !== 1);
     const { shaped, network, up } = begin(4, { down: 1, shape });
     goesOn(network, up);
@@ -303,7 +303,7 @@ describe("what it costs", () => {
     expect(Math.max(...copies)).toBeLessThan(8);
   });
 
-  it("is one copy of each message from each member, for a liar that says it hears nobody", () => {
+  it("is one copy of each message from each member, for a dishonest peer that says it hears nobody", () => {
     const { network } = new ShapedNetwork(4);
     const up = network.nodes.slice(0, 3);
     network.start(...up);

@@ -1,11 +1,9 @@
-// Passes on what validators signed to the linked validators that cannot hear them (docs/adr/0017), so that
-// the chain goes on over links of any shape. Only what the core took as news is passed on, so a node passes
-// each message on once, and nothing goes back by the link that it came from. In a full mesh nothing is sent.
+// Forwards validators' messages to connected validators that cannot hear the signer (docs/adr/0017), so that the
+// chain advances over any topology. Only inputs that were new to the core are forwarded, so each goes out once, and
+// never back to its sender. In a full mesh nothing is sent. Receivers verify a forwarded message like any other.
 //
-// Nothing here is trusted: whoever receives a forwarded message verifies it like any other. Bounds: the
-// messages that the core takes (logged-inputs.ts limits the votes of each validator), once for each linked
-// validator that lacks them; what is held of one round, at most twice for each rebroadcast.
-// Called by the driver after each input that was news, by the effects and by the peer messages.
+// Bounds: each message that the core accepts (core/logged-inputs.ts limits the votes), once per validator that lacks
+// it; the held messages of one round, at most twice per rebroadcast.
 
 import type { Message } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -19,7 +17,7 @@ import type { PeerState } from "../peers/peer-book.ts";
 import type { Reachability } from "../peers/reachability.ts";
 import { proposalFrame } from "./proposal-frame.ts";
 
-/** A validator has voted recently where it voted in the height in progress or in the one before. */
+/** A validator has voted recently if it voted in the current height or in the one before. */
 const RECENT_HEIGHTS = 1;
 
 export interface ForwardingOptions {
@@ -36,12 +34,12 @@ export class Forwarding {
 
   /** The last height that each validator voted in, by public key. */
   readonly #votedAt = new Map<HashHex, Height>();
-  /** What others had said in the round that stood still last, and its height. */
+  /** Other validators' messages of the last stalled round, and its height. */
   #held: HeldMessages | undefined;
   #heldHeight: Height = 0;
-  /** Peers whose reach frame was answered since then. */
+  /** Peers that have been sent these in response to a `reach` message. */
   readonly #served = new Set<string>();
-  /** The proposal of the last decided block, where it came as one. */
+  /** The proposal of the last decided block, if it came as one. */
   #decided: ProposalMessage | undefined;
 
   constructor(options: ForwardingOptions) {
@@ -77,7 +75,7 @@ export class Forwarding {
     this.#decided = message;
   }
 
-  /** The height stands still in a round of which others have said this. */
+  /** The height is stalled, and the core holds these messages of the round. */
   onStall(held: HeldMessages): void {
     this.#held = held;
     this.#served.clear();
@@ -86,7 +84,7 @@ export class Forwarding {
     for (const state of this.#options.reach.served()) this.#sendHeld(state);
   }
 
-  /** This peer lacks somebody new. It gets one answer between two rebroadcasts. */
+  /** The peer reports another validator that it cannot hear. It gets one response between two rebroadcasts. */
   reached(peer: Peer): void {
     if (this.#served.has(peer.id)) return;
     this.#served.add(peer.id);
@@ -94,7 +92,7 @@ export class Forwarding {
     if (state !== undefined) this.#sendHeld(state);
   }
 
-  /** The public key of a validator of the height in progress; undefined for the own one. */
+  /** The public key of a validator of the current height; undefined for the own one. */
   #keyOf(index: number): HashHex | undefined {
     const { chain } = this.#options;
     const key = index === chain.selfIndex ? undefined : chain.validators[index]?.publicKey;
@@ -144,7 +142,7 @@ export class Forwarding {
     for (const { peer } of takers) this.#send(peer.id, made);
   }
 
-  /** What is held of the round that stands still, as far as the peer does not hear who said it. */
+  /** Sends the held messages whose signers the peer cannot hear. */
   #sendHeld(state: PeerState): void {
     const { chain, reach } = this.#options;
     const held = this.#held;

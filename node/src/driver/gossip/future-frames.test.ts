@@ -21,7 +21,7 @@ describe("FutureFrames", () => {
     expect(future.take(7).length).toBe(1);
   });
 
-  it("keeps the height in progress too, nothing below it and nothing far ahead", () => {
+  it("keeps the current height too, nothing below it and nothing far ahead", () => {
     const future = new FutureFrames();
     expect(future.hold(5, 5, a, frame(1))).toBe(true);
     expect(future.hold(5, 4, a, frame(1))).toBe(false);

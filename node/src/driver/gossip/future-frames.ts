@@ -1,20 +1,19 @@
-// Frames of heights not yet begun, kept until their height comes. A node that is a moment behind its
-// peers would otherwise lose votes that nobody sends again for a while. The height after the head is one
-// of them where the node may not begin it yet (sign-hold.ts). Nothing in them is verified yet.
+// Buffers unverified frames from validators until their height begins. Otherwise a node that is a moment behind would
+// lose votes that are not repeated for a while. The height after the head counts too if the node may not begin it yet
+// (safety/sign-hold.ts).
 //
 // Bounds (docs/reference/protocol.md#bounds):
 // - MAX_AHEAD heights ahead.
 // - Per height and link: MAX_FRAMES frames. One may be bulk (a proposal). The others share MAX_SMALL_BYTES.
 // - Per height: MAX_BULK bulk frames from all links together.
-// So a validator can take from the others only a place for a proposal, and the leader sends that proposal again. Called
-// by the inbound gate, with frames from validators' links only.
+// So a validator can take from the others only a slot for a proposal, and the leader sends that proposal again.
 
 import type { Height } from "@timecoin/protocol/types/chain";
 
 export const MAX_AHEAD = 10;
 const MAX_FRAMES = 8;
 const MAX_SMALL_BYTES = 128 * 1024;
-/** Above this a frame is bulk; the largest certificate of rounds, of 256 validators, has 40 KiB. */
+/** A larger frame is bulk. The largest round certificate, of 256 validators, has 40 KiB. */
 const BULK_BYTES = 64 * 1024;
 const MAX_BULK = 4;
 
@@ -31,7 +30,7 @@ const smallBytesOf = (frames: readonly HeldFrame[]): number =>
 export class FutureFrames {
   readonly #byHeight = new Map<Height, HeldFrame[]>();
 
-  /** Keeps a frame of `height`, which is `current` or above; false where a bound refuses it. */
+  /** Keeps a frame of `height`, which is `current` or above; false if a bound refuses it. */
   hold(current: Height, height: Height, peerId: string, frame: Uint8Array): boolean {
     if (height < current || height > current + MAX_AHEAD) return false;
     const frames = this.#byHeight.get(height) ?? [];

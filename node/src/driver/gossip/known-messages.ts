@@ -1,13 +1,9 @@
-// What the core has taken at the height in progress: what brings nothing beyond it is dropped before a
-// signature is verified or a block is executed. Copies are common, since validators pass on what others
-// cannot hear, and a flood is nothing else than copies, third proposals and rounds that do not matter.
+// Tracks what the core has accepted at the current height, so that a message with nothing new is dropped before any
+// signature is verified or block executed. Duplicates are common because validators forward messages, and a flood
+// consists of duplicates, third proposals and irrelevant rounds. It records only what the core has been given, so
+// nothing that the core lacks is dropped.
 //
-// Fed with the inputs that changed the core's state (news, or replayed), and with the certificates that the
-// core was given. So nothing is dropped that the core lacks. Called by the intake of votes,
-// proposals and certificates.
-//
-// Bounds, for one height: a vote for each validator, type and kept round; two proposals per round; MAX_PROOFS
-// certificates.
+// Bounds per height: one vote per validator, type and kept round; two proposals per round; MAX_PROOFS certificates.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -18,9 +14,9 @@ import type { Input } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import { isNil } from "../../consensus/tally.ts";
 
-/** A leader that signs two proposals of a round is convicted by them; a third one says no more. */
+/** Two proposals for one round convict their leader. A third adds nothing. */
 const MAX_PROPOSALS = 2;
-/** Proposals of rounds before that come a little late are still worth looking at. */
+/** Proposals that are up to this many rounds late are still handled. */
 export const RECENT_ROUNDS = 2;
 const MAX_PROOFS = 1_024;
 
@@ -29,7 +25,7 @@ type VoteBody = Pick<Vote, "type" | "round" | "blockHash">;
 /** A validator's vote of one type in one round. */
 interface KnownVote {
   readonly blockHash: Uint8Array;
-  /** A vote that contradicts it was seen: there is nothing more to say of this place. */
+  /** A conflicting vote was seen, so further ones add nothing. */
   contradicted: boolean;
 }
 
@@ -64,7 +60,7 @@ export class KnownMessages {
     else if (input.type === "proposal") this.#addProposal(input.message.proposal);
   }
 
-  /** Whether a round certificate leads on from the current round. */
+  /** Whether a round certificate is for a later round than the current one. */
   isAhead({ round }: RoundCertificate): boolean {
     return round > this.#core.round;
   }
@@ -73,13 +69,16 @@ export class KnownMessages {
   proved(proof: Certificate | RoundCertificate): void {
     this.#follow();
     const { isDecided, round } = this.#core;
-    // Of a round far ahead the core keeps no votes yet, and may still need them.
+    // The core keeps no votes of a round far ahead yet, and may need them later.
     const isKeptLater = !isDecided && proof.round > round && !this.#core.keeps(proof.round);
     if (proof.height !== this.#height || isKeptLater) return;
     this.#proofs.set("kind" in proof ? keyOfRound(proof) : keyOf(proof), true);
   }
 
-  /** The core has been given a verified vote: where it contradicts the known one, that place is done with. */
+  /**
+   * The core has been given a verified vote. If it conflicts with the known one, further votes in that slot are
+   * dropped.
+   */
   contradicted(vote: Vote): void {
     this.#follow();
     if (vote.height !== this.#height) return;
@@ -89,25 +88,25 @@ export class KnownMessages {
     }
   }
 
-  /** Whether a vote of the height in progress, verified or not, can say nothing more. */
+  /** Whether a vote of the current height adds nothing, valid or not. */
   hasVote(vote: Vote): boolean {
     this.#follow();
     const { validatorIndex } = vote;
-    // A vote of this node's key that this run did not cast changes what may be signed: the core sees them all.
+    // The core sees all votes of this node's key: one that this run did not cast changes what may be signed.
     if (validatorIndex === this.#core.context.self) return false;
     return (
       this.#holds(vote, validatorIndex) || this.#voteAt(vote, validatorIndex)?.contradicted === true
     );
   }
 
-  /** The same of a certificate. */
+  /** Whether a certificate adds nothing. */
   hasCertificate(certificate: Certificate): boolean {
     this.#follow();
     const isOver = certificate.round < this.#core.round && isNil(certificate.blockHash);
     return isOver || this.#proofs.has(keyOf(certificate));
   }
 
-  /** The same of a round certificate: it leads nowhere, and its votes are known. */
+  /** Whether a round certificate adds nothing: it does not advance the round, and its votes are known. */
   hasRoundCertificate(certificate: RoundCertificate): boolean {
     this.#follow();
     if (this.#proofs.has(keyOfRound(certificate))) return true;
@@ -121,8 +120,8 @@ export class KnownMessages {
   }
 
   /**
-   * Whether a proposal of the height in progress is worth verifying and executing: its block is awaited, or
-   * it is of a round near the current one and neither known nor the third of its round.
+   * Whether a proposal of the current height is worth verifying and executing: its block is awaited, or it is of a
+   * round near the current one and neither known nor the third of its round.
    */
   wantsProposal(proposal: Proposal): boolean {
     this.#follow();
@@ -167,7 +166,7 @@ export class KnownMessages {
   }
 
   #addProposal(proposal: Proposal): void {
-    // Of a round that is not kept the core takes an awaited block, and not the proposal.
+    // From a round that is not kept, the core takes only an awaited block, not the proposal.
     if (proposal.height !== this.#height || !this.#core.keeps(proposal.round)) return;
     const { proposals } = this.#roundOf(proposal.round);
     if (proposals.length < MAX_PROPOSALS && !proposals.some((one) => isSame(one, proposal)))

@@ -74,7 +74,7 @@ function expectEjected({ network, honest }: World, height: number, kind: string)
   }
 }
 
-/** Nobody is accused, now or later. */
+/** Nobody is reported, now or later. */
 function expectNobodyAccused({ network, honest, node }: World): void {
   network.untilHeight(node.height + SOON, ...honest);
   network.checkSafety();

@@ -1,10 +1,8 @@
-// Proposals on request. A node that knows a polka but lacks its block asks up to ASKED validators that
-// signed the polka, others each time the core asks anew (once per rebroadcast); whoever holds a proposal of
-// that block at the height in progress sends it whole, with its PoLC. It comes in like any proposal:
-// verified, judged, handed to the core. A proposal that nobody asked for is treated the same way.
+// Fetches the block of a polka that this node has seen without its proposal. It asks up to ASKED signers of the
+// polka, and others at each rebroadcast. A peer that holds the proposal sends it whole, with its PoLC, and it is
+// handled like any other proposal.
 //
-// Bounds: one request at a time is open, for one block; answers within a validator's budget
-// (response-quota.ts), none to others. Called by the effects and the peer messages.
+// Bounds: one block is requested at a time. Only validators get responses, within their budget (response-quota.ts).
 
 import { equalBytes, ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import type { Height } from "@timecoin/protocol/types/chain";
@@ -27,7 +25,7 @@ export interface ProposalFetchOptions {
 
 export class ProposalFetch {
   readonly #options: ProposalFetchOptions;
-  /** The block asked for last, and who was asked since everybody had been asked. */
+  /** The block requested last, and the peers asked for it in this turn. */
   #wanted: Uint8Array = ZERO_HASH;
   readonly #asked = new Set<string>();
 
@@ -35,7 +33,7 @@ export class ProposalFetch {
     this.#options = options;
   }
 
-  /** Asks the next validators that signed the polka; any, where none of those is linked. */
+  /** Asks the next signers of the polka, or any validators if no signer is connected. */
   ask({ height, round, blockHash }: Extract<Effect, { type: "fetchProposal" }>): void {
     const { peers, outbound, core } = this.#options;
     if (!equalBytes(this.#wanted, blockHash)) this.#asked.clear();
@@ -52,7 +50,7 @@ export class ProposalFetch {
     }
   }
 
-  /** A peer lacks the block of this hash: it gets a proposal of it, where one is held. */
+  /** Sends the requested proposal, if the core holds it. */
   requested(peer: Peer, height: Height, blockHash: Uint8Array): void {
     const { quota, metrics, core } = this.#options;
     if (!quota.admits(peer)) {

@@ -21,7 +21,7 @@ describe("a proposal travels", () => {
     });
   });
 
-  it("whole where it is empty, or its ids are not at hand", () => {
+  it("whole if it is empty, or its ids are not at hand", () => {
     const empty = { ...message, block: { ...BLOCK, transactions: [] } };
     expect(proposalFrame(empty, known, 0)).toEqual({ type: "proposal", proposal: empty });
     expect(proposalFrame(message, { witnessIdsOf: () => undefined }, 0)).toEqual(whole);

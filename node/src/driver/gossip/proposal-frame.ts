@@ -1,6 +1,5 @@
-// How an own proposal travels: whole where its transactions are few bytes, otherwise compact, by their
-// witness ids (docs/reference/protocol.md#compact-proposals): peers have most of them from gossip. Called by the effects,
-// for the first time a proposal is sent and for each time it is said again.
+// Chooses the wire form of a proposal: whole if its transactions are small, otherwise compact, with witness ids
+// instead (docs/reference/protocol.md#compact-proposals). Peers already have most transactions from gossip.
 
 import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
 import type { Message } from "@timecoin/protocol/codec/frames";

@@ -1,8 +1,8 @@
-// Proposals from peers, whole or compact. To execute a block costs more than anything else that a message
-// can ask for, so it is done only where the block can matter: for the leader of its round, at a round near
-// the current one or where the block is awaited, and for two blocks of a round at most (known-messages.ts).
-// The second one is executed, too: others may have seen it first, so it can still gather a quorum, and the
-// core then has to know whether it is valid. Everything else is dropped before a signature is verified.
+// Verifies proposals from peers, whole or compact, and feeds them to the core. Executing a block is the most
+// expensive work that a message can cause, so it is done only if the block can matter: it is from the round's leader,
+// its round is near the current one or the block is awaited, and it is at most the second of its round
+// (known-messages.ts). The second is executed because others may have seen it first, so it can still reach a quorum.
+// Everything else is dropped before any signature is verified.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Message } from "@timecoin/protocol/codec/frames";
@@ -53,7 +53,7 @@ export class ProposalIntake implements ProposalSink {
     this.pending = new CompactProposals(options, this);
   }
 
-  /** One of the height in progress, with its block. */
+  /** A proposal of the current height, with its block. */
   whole(peer: Peer, message: ProposalMessage): void {
     const { chain, penalize } = this.#options;
     if (!this.#isWanted(peer, message.proposal)) {
@@ -66,7 +66,7 @@ export class ProposalIntake implements ProposalSink {
   }
 
   /**
-   * A proposal that was waited for, and comes too late for its round or its height: its delay is measured.
+   * Measures the delay of an awaited proposal that arrives too late for its round or height.
    * @param witnessIds of a compact proposal.
    */
   past(peer: Peer, message: ProposalMessage, witnessIds?: readonly Uint8Array[]): void {
@@ -82,7 +82,7 @@ export class ProposalIntake implements ProposalSink {
     if (!isRefused(penalize, peer, refusal)) this.#arrived(proposal);
   }
 
-  /** One of the height in progress, whose block lacks its transactions. */
+  /** A proposal of the current height, without its transactions. */
   compact(peer: Peer, { proposal: message, witnessIds }: CompactProposal): void {
     const { chain, penalize } = this.#options;
     const { proposal } = message;
@@ -100,7 +100,7 @@ export class ProposalIntake implements ProposalSink {
     this.pending.received(peer, message, witnessIds);
   }
 
-  /** A verified proposal of the round's leader, with its whole block: judges it and hands it on. */
+  /** Validates the block of a verified proposal, and feeds both to the core. */
   complete(message: ProposalMessage, sender: Peer | undefined): void {
     const { warnings, pace, loop } = this.#options;
     this.#arrived(message.proposal);
@@ -116,7 +116,7 @@ export class ProposalIntake implements ProposalSink {
     loop.feed(input, sender);
   }
 
-  /** It is given up: it took at least so long. */
+  /** A compact proposal was abandoned. The time so far counts as its delay. */
   gaveUp(proposal: Proposal): void {
     this.#arrived(proposal);
   }
@@ -135,7 +135,7 @@ export class ProposalIntake implements ProposalSink {
       return false;
     }
     if (proposerIndex === leaderOf(chain.nextContext(), round)) return true;
-    // Relayed, it is not the sender's fault.
+    // It may have been forwarded, so the sender is not penalized.
     const fields = { peer: peer.id, proposerIndex, round };
     warnings.warn(peer.id, fields, "proposal from a validator that does not lead the round");
     this.#drop("proposal");
@@ -143,8 +143,8 @@ export class ProposalIntake implements ProposalSink {
   }
 
   /**
-   * The block's parent may be another certified one than ours. Whoever made a parent's certificate up is
-   * the leader, not the sender: the block is then invalid.
+   * Checks whether the block's parent reveals a fork. A forged parent certificate is the leader's fault, not the
+   * sender's, and makes the block invalid.
    */
   #noteParent(peer: Peer, { block: { lastCommit } }: ProposalMessage): void {
     const { chain, forks } = this.#options;
@@ -156,8 +156,8 @@ export class ProposalIntake implements ProposalSink {
   }
 
   /**
-   * The time of the check counts for T_propose where the block is valid and the first of its round: so a
-   * leader adds one per round, and no block that costs nothing to make.
+   * The validation time counts towards T_propose only for a valid block that is the first of its round. So a leader
+   * adds one sample per round, and cannot use blocks that cost nothing to make.
    */
   #judge({ proposal, block }: ProposalMessage, blockHash: HashHex): Refusal {
     const { chain, clock, timing, known } = this.#options;

@@ -1,4 +1,4 @@
-// How much a validator gets that asks for blocks: bounded over any time, and never nothing for ever.
+// How much a validator gets that asks for blocks: bounded over any time, and never nothing forever.
 
 import type { Message } from "@timecoin/protocol/codec/frames";
 import * as fc from "fast-check";
@@ -23,7 +23,7 @@ const peerOf = (i: number): Peer => ({
   version: 2,
 });
 
-/** Four validators and one other peer are linked; every answer has `link.bytes`, 0: it is not taken. */
+/** Four validators and one other peer are linked; every response has `link.bytes`, 0: it is not taken. */
 function quota() {
   const clock = new VirtualClock();
   const set = [1, 2, 3, 4].map((i) => ({ publicKey: keyOf(i), nodeKey: keyOf(i), power: 1 }));
@@ -35,13 +35,13 @@ function quota() {
     return link.bytes;
   };
   const answers = new ResponseQuota({ clock, peers, outbound: { measured } });
-  /** True where an answer was made, taken by the link or not. */
+  /** True if a response was made, taken by the link or not. */
   const ask = (i: number): boolean => {
     const admitted = answers.admits(peerOf(i));
     if (admitted) answers.respond(peerOf(i), ANSWER);
     return admitted;
   };
-  /** Asks until it gets no answer; how many it got. */
+  /** Asks until it gets no response; how many it got. */
   const drain = (i: number): number => {
     let count = 0;
     while (count < 10_000 && ask(i)) count++;
@@ -50,7 +50,7 @@ function quota() {
   return { clock, peers, link, ask, drain };
 }
 
-describe("the quota of answers", () => {
+describe("the quota of responses", () => {
   it("is a validator's own, and nobody else has one", () => {
     const { ask, drain } = quota();
     expect(drain(1)).toBe(5);
@@ -70,7 +70,7 @@ describe("the quota of answers", () => {
     expect(drain(1)).toBe(2);
   });
 
-  it("counts a small answer for the least", () => {
+  it("counts a small response for the least", () => {
     const { drain, link } = quota();
     link.bytes = 1;
     expect(drain(1)).toBe(BURST_BYTES / LEAST_BYTES + 1);
@@ -99,7 +99,7 @@ describe("the quota of answers", () => {
     expect(ask(1)).toBe(false);
   });
 
-  it("lets no more through over any time than its burst, its rate and one answer", () => {
+  it("lets no more through over any time than its burst, its rate and one response", () => {
     const asked = fc.record({
       bytes: fc.integer({ min: 1, max: 2_000_000 }),
       pauseMs: fc.nat(500),

@@ -1,11 +1,11 @@
-// Limits the answers to validators that ask for a block in progress. Each validator has one budget for both proposals
-// (proposal-fetch.ts) and transactions (block-bodies.ts). Other peers get no answer. A budget refills with time, not
-// with the height: the height may be waiting for the node that has used up its budget.
+// Limits the responses to validators that ask for a block in progress. Each validator has one budget for both
+// proposals (proposal-fetch.ts) and transactions (block-bodies.ts). Other peers get no response. A budget refills
+// with time, not with the height: the height may be waiting for the node that has used up its budget.
 //
 // Bounds:
-// - Each validator gets BURST_BYTES at once, then BYTES_PER_SECOND. It may exceed its budget by one answer.
-// - An answer counts as at least LEAST_BYTES, because looking it up has a cost too.
-// - An answer that the link does not take is not charged. That validator then gets no answer for PAUSE_MS.
+// - Each validator gets BURST_BYTES at once, then BYTES_PER_SECOND. It may exceed its budget by one response.
+// - A response counts as at least LEAST_BYTES, because looking it up has a cost too.
+// - A response that the link does not take is not charged. That validator then gets no response for PAUSE_MS.
 // - MAX_KEPT budgets are remembered, including those of disconnected peers. So a new link brings no new budget.
 
 import type { Message } from "@timecoin/protocol/codec/frames";
@@ -20,7 +20,7 @@ import type { PeerBook } from "../peers/peer-book.ts";
 const BURST_BYTES = 4 * 1024 * 1024;
 /** The largest block in 4 s; to f of 100 validators that only ask, 8.5 MB/s. */
 const BYTES_PER_SECOND = 256 * 1024;
-/** So eight small answers a second: more than the blocks that one validator of a busy network leads. */
+/** So eight small responses a second: more than the blocks that one validator of a busy network leads. */
 const LEAST_BYTES = 32 * 1024;
 /** A link that takes nothing has enough to deliver. */
 const PAUSE_MS = 250;
@@ -28,7 +28,7 @@ const MAX_KEPT = 2 * MAX_VALIDATORS;
 
 interface Budget {
   readonly bucket: TokenBucket;
-  /** No answer is made before. */
+  /** No response is made before. */
   pausedUntilMs: number;
 }
 
@@ -47,7 +47,7 @@ export class ResponseQuota {
     this.#options = options;
   }
 
-  /** Whether an answer to this peer may be looked up and sent now. */
+  /** Whether a response to this peer may be looked up and sent now. */
   admits({ id }: Peer): boolean {
     if (this.#options.peers.get(id)?.validatorIndex === undefined) return false;
     const nowMs = this.#options.clock.monotonicMs();
@@ -55,7 +55,7 @@ export class ResponseQuota {
     return nowMs >= pausedUntilMs && bucket.take(0, nowMs) === 0;
   }
 
-  /** Sends an answer to a peer that was admitted. */
+  /** Sends a response to a peer that was admitted. */
   respond({ id }: Peer, message: Message): void {
     const nowMs = this.#options.clock.monotonicMs();
     const budget = this.#budgetOf(id, nowMs);

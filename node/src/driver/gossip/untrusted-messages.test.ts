@@ -1,4 +1,4 @@
-// What peers that are no validators say in validators' names: forgers lose the link, followers never do.
+// What peers that are not validators say in validators' names: forgers lose the link, followers never do.
 
 import type { Message } from "@timecoin/protocol/codec/frames";
 import { type Certificate, PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
@@ -74,7 +74,7 @@ const FORGERIES: readonly (readonly [
   ],
 ];
 
-describe("a stranger", () => {
+describe("an untrusted peer", () => {
   it.each(FORGERIES)("that forges %s is banned", (_, forge) => {
     const { network, stranger, node } = withStranger();
     stranger.send(node, forge(network, node.height + 1));

@@ -1,14 +1,12 @@
-// Checks votes and certificates that come from peers that are not validators. Consensus uses none of them
-// (voter-links.ts). An honest follower sends only what it has verified. So a message that does not verify was forged by
-// its sender, and the sender loses its link.
+// Spot-checks votes and certificates from peers that are not validators. Consensus uses none of them
+// (peers/voter-links.ts). An honest follower sends only what it has verified, so an invalid message was forged by its
+// sender, which loses its link.
 //
-// One frame per link is checked every EVERY_MS, within the strangers' share of work. The others are dropped by their
-// first byte. Only small signed messages are checked, and only for heights whose validators are known.
+// One frame per link is checked every EVERY_MS, within the untrusted peers' share of work. The others are dropped by
+// their first byte. Only small signed messages are checked, and only for heights whose validators are known.
 //
 // Checks begin EVERY_MS after a link's first such frame. A forger that was banned at once would return at once with
-// another key. That handshake would cost more than all the frames that it sends meanwhile.
-//
-// Called by scheduler.ts to choose a frame, and by the inbound gate to judge it.
+// another key, and that handshake would cost more than all the frames that it sends meanwhile.
 
 import type { Message, MessageType } from "@timecoin/protocol/codec/frames";
 import type { Height } from "@timecoin/protocol/types/chain";
@@ -38,7 +36,7 @@ type SampledMessage = Extract<Message, { readonly type: (typeof SAMPLED)[number]
 export const isSampled = (message: Message): message is SampledMessage =>
   IS_SAMPLED.has(message.type);
 
-/** Which frames are looked at. Forgets a peer with its link. */
+/** Picks the frames to check. */
 export class UntrustedSampler {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #lastAtMs = new Map<string, number>();
@@ -67,7 +65,7 @@ export interface UntrustedMessageOptions {
   readonly penalize: Penalize;
 }
 
-/** Punishes the sender of what is forged. What stands is not used, but where it shows another block than ours. */
+/** Penalizes the sender of a forged message. A valid one is used only to detect a fork. */
 export function checkUntrusted(
   options: UntrustedMessageOptions,
   peer: Peer,
@@ -87,7 +85,7 @@ function refusalOf(context: VerifyContext, message: SampledMessage): Refusal {
   return refuseRoundCertificate(context, message.certificate);
 }
 
-/** Of a height that is too old, or not reached yet, nobody can tell here. */
+/** Undefined if the height is too old, or not reached yet. */
 function contextOf(chain: ChainState, height: Height): VerifyContext | undefined {
   const { head, evidenceAgeBlocks } = chain;
   if (height < 1 || height <= head.height - evidenceAgeBlocks) return undefined;

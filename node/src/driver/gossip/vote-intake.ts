@@ -1,6 +1,6 @@
-// Votes from peers. Those of the height in progress go to the core; a late one of the height decided last
-// may complete the commit certificate or contradict what its signer said before the decision. What can say
-// nothing more is dropped before its signature is verified.
+// Verifies votes from peers. Those of the current height go to the core. A late vote of the last decided height may
+// complete its commit certificate, or reveal a double vote. A vote that adds nothing is dropped before its signature
+// is verified.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { PRECOMMIT, PREVOTE } from "@timecoin/protocol/types/chain";
@@ -31,7 +31,7 @@ export class VoteIntake {
     this.#options = options;
   }
 
-  /** A vote of the height in progress. */
+  /** A vote of the current height. */
   current(peer: Peer, vote: Vote): void {
     const { chain, known, exchange, loop } = this.#options;
     const isDecided = known.isDecided;
@@ -46,7 +46,7 @@ export class VoteIntake {
     this.#count(vote, isValid ? "taken" : "refused");
     if (!isValid) return;
     chain.notePrecommit(vote);
-    // Decided and not yet written: the core takes no more of this height.
+    // The block is decided but not yet written, so the core accepts nothing more for this height.
     if (isDecided) {
       exchange.noteLate(vote);
       return;
@@ -55,7 +55,7 @@ export class VoteIntake {
     known.contradicted(vote);
   }
 
-  /** The height is decided, but its certificate may gain a signer, and a validator that votes twice is found out. */
+  /** A vote of the last decided height. */
   late(peer: Peer, vote: Vote): void {
     const { chain, exchange } = this.#options;
     const { type, blockHash } = vote;
@@ -71,7 +71,7 @@ export class VoteIntake {
     const { penalize, timing } = this.#options;
     if (isRefused(penalize, peer, refuseVote(context, vote))) return false;
     const signer = context.validators[vote.validatorIndex];
-    // Of a validator with a link of its own the round trips say more.
+    // For a directly connected validator, the round-trip time is the better measure.
     const isPassedOn = signer !== undefined && !equalBytes(signer.nodeKey, peer.nodeKey);
     if (isPassedOn) timing.heardVote(vote, signer.publicKey);
     return true;

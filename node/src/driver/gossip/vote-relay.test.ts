@@ -126,7 +126,7 @@ describe("a commit certificate in a mesh", () => {
     expect(shown() - before).toBe(1);
   });
 
-  it("waits in a large set, also where a validator is down", () => {
+  it("waits in a large set, even if a validator is down", () => {
     const network = started("mesh", 32);
     network.untilHeight(1);
     network.at(31).crash();
@@ -139,11 +139,11 @@ describe("a commit certificate in a mesh", () => {
     expect(Math.max(...shown)).toBeLessThan(30);
   });
 
-  it("goes to everybody at once where every vote is needed", () => {
+  it("goes to everybody at once if every vote is needed", () => {
     expect(shownBeside(2)).toBe(6);
   });
 
-  it("does not wait where a second block was prevoted, and does after a nil prevote", () => {
+  it("does not wait if a second block was prevoted, and does after a nil prevote", () => {
     // Any prevote that differs makes a node show its polka to the six others, too.
     expect(shownBeside(1, new Uint8Array(32))).toBe(6);
     expect(shownBeside(1, new Uint8Array(32).fill(1))).toBeGreaterThanOrEqual(6 + 5);
@@ -309,15 +309,12 @@ describe("a node that leaves round 0", () => {
   it.each([
     [16_384, true],
     [1, false],
-  ])(
-    "passes an invalid block on to a dissenter only where it is below %i bytes",
-    (limit, isSent) => {
-      const { block, propose, vote, heard } = alone(limit);
-      propose({ ...block, header: { ...block.header, stateRoot: new Uint8Array(32).fill(2) } });
-      vote(1, PREVOTE, new Uint8Array(32).fill(1));
-      vote(0, PREVOTE, new Uint8Array(32).fill(3));
-      expect(heard()).toContain("precommit nil");
-      expect(heard().includes("proposal")).toBe(isSent);
-    },
-  );
+  ])("passes an invalid block on to a dissenter only if it is below %i bytes", (limit, isSent) => {
+    const { block, propose, vote, heard } = alone(limit);
+    propose({ ...block, header: { ...block.header, stateRoot: new Uint8Array(32).fill(2) } });
+    vote(1, PREVOTE, new Uint8Array(32).fill(1));
+    vote(0, PREVOTE, new Uint8Array(32).fill(3));
+    expect(heard()).toContain("precommit nil");
+    expect(heard().includes("proposal")).toBe(isSent);
+  });
 });

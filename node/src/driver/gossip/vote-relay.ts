@@ -1,19 +1,18 @@
-// Who gets own votes and certificates (docs/reference/protocol.md#vote-relay). In a mesh everybody
-// sends every vote to everybody: 3 delays to finality, n² messages. Relayed, a vote of round 0 for a
-// block goes to the round's leader only, which shows the polka and the commit to all: 5 delays, and a
-// few n messages.
+// Decides who gets this node's votes and certificates (docs/reference/protocol.md#vote-relay). In a mesh every vote
+// goes to every validator: 3 network delays to finality, and n² messages. With the relay, a round 0 vote for a block
+// goes only to the leader, which broadcasts the polka and the commit: 5 delays, and O(n) messages.
 //
-// A silent leader costs at most one T_rebroadcast. Nil votes and all messages of later rounds go to everybody. After
-// the first rebroadcast of a height, all its messages do. The same holds after f + 1 nil prevotes, because no block of
-// round 0 can be decided then. A precommit also goes to the leader of the next height, which puts all precommits that
-// it holds into its block.
+// A silent leader costs at most one T_rebroadcast. Nil votes and later rounds always go to everybody. So does the
+// whole height after its first rebroadcast, or after f + 1 nil prevotes, because round 0 cannot decide then. A
+// precommit also goes to the next height's leader, which puts it into its block.
 //
-// A commit certificate goes to validators that are not known to have decided. In a full mesh they decide from the votes
-// and show it by their next status or vote, so this node waits for that first. It does not wait where only a bare
-// quorum votes, or where two blocks were prevoted in one round. The leader of the deciding round sends it to the next
+// A commit certificate goes to validators that are not known to have decided. In a full mesh they decide from the
+// votes and reveal that by their next status or vote, so this node waits for that first. It does not wait if only a
+// bare quorum votes, or if two blocks were prevoted in one round. The deciding round's leader sends it to the next
 // height's leader at once.
-// While votes are relayed, a node that received the commit certificate does not pass it on: that would be n² messages
-// again. A validator that the leader left out learns our height from our status and fetches the block.
+//
+// With the relay, a received commit certificate is not forwarded, which would be n² messages again. A validator that
+// the leader left out learns our height from our status and fetches the block.
 
 import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
@@ -31,9 +30,9 @@ import type { Reachability } from "../peers/reachability.ts";
 
 export type VoteRelayMode = "mesh" | "leader" | "auto";
 
-/** `auto` relays votes of larger sets than this. */
+/** `auto` uses the relay for sets larger than this. */
 const MESH_VALIDATORS = 31;
-/** Within it a validator has decided by the votes, written its block and told its height. */
+/** Time for a validator to decide from the votes, write the block and report its height. */
 const OWN_DECISION_MS = 200;
 
 export interface VoteRelayOptions {
@@ -64,18 +63,17 @@ export class VoteRelay {
   #meshHeight: Height = 0;
   /** The last height that was decided without the mesh. */
   #relayedHeight: Height = 0;
-  /** The height whose polka this node, its leader, has shown. */
+  /** The height whose polka this node has broadcast as the leader. */
   #polkaHeight: Height = 0;
-  /** The height whose commit certificate a peer has shown. */
+  /** The height whose commit certificate a peer has sent. */
   #learnedHeight: Height = 0;
-  /** The commit certificate that waits until others have told their height. */
+  /** The commit certificate that is held back until others have reported their heights. */
   #waiting: { readonly certificate: Certificate; readonly timer: Timer } | undefined;
 
   constructor(options: VoteRelayOptions) {
     this.#options = options;
   }
 
-  /** Shows no more certificates. */
   stop(): void {
     this.#waiting?.timer.cancel();
   }
@@ -85,7 +83,7 @@ export class VoteRelay {
     this.#options.metrics.gauge("consensus_vote_relay", this.#isOn(context) ? 1 : 0);
   }
 
-  /** The links that a vote of this height crosses until everybody knows of it. */
+  /** How many hops a vote of this height takes to reach everybody. */
   hopsOf(context: HeightContext): number {
     return this.#isOn(context) ? 2 : 1;
   }
@@ -95,7 +93,7 @@ export class VoteRelay {
     return this.#relayedHeight === height;
   }
 
-  /** An own vote, just signed. */
+  /** Sends a vote that this node has just signed. */
   vote(vote: Vote): void {
     const { outbound, core } = this.#options;
     const peerIds = this.#isRelayed(vote) ? this.#collectors(core.context, vote) : undefined;
@@ -103,22 +101,22 @@ export class VoteRelay {
     else for (const peerId of peerIds) outbound.to(peerId, { type: "vote", vote });
   }
 
-  /** The round has had its time: the rest of the height goes to everybody. */
+  /** Switches to the mesh for the rest of the height. */
   fallBack(): void {
     this.#meshHeight = this.#options.core.context.height;
   }
 
-  /** The core has taken an input that was news: what the votes of round 0 ask for, while they are relayed. */
+  /** While round 0 is relayed, checks whether to broadcast the polka or to fall back to the mesh. */
   onNewInput(): void {
     const { context, round, isDecided } = this.#options.core;
     if (!this.#isOn(context) || round !== 0 || isDecided) return;
     this.#spread(context.height);
-    this.#showPolka(context);
+    this.#broadcastPolka(context);
   }
 
   /**
-   * More than f power prevoted nil: a block can no longer gather q prevotes, and only a node that sees them all can
-   * prove it. So each shows its own, which only the leader has, and the round ends without a rebroadcast.
+   * Once more than f power has prevoted nil, no block can get a polka, but only a node that sees all prevotes can
+   * prove that. So each node broadcasts the votes that only the leader has, and the round ends without a rebroadcast.
    */
   #spread(height: Height): void {
     const { core, outbound } = this.#options;
@@ -128,8 +126,8 @@ export class VoteRelay {
     for (const vote of hidden) outbound.toValidators({ type: "vote", vote });
   }
 
-  /** The leader shows the polka of its round once it is there. */
-  #showPolka(context: HeightContext): void {
+  /** The leader broadcasts the polka of its round. */
+  #broadcastPolka(context: HeightContext): void {
     const { core, outbound } = this.#options;
     if (this.#polkaHeight === context.height || leaderOf(context, 0) !== context.self) return;
     const certificate = core.polkaOf(0);
@@ -152,19 +150,19 @@ export class VoteRelay {
     return link && { peerId: link.peer.id, proposal: dissent.proposal };
   }
 
-  /** A peer that speaks of a height has decided the one before. A liar only loses the certificates meant for it. */
+  /** A peer that sends a message of a height has decided the one before. By lying it only misses certificates. */
   heard(peerId: string, height: Height): void {
     this.#options.peers.decided(peerId, height - 1);
   }
 
-  /** A peer has shown a verified certificate. */
+  /** A peer has sent a verified certificate. */
   learned(peerId: string, certificate: Certificate): void {
     if (!isCommit(certificate)) return;
     this.#learnedHeight = certificate.height;
     this.#options.peers.decided(peerId, certificate.height);
   }
 
-  /** A certificate that the core shows to all. */
+  /** Sends a certificate that the core wants broadcast. */
   certificate(certificate: Certificate): void {
     const { clock, outbound, core } = this.#options;
     if (!isCommit(certificate)) {
@@ -175,20 +173,20 @@ export class VoteRelay {
     const isRelayed = round === 0 && this.#isOn(core.context) && this.#meshHeight !== height;
     if (isRelayed) this.#relayedHeight = height;
     if (isRelayed && this.#learnedHeight === height) return;
-    // Where links are dead one way, nobody can be asked for the height before: its proof must not be left out.
-    this.#showWaiting();
+    // Over a one-way link a peer cannot request the previous height, so its certificate must not be skipped.
+    this.#sendWaiting();
     const waitMs = Math.max(OWN_DECISION_MS, allToAllMs(core.context.validators));
-    const timer = clock.startTimer(waitMs, () => this.#showWaiting());
+    const timer = clock.startTimer(waitMs, () => this.#sendWaiting());
     this.#waiting = { certificate, timer };
-    if (isRelayed || !this.#mayWait()) this.#showWaiting();
-    else this.#showNextLeader(certificate);
+    if (isRelayed || !this.#mayWait()) this.#sendWaiting();
+    else this.#sendToNextLeader(certificate);
   }
 
   /**
-   * A leader whose precommits come late proposes late, and loses its round. So the leader before it does not wait.
-   * With four validators and late frames that saves a third of the lost rounds.
+   * A leader that gets its precommits late proposes late and loses its round, so the previous leader does not wait.
+   * With four validators and late frames, that saves a third of the lost rounds.
    */
-  #showNextLeader(certificate: Certificate): void {
+  #sendToNextLeader(certificate: Certificate): void {
     const { core, outbound, peers } = this.#options;
     const { context } = core;
     if (leaderOf(context, certificate.round) !== context.self) return;
@@ -198,7 +196,7 @@ export class VoteRelay {
     outbound.to(link.peer.id, { type: "certificate", certificate });
   }
 
-  #showWaiting(): void {
+  #sendWaiting(): void {
     if (this.#waiting === undefined) return;
     const { certificate, timer } = this.#waiting;
     timer.cancel();
@@ -228,9 +226,9 @@ export class VoteRelay {
   }
 
   /**
-   * Whether a validator may be kept in this height, although all links work. Where the others that voted are no quorum
-   * without this node, one late precommit keeps it. Where two blocks were prevoted in a round, faulty validators are
-   * at work, and may have shown it other precommits.
+   * Whether a validator may be stuck at this height although all links work. If the other voters are not a quorum
+   * without this node, one late precommit is enough for that. If two blocks were prevoted in a round, faulty
+   * validators may have sent it different precommits.
    */
   #mayLeaveBehind(): boolean {
     const { core } = this.#options;
@@ -250,7 +248,7 @@ export class VoteRelay {
     return isOpen && !isNil(blockHash);
   }
 
-  /** The links that a relayed vote takes; undefined, so all, where the leader's is down. */
+  /** The receivers of a relayed vote; undefined, meaning everybody, if the leader is not connected. */
   #collectors(context: HeightContext, { type, height }: Vote): readonly string[] | undefined {
     const leader = leaderOf(context, 0);
     const wanted = new Set([leader]);

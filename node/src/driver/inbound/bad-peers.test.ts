@@ -14,7 +14,7 @@ const ZEROS = new Uint8Array(32);
 
 const statementOf = ({ blockHash, signature }: Vote) => ({ validRound: -1, blockHash, signature });
 
-/** A network at height 3 with a loose peer; as validator 3, where `asValidator`, which is then down. */
+/** A network at height 3 with a loose peer; as validator 3, if `asValidator`, which is then down. */
 function withLoosePeer(asValidator = false): { network: DriverNetwork; peer: LoosePeer } {
   const network = new DriverNetwork();
   network.start();
@@ -145,7 +145,7 @@ describe("a peer that", () => {
     network.checkSafety();
   });
 
-  it("is no validator brings nothing of consensus, and keeps its link", () => {
+  it("is not a validator brings nothing of consensus, and keeps its link", () => {
     const { network, peer } = withLoosePeer();
     const node = network.at(0);
     const { certificate } = blockOf(node, node.height);
@@ -164,7 +164,7 @@ describe("a peer that", () => {
     network.checkSafety();
   });
 
-  it("is no validator has twenty pieces of evidence verified in a minute", () => {
+  it("is not a validator has twenty pieces of evidence verified in a minute", () => {
     const { network, peer } = withLoosePeer();
     const node = network.at(0);
     const votes = [1, 2].map((fill) => {
@@ -275,7 +275,7 @@ describe("catch-up goes on beside a peer that", () => {
 });
 
 describe("a validator that signs what it likes", () => {
-  /** Two of four stand still beside validator 3, which is the test. */
+  /** Two of four stall beside validator 3, which is the test. */
   function stalled(): { network: DriverNetwork; peer: LoosePeer; height: number } {
     const { network, peer } = withLoosePeer(true);
     network.at(2).crash();

@@ -42,28 +42,31 @@ it("a frame of consensus that is not looked at counts as next to nothing", () =>
   expect(charged(Uint8Array.of(0x10))).toMatchObject([{ severity: "load", points: 0.01 }]);
 });
 
-it.each([true, false])("nobody waits for a stranger that is held; a validator: %s", (isVoter) => {
-  const clock = new VirtualClock();
-  const handled: string[] = [];
-  const order = new InboundScheduler({
-    clock,
-    voters: { has: ({ id }) => isVoter && id === "other" },
-    requests: { answered: () => false },
-    penalize: () => undefined,
-    transport: {
-      workWaitMs: () => 0,
-      worked: () => undefined,
-    },
-    metrics: new RecordedMetrics(),
-    inbound: { dispatch: ({ id }) => void handled.push(id) },
-  });
-  const frame = encodeFrame({ type: "txIds", witnessIds: [new Uint8Array(32)] });
-  order.delay(PEER, 500);
-  order.onFrame(PEER, frame);
-  clock.advance(10);
-  order.onFrame({ ...PEER, id: "other" }, frame);
-  clock.advance(1);
-  expect(handled).toEqual(["other"]);
-  clock.advance(500);
-  expect(handled).toEqual(["other", "p"]);
-});
+it.each([true, false])(
+  "nobody waits for an untrusted peer that is held; a validator: %s",
+  (isVoter) => {
+    const clock = new VirtualClock();
+    const handled: string[] = [];
+    const order = new InboundScheduler({
+      clock,
+      voters: { has: ({ id }) => isVoter && id === "other" },
+      requests: { answered: () => false },
+      penalize: () => undefined,
+      transport: {
+        workWaitMs: () => 0,
+        worked: () => undefined,
+      },
+      metrics: new RecordedMetrics(),
+      inbound: { dispatch: ({ id }) => void handled.push(id) },
+    });
+    const frame = encodeFrame({ type: "txIds", witnessIds: [new Uint8Array(32)] });
+    order.delay(PEER, 500);
+    order.onFrame(PEER, frame);
+    clock.advance(10);
+    order.onFrame({ ...PEER, id: "other" }, frame);
+    clock.advance(1);
+    expect(handled).toEqual(["other"]);
+    clock.advance(500);
+    expect(handled).toEqual(["other", "p"]);
+  },
+);

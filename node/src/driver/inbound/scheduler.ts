@@ -1,11 +1,9 @@
-// In which order and within which bounds frames are handled (docs/adr/0023):
-// 1. what consensus needs from validators, and answers that this node has asked for: at once, as they come;
-// 2. other work for validators: transactions, blocks for one that lags;
-// 3. everything else, within the part of this node's time that strangers share. The transport keeps the account
-//    (docs/adr/0019), as it also measures what their frames cost before they come here.
-// The second and third wait in lanes (work-lane.ts) and are done in slices, between which the links have their
-// turn. What can be refused by its first byte and its sender is not decoded. Called by the driver with every
-// frame, before anything else looks at it.
+// Decides when each frame is handled (docs/adr/0023):
+// 1. At once: consensus messages from validators, and responses to this node's requests.
+// 2. In the validators' lane: their other work, such as transactions and blocks.
+// 3. In the untrusted lane: everything else. The transport keeps that account (docs/adr/0019), because it also
+// measures what these frames cost before they arrive here.
+// Lanes work in slices (work-lane.ts). A frame that can be dropped by its first byte and its sender is not decoded.
 
 import { unreadCostMs } from "@timecoin/protocol/codec/frame-costs";
 import { frameTypeOf, type MessageType } from "@timecoin/protocol/codec/frames";
@@ -18,10 +16,10 @@ import { IS_OF_VOTERS, type VoterLinks } from "../peers/voter-links.ts";
 import type { Inbound } from "./inbound.ts";
 import { WorkLane, type WorkShare } from "./work-lane.ts";
 
-/** Milliseconds a second of work for validators beside consensus, and how much at once after a quiet time. */
+/** The validators' lane: milliseconds of work per second, and the burst after an idle period. */
 const VALIDATORS_MS_PER_SEC = 500;
 const VALIDATORS_BURST_MS = 100;
-/** Of one peer, waiting. */
+/** Queued bytes per peer. */
 const VALIDATOR_BYTES = 4 * 1024 * 1024;
 const UNTRUSTED_BYTES = 256 * 1024;
 
@@ -38,7 +36,7 @@ const PENALTIES = {
   notValidator: { severity: "load", points: 0.01, reason: "frames that are dropped: notValidator" },
 } as const satisfies Record<string, ScoredPenalty>;
 
-/** What may wait, also where it comes from a validator. */
+/** These are queued even if a validator sends them. */
 const MAY_WAIT: ReadonlySet<MessageType | undefined> = new Set<MessageType>([
   "getBlocks",
   "getSnapshot",
@@ -130,7 +128,7 @@ export class InboundScheduler {
       this.#drop(peer, frame, "load");
     } else if (this.#timer === undefined || this.#isResting) {
       this.#timer?.cancel();
-      // A stranger's work is not done within the handing over of its frame, which the transport measures.
+      // The transport measures the delivery of a frame, so an untrusted peer's work must not run inside it.
       if (this.#voters.has(peer)) this.#turn();
       else this.#turnIn(0);
     }
@@ -141,7 +139,7 @@ export class InboundScheduler {
     this.#timer = this.#options.clock.startTimer(delayMs, () => this.#turn());
   }
 
-  /** Strangers' work follows validators' within one turn, so neither is done while the links wait longer. */
+  /** Runs one slice of each lane, the validators' first. */
   #turn(): void {
     this.#timer = undefined;
     const waits = [this.#validators.turn(), this.#untrusted.turn()];
@@ -157,7 +155,7 @@ export class InboundScheduler {
   }
 }
 
-/** All validators together; a validator that asks for little has its turn in the lane. */
+/** One budget for all validators. Taking turns in the lane keeps it fair. */
 function validatorsShare(clock: Pick<Clock, "monotonicMs">): WorkShare {
   const bucket = new TokenBucket(VALIDATORS_MS_PER_SEC, VALIDATORS_BURST_MS, clock.monotonicMs());
   return {

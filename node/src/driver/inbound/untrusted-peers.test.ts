@@ -1,4 +1,4 @@
-// What strangers can make a node do: heights keep their pace, and only so much is read, verified and kept.
+// What untrusted peers can make a node do: heights keep their pace, and only so much is read, verified and kept.
 
 import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
@@ -24,7 +24,7 @@ function withStrangers(count: number, fullNodes = 0) {
   return { network, strangers };
 }
 
-/** Each stranger sends each node these messages, again and again. */
+/** Each untrusted peer sends each node these messages, again and again. */
 function flood(
   { network, strangers }: ReturnType<typeof withStrangers>,
   burst: (nth: number, stranger: LoosePeer) => readonly Message[],
@@ -87,7 +87,7 @@ const KINDS: readonly (readonly [string, () => readonly Message[]])[] = [
   ["pings", () => Array.from({ length: 40 }, (_, nonce) => ({ type: "ping" as const, nonce }))],
 ];
 
-describe("strangers that flood", () => {
+describe("untrusted peers that flood", () => {
   it.each(KINDS)("%s: heights keep their pace, and the work stays within a fifth", (_, burst) => {
     const world = withStrangers(3);
     const { network } = world;

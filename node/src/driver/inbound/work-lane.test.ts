@@ -44,7 +44,7 @@ function world(workOf: (peer: Peer) => Work | undefined = () => undefined) {
       workedMs += ms;
     },
   });
-  /** Takes turns as the driver does, for so long. */
+  /** Takes turns as the driver does, for this long. */
   const run = (forMs: number): void => {
     const endMs = clock.monotonicMs() + forMs;
     while (clock.monotonicMs() < endMs) {
@@ -119,7 +119,7 @@ describe("WorkLane", () => {
     expect(lane.turn()).toBeUndefined();
   });
 
-  it("lets a peer wait that made work in vain, and nobody else", () => {
+  it("lets a peer wait that made work without success, and nobody else", () => {
     const { lane, handled, clock } = world();
     lane.hold("bad", 500);
     for (const id of ["bad", "good"]) lane.add(peerOf(id), PING);

@@ -1,28 +1,27 @@
-// Work that peers ask for and that may wait: the frames of each peer in a queue of its own, one piece of each
-// peer's in turn, within a share of this node's time (docs/adr/0023). What always holds:
-// - however many peers ask for however much, the links have their turn after SLICE_MS and one piece;
-// - work is begun only where the share allows it;
-// - a peer that asks for little does not wait for those that ask for much: every peer has its turn;
-// - what waits is bounded, for each peer and for all together.
-// A piece costs what the table of costs says (codec/frame-costs.ts), or the time that it took where that is
-// more. Called by scheduler.ts, which also says when.
+// Queues work that peers cause and that can wait. Each peer has its own queue, peers take turns piece by piece, and
+// the lane uses a bounded share of this node's time (docs/adr/0023). Invariants:
+// - Under any load, the event loop gets control back after SLICE_MS and one more piece.
+// - Work starts only if the share allows it.
+// - A peer that requests little does not wait for those that request much.
+// - The queued frames are bounded, per peer and in total.
+// A piece costs its estimate from the codec's frame costs, or the time that it took if that is more.
 
 import { frameCostMs } from "@timecoin/protocol/codec/frame-costs";
 import type { Clock, Peer } from "../../ports.ts";
 import type { Work } from "../feature.ts";
 import type { Inbound } from "./inbound.ts";
 
-/** A lane works so long, then the links have their turn. */
+/** A lane works this long, then yields to the event loop. */
 export const SLICE_MS = 5;
 /** More than honest peers send while this node is busy for a second. */
 const MAX_FRAMES = 256;
-/** Of a frame above this only so many bytes wait in all. */
+/** Frames larger than this share MAX_LARGE_BYTES across all peers. */
 const LARGE_BYTES = 64 * 1024;
 const MAX_LARGE_BYTES = 16 * 1024 * 1024;
 
 /** A share of this node's time. */
 export interface WorkShare {
-  /** How long work for this peer must wait; 0: not at all. */
+  /** How long work for this peer must wait. */
   waitMs(peerId: string): number;
   spend(peerId: string, ms: number): void;
 }
@@ -30,10 +29,10 @@ export interface WorkShare {
 export interface WorkLaneOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly share: WorkShare;
-  /** Above this no further frame of a peer waits. */
+  /** A peer's queue accepts no more frames beyond this size. */
   readonly maxBytes: number;
   readonly inbound: Pick<Inbound, "dispatch">;
-  /** Told what was charged. */
+  /** Receives each charge. */
   readonly worked: (ms: number) => void;
 }
 
@@ -41,7 +40,7 @@ interface Queue {
   readonly peer: Peer;
   readonly frames: Uint8Array[];
   bytes: number;
-  /** What is left of the frame that was taken last. */
+  /** The remaining work of the frame that was taken last. */
   work: Work | undefined;
 }
 
@@ -49,7 +48,7 @@ export class WorkLane {
   readonly #options: WorkLaneOptions;
   /** The queues of the peers that wait. A peer that had its turn goes to the end. */
   readonly #queues = new Map<string, Queue>();
-  /** Peers that wait for a while longer, until when. */
+  /** By peer: until when its work is delayed. */
   readonly #heldUntilMs = new Map<string, number>();
   #largeBytes = 0;
 
@@ -57,7 +56,7 @@ export class WorkLane {
     this.#options = options;
   }
 
-  /** False where it finds no place. */
+  /** False if the queue is full. */
   add(peer: Peer, frame: Uint8Array): boolean {
     const queue = this.#queues.get(peer.id) ?? { peer, frames: [], bytes: 0, work: undefined };
     if (queue.frames.length >= MAX_FRAMES || queue.bytes > this.#options.maxBytes) return false;
@@ -76,7 +75,7 @@ export class WorkLane {
     this.#options.worked(ms);
   }
 
-  /** Nothing of this peer is done for so long: it has made this node work in vain. Others do not wait for it. */
+  /** Delays this peer's work. Other peers do not wait for it. */
   hold(peerId: string, ms: number): void {
     const nowMs = this.#options.clock.monotonicMs();
     this.#heldUntilMs.set(peerId, Math.max(nowMs, this.#heldUntilMs.get(peerId) ?? 0) + ms);
@@ -92,7 +91,7 @@ export class WorkLane {
     for (const peerId of this.#queues.keys()) this.disconnected(peerId);
   }
 
-  /** Works for a slice. In how many ms there is something to do again; undefined where nothing waits. */
+  /** Works for one slice. Returns the delay in ms until the next turn, or undefined if nothing is queued. */
   turn(): number | undefined {
     const { clock } = this.#options;
     for (let spentMs = 0; spentMs < SLICE_MS; ) {
@@ -120,7 +119,7 @@ export class WorkLane {
     return { waitMs: soonestMs };
   }
 
-  /** What it costs at least. */
+  /** Does one piece of work and returns its minimum cost. */
   #piece(queue: Queue): number {
     const { id } = queue.peer;
     this.#queues.delete(id);
@@ -129,7 +128,7 @@ export class WorkLane {
       queue.work = undefined;
       costMs = this.#frame(queue);
     }
-    // It is last in turn now.
+    // The peer moves to the end of the line.
     if (queue.work !== undefined || queue.frames.length > 0) this.#queues.set(id, queue);
     return costMs;
   }

@@ -1,6 +1,6 @@
-// Large sets need more patience than small ones (docs/adr/0045). When each of n validators sends a few frames to
-// each other one, the work grows with n². Validators that share a machine need seconds for it. A node that
-// reacts sooner with still more frames keeps the network overloaded for good.
+// Large sets need longer waits than small ones (docs/adr/0045). When each of n validators sends a few frames to each
+// other one, the work grows with n², and validators that share a machine need seconds for it. A node that reacts
+// sooner with still more frames keeps the network overloaded permanently.
 
 /** With more links to validators than this, periodic messages are sent less often. */
 export const MANY_LINKS = 30;
@@ -11,5 +11,5 @@ const MAX_MS = 3_000;
 export const allToAllMs = ({ length }: { readonly length: number }): number =>
   Math.min(MAX_MS, MS_PER_LINK * length ** 2);
 
-/** After so long without news a link is silent, and no further link is expected. */
+/** After this long without a frame a link counts as silent, and no further link is expected. */
 export const quietMs = (set: { readonly length: number }): number => 4 * allToAllMs(set);

@@ -1,4 +1,4 @@
-// How often a peer is told of others: whenever there is news while its link is new, and seldom from then on.
+// How often a peer is notified of others: whenever there is new while its link is new, and seldom from then on.
 
 import { expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";

@@ -6,7 +6,7 @@ const getTxs: Message = { type: "getTxs", witnessIds: [] };
 const ping: Message = { type: "ping", nonce: 1 };
 
 describe("OpenRequests", () => {
-  it("take one answer for each question, of its own kind and from its own peer", () => {
+  it("take one response for each request, of its own kind and from its own peer", () => {
     const questions = new OpenRequests();
     questions.asked("a", getTxs);
     expect(questions.answered("b", "txs")).toBe(false);
@@ -30,7 +30,7 @@ describe("OpenRequests", () => {
     expect(answers).toBe(32);
   });
 
-  it("know what is an answer and what asks for none", () => {
+  it("know what is a response and what asks for none", () => {
     expect(["blocks", "txs", "blockTxs", "pong"].every((type) => isResponse(type as "txs"))).toBe(
       true,
     );

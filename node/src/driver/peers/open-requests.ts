@@ -1,13 +1,13 @@
-// Answers are read only where a question is open: blocks, transactions and pongs that nobody asked for cost
-// nothing but their first byte. Noted by Outbound for each question that a link took; asked by the intake.
+// Counts the open requests of each peer, so that an unsolicited response is dropped by its first byte, without
+// decoding.
 //
-// Bound: MAX_OPEN questions of a kind for each peer are remembered.
+// Bound: MAX_OPEN requests per type and peer.
 
 import type { Message, MessageType } from "@timecoin/protocol/codec/frames";
 
 const MAX_OPEN = 32;
 
-/** The answer that each question brings. */
+/** The response type of each request type. */
 const RESPONSES = {
   getBlocks: "blocks",
   getTxs: "txs",
@@ -26,10 +26,10 @@ const responseTo = ({ type }: Message): MessageType | undefined =>
   Object.hasOwn(RESPONSES, type) ? RESPONSES[type as keyof typeof RESPONSES] : undefined;
 
 export class OpenRequests {
-  /** By peer and type of the answer. */
+  /** By peer and type of the response. */
   readonly #open = new Map<string, Map<MessageType, number>>();
 
-  /** A peer was sent this. */
+  /** Counts a sent message if it is a request. */
   asked(peerId: string, message: Message): void {
     const type = responseTo(message);
     if (type === undefined) return;
@@ -38,7 +38,7 @@ export class OpenRequests {
     this.#open.set(peerId, ofPeer);
   }
 
-  /** Whether an answer of this type was asked for; it closes one question. */
+  /** Closes one request for this response type. False if none is open. */
   answered(peerId: string, type: MessageType): boolean {
     const ofPeer = this.#open.get(peerId);
     const open = ofPeer?.get(type) ?? 0;

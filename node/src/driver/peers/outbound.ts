@@ -1,5 +1,4 @@
-// Who gets what: consensus messages go to the validators' links, what everybody needs (own height,
-// transactions) to all. A frame is encoded once, however many links take it.
+// Sends messages to one peer, to all validators or to a list of peers. A frame is encoded once for all receivers.
 
 import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import type { Metrics, Transport } from "../../ports.ts";
@@ -8,7 +7,6 @@ import type { PeerBook, PeerState } from "./peer-book.ts";
 import { QueuedProposals } from "./queued-proposals.ts";
 
 export class Outbound {
-  /** What peers have been asked. */
   readonly requests = new OpenRequests();
   readonly #transport: Transport;
   readonly #peers: PeerBook;
@@ -27,12 +25,12 @@ export class Outbound {
     this.#queued.disconnected(peerId);
   }
 
-  /** False where the peer is gone, its buffer is full, or the buffer holds this proposal already. */
+  /** False if the peer is gone, its buffer is full, or the buffer holds this proposal already. */
   to(peerId: string, message: Message): boolean {
     return this.measured(peerId, message) > 0;
   }
 
-  /** The bytes that the link took; 0 where `to` says false. */
+  /** Like `to`, but returns the bytes sent, or 0. */
   measured(peerId: string, message: Message): number {
     const frame = encodeFrame(message);
     if (!this.#send(peerId, frame, message)) return 0;
@@ -40,7 +38,7 @@ export class Outbound {
     return frame.length;
   }
 
-  /** Those of the height in progress, and of the next one: a validator that is about to vote must not come late. */
+  /** To the validators of the current and the next height: one that is about to vote must not lag. */
   toValidators(message: Message): void {
     const frame = encodeFrame(message);
     for (const { peer, isVoter } of this.#peers.all())

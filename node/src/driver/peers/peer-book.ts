@@ -9,19 +9,19 @@ import { deviationMs, median, withSample } from "./median.ts";
 
 export class PeerState {
   readonly peer: Peer;
-  /** Index, in the set of the height in progress, of the validator whose node key this is, if any. */
+  /** Index, in the set of the current height, of the validator whose node key this is, if any. */
   validatorIndex: number | undefined;
-  /** Whether it votes at the height in progress or at the next one. */
+  /** Whether it votes at the current height or at the next one. */
   isVoter = false;
   height = 0;
-  /** Hash of its last block, as it says. */
+  /** The hash of its last block, as it claims. */
   blockHash: Uint8Array | undefined;
-  /** Whether it has said anything of its height yet. */
+  /** Whether it has sent a status yet. */
   claimed = false;
   /** The first height that it claimed on this link. */
   firstHeight: Height | undefined;
   baseHeight = 1;
-  /** The highest height that it said or showed it has decided. */
+  /** The highest height that it has claimed or proved to have decided. */
   decidedHeight = 0;
   /** The median of the recent round trips; undefined before the first pong. */
   rttMs: number | undefined;
@@ -31,7 +31,7 @@ export class PeerState {
   rttSamples = 0;
   /** The last round trips (median.ts), the newest last. */
   rttRecentMs: readonly number[] = [];
-  /** How many addresses it was told last. */
+  /** How many addresses it was last sent. */
   addressesSent = 0;
   pingSent: { readonly nonce: number; readonly atMs: number } | undefined;
 
@@ -55,7 +55,7 @@ export class PeerBook {
     this.#nextOf = indexByNodeKey(next);
   }
 
-  /** The sets of the height that begins and of the next one: whose links are validators', and with which index. */
+  /** Updates which peers are validators, from the sets of the height that begins and of the next one. */
   follow(validators: ValidatorSet, next: ValidatorSet = validators): void {
     if (validators === this.#validators && next === this.#next) return;
     this.#validators = validators;
@@ -149,7 +149,7 @@ export class PeerBook {
     if (state !== undefined) state.pingSent = { nonce, atMs };
   }
 
-  /** Takes a pong: only the answer to the last ping counts. Its round trip in ms, if it counts. */
+  /** Takes a pong: only the response to the last ping counts. Its round trip in ms, if it counts. */
   ponged(peerId: string, nonce: number, atMs: number): number | undefined {
     const state = this.#peers.get(peerId);
     if (state?.pingSent?.nonce !== nonce) return undefined;

@@ -16,7 +16,7 @@ const newPeer = (): Peer => ({
   connectedAtMs: 0,
 });
 
-it("a link is punished once, whatever of it still waits to be handled", () => {
+it("a link is penalized once, whatever of it still waits to be handled", () => {
   const metrics = new RecordedMetrics();
   const bans: number[] = [];
   const none = () => undefined;

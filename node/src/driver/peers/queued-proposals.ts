@@ -1,10 +1,10 @@
-// A proposal is said again at each rebroadcast. On a slow link the first copy may not have left by then, and each
+// A proposal is sent again at each rebroadcast. On a slow link the first copy may not have left by then, and each
 // further copy delays all that follows it: with 1 MiB at 2.6 Mbit/s, by 3.3 s. So a proposal is not given to a link
-// whose queue still holds it. Once it has left the queue it may be sent again. Asked by Outbound.
+// whose queue still holds it. Once it has left the queue it may be sent again.
 //
 // The queue is taken to be first in, first out. Example: 500 bytes were given to the link after the proposal. While
-// more than 500 bytes wait, the proposal counts as queued. Where frames overtake each other, a repeat goes a little
-// too early or too late. It always goes in the end, because the bytes that were there before it leave.
+// more than 500 bytes wait, the proposal counts as queued. If frames overtake each other, a repeat goes a little too
+// early or too late. It always goes in the end, because the bytes that were there before it leave.
 //
 // Bound: MAX_PROPOSALS for each peer.
 
@@ -16,11 +16,11 @@ const MAX_PROPOSALS = 8;
 
 interface Queued {
   readonly key: string;
-  /** What the link was given after it. */
+  /** Bytes queued on the link after it. */
   laterBytes: number;
 }
 
-/** Undefined for what is no proposal. The signature stands for height, round and block. */
+/** Undefined unless it is a proposal. The signature identifies height, round and block. */
 const keyOf = (message: Message): string | undefined =>
   message.type === "proposal" || message.type === "compactProposal"
     ? `${message.type} ${toHex(message.proposal.proposal.signature)}`

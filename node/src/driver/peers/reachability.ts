@@ -1,12 +1,11 @@
-// Who hears whom (docs/adr/0017). In a full mesh every validator hears every other one directly, and this
-// module sends nothing. Where a height stands still, it tells the linked validators whom this node does not
-// hear, and it remembers what they tell. Forwarding asks it what a peer lacks.
+// Tracks which validators hear each other (docs/adr/0017). In a full mesh it sends nothing. When a height stalls, it
+// reports to the connected validators whom this node does not hear, and records their reports for forwarding.
 //
-// A validator is not heard where it has no link to this node, or where its link is silent: nothing
-// has come by it since this was last said of the height, and for SILENT_MS at least.
+// A validator is unheard if it has no link to this node, or if its link is silent: no frame has arrived since the
+// previous stall of this height, and for at least SILENT_MS.
 //
-// What peers say here is a claim. A lie costs its teller nothing but more frames: it is sent copies of what
-// validators have signed. Bound: one set of at most MAX_VALIDATORS keys for each linked validator.
+// Reports are unverified. A peer that lies only receives more copies of signed messages. Bound: one set of at most
+// MAX_VALIDATORS keys per connected validator.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
@@ -39,15 +38,15 @@ export class Reachability {
   readonly #missing = new Map<string, ReadonlySet<HashHex>>();
   /** Peers whose links are silent. */
   readonly #silent = new Set<string>();
-  /** The height that stands still, how often that was said of it, and when last. */
+  /** The stalled height, how often it has stalled, and when last. */
   #height: Height = 0;
   #stops = 0;
   #stoppedAtMs = 0;
-  /** The keys that were told last, joined; empty: none. */
+  /** The keys reported last, joined; empty if none. */
   #reported = "";
   #reportedAtMs = 0;
   readonly #linking: Linking;
-  /** Rises with each standstill and falls with each height; as it was at #height. */
+  /** Rises with each stall and falls with each height. This is its value at #height. */
   #effort = 0;
 
   constructor(options: ReachabilityOptions) {
@@ -55,7 +54,7 @@ export class Reachability {
     this.#linking = new Linking(options);
   }
 
-  /** A link stands: what was told to the others is told to it, too. */
+  /** Sends a new peer the report that the others already have. */
   connected(peer: Peer): void {
     this.heard(peer.id);
     this.#linking.linked();
@@ -63,7 +62,7 @@ export class Reachability {
     this.#options.outbound.to(peer.id, { type: "reach", missing: this.#unheard() });
   }
 
-  /** Whether this node is still making its first links (linking.ts). */
+  /** Whether this node is still making its first links. */
   get isLinking(): boolean {
     return this.#linking.isOn;
   }
@@ -80,7 +79,7 @@ export class Reachability {
     this.#silent.delete(peerId);
   }
 
-  /** The height in progress stands still: this node announces which validators it does not hear. */
+  /** The current height is stalled, so this node reports which validators it does not hear. */
   onStall(): void {
     if (this.isLinking) return;
     const { clock, chain } = this.#options;
@@ -94,12 +93,12 @@ export class Reachability {
     this.reportUnheard();
   }
 
-  /** Tells the linked validators which validators this node does not hear. */
+  /** Reports to the connected validators which validators this node does not hear. */
   reportUnheard(): void {
     this.#report(this.#unheard());
   }
 
-  /** From time to time: a change of what was told is told. */
+  /** Sends a new report if the last one is out of date. */
   check(): void {
     const sinceMs = this.#options.clock.monotonicMs() - this.#reportedAtMs;
     if (this.#reported === "" || sinceMs < allToAllMs(this.#options.chain.validators)) return;
@@ -107,7 +106,7 @@ export class Reachability {
     if (keyOf(unheard) !== this.#reported) this.#report(unheard);
   }
 
-  /** A validator says whom it does not hear; true where it names somebody new. */
+  /** Records whom a validator does not hear. True if it names somebody new. */
   claimed(peer: Peer, missing: readonly Uint8Array[]): boolean {
     if (this.#options.peers.get(peer.id)?.validatorIndex === undefined) return false;
     const before = this.#missing.get(peer.id) ?? NOBODY;
@@ -117,12 +116,12 @@ export class Reachability {
     return [...now].some((key) => !before.has(key));
   }
 
-  /** Whether any linked validator lacks anything: false in a full mesh, whatever the rest of this class says. */
+  /** Whether any connected validator may lack messages. False in a full mesh. */
   get isPartial(): boolean {
     return this.#missing.size > 0 || this.#silent.size > 0;
   }
 
-  /** Whether the peer hears this node and is heard by it, as far as is known: so it can answer a question. */
+  /** Whether the peer hears this node and is heard by it, as far as is known: so it can answer a request. */
   isMutual(peerId: string): boolean {
     const { chain } = this.#options;
     const own = chain.selfIndex === undefined ? undefined : chain.validators[chain.selfIndex];
@@ -137,7 +136,7 @@ export class Reachability {
     return this.#hearsNobody(peer.id) || this.#missing.get(peer.id)?.has(publicKey) === true;
   }
 
-  /** The public keys that the peer does not hear; "all" where it may hear nobody. */
+  /** The public keys that the peer does not hear; "all" if it may hear nobody. */
   lackedBy({ peer }: PeerState): ReadonlySet<HashHex> | "all" {
     return this.#hearsNobody(peer.id) ? "all" : (this.#missing.get(peer.id) ?? NOBODY);
   }
@@ -169,7 +168,7 @@ export class Reachability {
     return this.#options.peers.validators().length - this.#silent.size;
   }
 
-  /** A silent peer may hear without being heard: while the height stands still, it is taken to hear nobody. */
+  /** A silent peer may hear without being heard: while the height is stalled, it is taken to hear nobody. */
   #hearsNobody(peerId: string): boolean {
     const isStill = this.#height === this.#options.chain.head.height + 1 && this.#stops > 1;
     return isStill && this.#silent.has(peerId);
@@ -228,7 +227,7 @@ class Linking {
     return this.#options.clock.monotonicMs() < Math.min(this.#untilMs, this.#deadlineMs);
   }
 
-  /** A link stands. */
+  /** A peer has connected. */
   linked(): void {
     const { clock, chain, peers } = this.#options;
     const { validators, head } = chain;

@@ -1,7 +1,6 @@
-// Whose links may bring messages of consensus: those of the validators of the height in progress, of the one
-// before it and of the next one. So a validator that has just left can still complete the last certificate, and
-// one that is about to enter is heard. A validator may bring what any other one signed. Called by the inbound
-// gate, before a frame is read.
+// Which peers may send consensus messages: the validators of the previous, the current and the next height. So a
+// validator that has just left can still complete the last certificate, and one that is about to enter is heard. A
+// validator may forward what any other has signed.
 
 import { type MessageType } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -17,18 +16,18 @@ const OF_VOTERS = [
   "roundCertificate",
 ] as const satisfies readonly MessageType[];
 
-/** What is taken from validators' links only. */
+/** The message types that are accepted from validators only. */
 export type OfVoters = (typeof OF_VOTERS)[number];
 export const IS_OF_VOTERS: ReadonlySet<MessageType | undefined> = new Set(OF_VOTERS);
 
 export class VoterLinks {
   readonly #chain: Pick<ChainState, "head" | "validators" | "validatorsAt">;
-  /** The three sets that the answers below hold for. */
+  /** The three sets for which the cache is valid. */
   #last: ValidatorSet = [];
   #current: ValidatorSet = [];
   #next: ValidatorSet = [];
   #nodeKeys: ReadonlySet<HashHex> = new Set();
-  /** One answer for each link, until a set changes. */
+  /** One result per link, until a set changes. */
   #cache = new WeakMap<Peer, boolean>();
 
   constructor(chain: Pick<ChainState, "head" | "validators" | "validatorsAt">) {

@@ -1,8 +1,7 @@
-// Log lines that a peer can cause: MAX_LINES of one text about one peer or validator in a minute, then one
-// line that says how many more there were. So a flood fills no disk and hides nothing else.
+// Log lines that a peer can cause: MAX_LINES of one text about one peer or validator in a minute, then one line that
+// says how many more there were. So a flood fills no disk and hides nothing else.
 //
-// Bound: MAX_OPEN such counts at a time; what comes beyond is counted as from "others". Called by whatever
-// in the driver warns of what peers do; the driver's tick closes the minutes.
+// Bound: MAX_OPEN such counts at a time; what comes beyond is counted as from "others".
 
 import type { Clock, Log, LogFields } from "../../ports.ts";
 
@@ -39,7 +38,7 @@ export class Warnings {
     if (this.#isReported(this.#countOf(who, "error", text))) this.#log.error(fields, text);
   }
 
-  /** From time to time: says of each minute that is over how much was left unsaid in it. */
+  /** Periodically: says of each minute that is over how much was left unsaid in it. */
   check(): void {
     const nowMs = this.#clock.monotonicMs();
     for (const [key, count] of this.#counts) {

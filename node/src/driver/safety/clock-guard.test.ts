@@ -31,7 +31,7 @@ describe("medianOffsetMs", () => {
     expect(medianOffsetMs([], 0)).toBeUndefined();
   });
 
-  it("cannot be moved beyond the honest clocks by f liars among at least 2f + 1", () => {
+  it("cannot be moved beyond the honest clocks by f Byzantine validators among at least 2f + 1", () => {
     const offset = fc.integer({ min: -1_000_000, max: 1_000_000 });
     fc.assert(
       fc.property(fc.array(offset, { maxLength: 10 }), fc.array(offset), (liars, honest) => {
@@ -77,7 +77,7 @@ describe("provenOffsetMs", () => {
 describe("the verdict on a clock", () => {
   const PRECISION_MS = 500;
   const ms = (most: number) => fc.integer({ min: 0, max: most });
-  /** A clock `offMs` ahead of ours behind a link that takes so long there and back. */
+  /** A clock `offMs` ahead of ours behind a link that takes this long there and back. */
   const link = fc.record({ thereMs: ms(2_500), backMs: ms(2_500) });
   type Link = typeof link extends fc.Arbitrary<infer T> ? T : never;
 
@@ -88,7 +88,7 @@ describe("the verdict on a clock", () => {
     fc.array(fc.integer({ min: -10_000_000, max: 10_000_000 }), { maxLength: most });
   const links = fc.array(link, { minLength: 1, maxLength: 12 });
 
-  it("never stops a clock within the precision of the honest ones, whatever delays and f liars", () => {
+  it("never stops a clock within the precision of the honest ones, whatever delays and f Byzantine validators", () => {
     const off = fc.integer({ min: -PRECISION_MS, max: PRECISION_MS });
     const honest = fc.array(fc.record({ off, link }), { minLength: 1, maxLength: 12 });
     fc.assert(
@@ -102,7 +102,7 @@ describe("the verdict on a clock", () => {
     );
   });
 
-  it("finds one further off than precision and round trip, where more are honest than lie", () => {
+  it("finds one further off than precision and round trip, if more are honest than lie", () => {
     fc.assert(
       fc.property(links, lies(11), ms(100_000), fc.boolean(), (there, liars, moreMs, isAhead) => {
         fc.pre(liars.length < there.length);
@@ -164,7 +164,7 @@ describe("the guard of one of four", () => {
     expect(pauses.at(-1)).toContain("at least 895 ms off");
   });
 
-  it("says nothing with one other, and goes by two where the third is silent", () => {
+  it("says nothing with one other, and goes by two if the third is silent", () => {
     const { guard, heard, pauses } = guardOfFour();
     heard(1, 900);
     expect(guard.offsetMs).toBeUndefined();
@@ -187,7 +187,7 @@ describe("the guard of one of four", () => {
     expect(guard.offsetMs).toBe(0);
   });
 
-  it("forgets an answer that is more than 30 s old", () => {
+  it("forgets a response that is more than 30 s old", () => {
     const { clock, guard, heard, pauses } = guardOfFour();
     for (const index of [1, 2, 3]) heard(index, 800);
     clock.advance(30_000);
@@ -266,7 +266,7 @@ describe("a validator whose clock is off", () => {
     return network;
   }
 
-  it("stops signing, says so once, and goes on when it is corrected", () => {
+  it("stops signing, reports it once, and goes on when it is corrected", () => {
     const network = skewed(700);
     const node = network.at(3);
     const from = network.signed.length;
@@ -295,7 +295,7 @@ describe("a validator whose clock is off", () => {
     network.checkSafety();
   });
 
-  it("does not stop the others, and one liar stops nobody", () => {
+  it("does not stop the others, and one dishonest peer stops nobody", () => {
     const network = skewed(86_400_000);
     const height = network.at(0).height;
     network.untilHeight(height + 10, network.at(0), network.at(1), network.at(2));
@@ -306,7 +306,7 @@ describe("a validator whose clock is off", () => {
     network.checkSafety();
   });
 
-  it("holds the chain where it is one of too many, which then goes on", () => {
+  it("holds the chain if it is one of too many, which then goes on", () => {
     const network = new DriverNetwork();
     network.start();
     network.untilHeight(3);

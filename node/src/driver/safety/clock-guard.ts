@@ -1,20 +1,19 @@
-// Whether this node's clock can be trusted with block times. From half the precision on the node warns; beyond
-// the precision it signs nothing until its clock is back below. No time server is needed.
+// Checks whether this node's clock can be trusted with block times, without a time server. Beyond half the precision
+// the node warns. Beyond the precision it signs nothing until the clock is corrected.
 //
-// A validator's clock comes with each pong. It was read somewhere between ping and pong, nobody knows
-// where: a link may take 1 s one way and 1 ms back. So only what no delay explains counts as its offset:
-// the distance from the middle of the round trip, less half the round trip (provenOffsetMs). This node's clock
-// is judged by the median of the others'. Of a validator's last SAMPLES pongs the one with the shortest
-// round trip counts. They are kept against the monotonic clock, so that a jump of this node's wall clock shows
-// at once. One of theirs shows with their next pong: what they said before it counts no more.
+// Each pong carries a validator's clock, read at an unknown moment of the round trip: a link may take 1 s one way and
+// 1 ms back. So only the part of an offset that no delay explains counts (provenOffsetMs). This node's clock is
+// compared with the median of the others. Of a validator's last SAMPLES pongs, the one with the shortest round trip
+// counts. Samples are stored against the monotonic clock, so a jump of this node's wall clock shows at once. A jump
+// of theirs shows with their next pong, and discards their earlier samples.
 //
-// What up to f liars can do, as long as twice their power is heard (below that there is no verdict):
-// - they never stop a clock that is within the precision of every honest one, whatever the links' delays;
-// - they never hide one that is further than precision + round trip from every honest validator heard, on
-//   the same side, while more honest power is heard than theirs. With all links up that is always so. Links
-//   with even delays show it from precision + half a round trip on. Only the answer to the last ping that
-//   was sent counts, so no round trip is longer than the time between two of them.
-// Bound: SAMPLES for each linked validator. Called by the driver on each tick and pong.
+// There is no verdict unless twice the faulty power is heard. Then up to f Byzantine validators
+// - never stop a clock that is within the precision of every honest one, whatever the delays;
+// - never hide a clock that is off by more than precision + round trip from every honest validator heard, in the same
+//   direction, as long as more honest power is heard than theirs. With all links up that always holds. With symmetric
+//   delays it shows from precision + half a round trip. Only the response to the latest ping counts, so no round trip
+//   is longer than the ping interval.
+// Bound: SAMPLES per connected validator.
 
 import { faultyPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
 import type { UnixMs, ValidatorSet } from "@timecoin/protocol/types/chain";
@@ -24,8 +23,8 @@ import type { SignHold } from "./sign-hold.ts";
 
 const SAMPLES = 4;
 /**
- * Six pings: a validator that has answered none of them says nothing of its clock any more, and five lost answers cost
- * no verdict. In a large set it is two pings. In that time a bad quartz (100 ppm) drifts by 3 ms.
+ * Six pings, or two in a large set, so five lost pongs cost no verdict. In this time a bad quartz (100 ppm) drifts by
+ * 3 ms.
  */
 const MAX_SAMPLE_AGE_MS = 30_000;
 
@@ -96,7 +95,7 @@ interface Sample {
 /** Drift, and the clock being slowly corrected, between samples. */
 const SLEW_MS = 20;
 
-/** False where the delays do not explain how far the two are apart: the clock was set between them. */
+/** False if the delays do not explain how far the two are apart: the clock was set between them. */
 const isOneClock = (a: Sample, b: Sample): boolean =>
   Math.abs(a.aheadMs - b.aheadMs) <= (a.roundTripMs + b.roundTripMs) / 2 + SLEW_MS;
 
@@ -117,7 +116,7 @@ export interface ClockGuardOptions {
   readonly metrics: Metrics;
   readonly log: Log;
   readonly precisionMs: number;
-  /** The set of the height in progress, and this node's place in it. */
+  /** The set of the current height, and this node's index in it. */
   readonly voters: () => { readonly validators: ValidatorSet; readonly self: number | undefined };
 }
 

@@ -1,6 +1,6 @@
-// The first minute of a network (docs/adr/0015): validators whose sign states were made with their keys come
-// up one after the other, one dies, and the chain goes on. A lost state waits, also at the very beginning,
-// and says so; a new one that is put back later does not sign where its key signed.
+// The first minute of a network (docs/adr/0015): validators whose sign states were made with their keys come up one
+// after the other, one dies, and the chain goes on. A lost state waits, also at the very beginning, and reports it; a
+// new one that is put back later does not sign if its key signed.
 
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
@@ -94,7 +94,7 @@ describe("a validator whose sign state is lost in the first heights", () => {
     network.checkSafety();
   });
 
-  it("signs nothing at height 1 where the others have not begun either", () => {
+  it("signs nothing at height 1 if the others have not begun either", () => {
     const network = new DriverNetwork();
     const wiped = network.at(3);
     wiped.wipe();
@@ -109,7 +109,7 @@ describe("a validator whose sign state is lost in the first heights", () => {
 });
 
 describe("a network in which more than f sign states are lost", () => {
-  it("stands still, and each of those that wait says why and what to do", () => {
+  it("is stalled, and each of those that wait says why and what to do", () => {
     const network = new DriverNetwork();
     for (const node of [network.at(2), network.at(3)]) node.wipe();
     network.start();

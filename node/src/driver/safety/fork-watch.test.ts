@@ -43,7 +43,7 @@ interface World {
 const networkOf = (parameters: DriverNetworkOptions["parameters"]): DriverNetwork =>
   new DriverNetwork(parameters === undefined ? {} : { parameters });
 
-/** A network at height 5 with a loose peer, which is no validator. */
+/** A network at height 5 with a loose peer, which is not a validator. */
 function linked(parameters?: DriverNetworkOptions["parameters"]): World {
   const network = networkOf(parameters);
   network.start();
@@ -143,7 +143,7 @@ describe("a certificate of another block at a decided height", () => {
     network.checkSafety();
   });
 
-  it("below the quorum, of prevotes or for nil is no fork", () => {
+  it("below the quorum, of prevotes or for nil is not a fork", () => {
     const { network, peer, node } = linkedVoter();
     const at = { height: 3, round: 0 };
     const two = certificateOf(network, [1, 2], { ...at, type: PRECOMMIT, blockHash: OTHER });
@@ -163,7 +163,7 @@ describe("a certificate of another block at a decided height", () => {
     network.checkSafety();
   });
 
-  it("stops the node also before the height is decided, where two of them come", () => {
+  it("stops the node also before the height is decided, if two of them come", () => {
     const { network, peer, node } = linkedVoter();
     network.at(2).crash();
     network.run(2_000);
@@ -180,7 +180,7 @@ describe("a certificate of another block at a decided height", () => {
   });
 });
 
-describe("two certified blocks of the height in progress", () => {
+describe("two certified blocks of the current height", () => {
   /** Two of four are down, so that the others cannot decide the height themselves. */
   function undecided() {
     const world = linkedVoter();
@@ -209,7 +209,7 @@ describe("two certified blocks of the height in progress", () => {
     expect(node.forks[0]?.conflict).toMatchObject({ kind: "crossRound" });
   });
 
-  it("are seen where one of them was counted vote by vote, as soon as the other is decided", () => {
+  it("are seen if one of them was counted vote by vote, as soon as the other is decided", () => {
     const network = new DriverNetwork({ parameters: { emptyBlockIntervalMs: 20_000 } });
     network.start();
     network.untilHeight(2);
@@ -327,7 +327,7 @@ describe("a status with another block at a height that is decided", () => {
   const claims = (node: TestNode, result: string): number =>
     node.metrics.value("fork_claims_total", { result });
 
-  it("is asked once, and without an answer loses the link after ten seconds; honest peers lose nothing", () => {
+  it("is asked once, and without a response loses the link after ten seconds; honest peers lose nothing", () => {
     const { network, peer, node } = linked();
     for (let i = 0; i < 50; i++) claim(peer, node, 3);
     network.run(100);
@@ -346,7 +346,7 @@ describe("a status with another block at a height that is decided", () => {
     network.checkSafety();
   });
 
-  it("is let go although the chain stands still", () => {
+  it("is let go although the chain is stalled", () => {
     const { network, peer, node } = linked();
     network.at(2).crash();
     network.at(3).crash();
@@ -383,7 +383,7 @@ describe("a status with another block at a height that is decided", () => {
 });
 
 describe("a block whose parent is another certified block", () => {
-  /** Two of four stand still; a child of the block that the rest of the world has at our head. */
+  /** Two of four stall; a child of the block that the rest of the world has at our head. */
   function stalled() {
     const world = linkedVoter();
     const { network, node } = world;
@@ -400,7 +400,7 @@ describe("a block whose parent is another certified block", () => {
     return { ...world, child: { ...block, header, lastCommit: parent.certificate } };
   }
 
-  it("stops the node where it is proposed", () => {
+  it("stops the node if it is proposed", () => {
     const { network, peer, node, child } = stalled();
     const { round } = node.node.driver.core;
     const proposal = network.proposalOf(child, round, network.leaderKey(node, round));
@@ -409,7 +409,7 @@ describe("a block whose parent is another certified block", () => {
     expectHalted(network, node);
   });
 
-  it("stops the node where it comes by catch-up", () => {
+  it("stops the node if it comes by catch-up", () => {
     const { network, peer, node, child } = stalled();
     const { height } = child.header;
     const blockHash = blockHashOf(child.header);

@@ -1,24 +1,26 @@
-// Detects a fork: two commit certificates for different blocks at one height. A fork means that more than f validators
-// broke the protocol. The node cannot choose between the blocks, so it must stop (docs/adr/0013). Called with each
-// certificate that arrives, each status and each decision.
+// Detects a fork: two commit certificates for different blocks at one height. A fork means that more than f
+// validators broke the protocol. The node cannot choose between the blocks, so it must stop (docs/adr/0013). Called
+// with each certificate that arrives, each status and each decision.
 //
-// Keys that have left or were replaced can sign another past at no cost, so they must not be able to stop a node. It stops
-// only if more than f of the present set have signed the other block. Otherwise it logs an error, counts it and goes on.
-// Heights that are `evidenceAgeBlocks` or more below the head are ignored: the state has forgotten their validators.
+// Keys that have left or were replaced can sign another past at no cost, so they must not be able to stop a node. It
+// stops only if more than f of the present set have signed the other block. Otherwise it logs an error, counts it and
+// goes on. Heights that are `evidenceAgeBlocks` or more below the head are ignored: the state has forgotten their
+// validators.
 //
-// A peer's status may name a block that differs from ours. This is only a claim, and that peer is the claimer. The node
-// asks the claimer, and some other peers, for the block with its certificate. A claimer that does not show the
-// certificate, or does not answer, is punished for breaking the protocol. Only a verified certificate stops the node.
+// A peer's status may name a block that differs from ours. This is only a claim, and that peer is the claimer. The
+// node asks the claimer, and some other peers, for the block with its certificate. A claimer that does not show the
+// certificate, or does not answer, is penalized for breaking the protocol. Only a verified certificate stops the
+// node.
 //
 // Bounds:
-// - Each claimer has at most one open question about its own claim. Its further claims are ignored meanwhile.
+// - Each claimer has at most one open request about its own claim. Its further claims are ignored meanwhile.
 // - At most ASKED peers are asked per claim, including the claimer.
-// - At most MAX_OPEN questions to the other peers are open in total, and at most one per peer and height.
-// - A question ends when it is answered, when its link closes, or after RESPONSE_MS.
+// - At most MAX_OPEN requests to the other peers are open in total, and at most one per peer and height.
+// - A request ends when it is answered, when its link closes, or after RESPONSE_MS.
 //
-// Example, with ASKED = 3 and MAX_OPEN = 16: peer A claims a different block at height 90. The node asks A, B and C for
-// block 90. Only the questions to B and C count towards the 16. If 16 were already open, only A would be asked. If A
-// claims height 91 before it answers, that claim is ignored. If nobody answers in time, only A is punished.
+// Example, with ASKED = 3 and MAX_OPEN = 16: peer A claims a different block at height 90. The node asks A, B and C
+// for block 90. Only the requests to B and C count towards the 16. If 16 were already open, only A would be asked. If
+// A claims height 91 before it answers, that claim is ignored. If nobody answers in time, only A is penalized.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -57,14 +59,14 @@ export interface ForkWatchOptions {
 export class ForkWatch {
   readonly #options: ForkWatchOptions;
 
-  /** The first verified commit certificate of the height in progress that came. */
+  /** The first verified commit certificate of the current height that came. */
   #current: Certificate | undefined;
 
   constructor(options: ForkWatchOptions) {
     this.#options = options;
   }
 
-  /** A certificate, not verified yet, that a peer sent or proposed with; of a height that is decided. */
+  /** Checks an unverified certificate of a decided height against our block. */
   past(peer: Peer, certificate: Certificate): void {
     const { chain, penalize } = this.#options;
     if (this.#isTooOld(certificate.height)) return;
@@ -99,7 +101,7 @@ export class ForkWatch {
     );
   }
 
-  /** A verified certificate of the height in progress; those that commit no block prove nothing here. */
+  /** A verified certificate of the current height; those that commit no block prove nothing here. */
   current(certificate: Certificate): void {
     if (!isCommit(certificate)) return;
     const held = this.#current;
@@ -108,21 +110,21 @@ export class ForkWatch {
   }
 
   /**
-   * The height in progress is decided. What the core knows of it may commit another block: votes that it
-   * counted one by one, certificates that came inside round certificates or before a restart.
+   * The current height is decided. What the core knows of it may commit another block: votes that it counted one by
+   * one, certificates that came inside round certificates or before a restart.
    */
   decided(certificate: Certificate, known: readonly Certificate[]): void {
     this.current(certificate);
     for (const found of known) this.current(found);
   }
 
-  /** A peer has said what its last block is. */
+  /** Checks the last block that a peer claims in its status. */
   claimed(state: PeerState): void {
     const { height, blockHash } = state;
     const { head } = this.#options.chain;
     if (blockHash === undefined || height < 1 || height > head.height) return;
     if (this.#isTooOld(height) || this.#isOurs(height, blockHash)) return;
-    // It has its turn to prove one claim before it may make another.
+    // A peer must prove one claim before it may make another.
     const { requester } = this.#options;
     if (requester.open("forkClaim").some(({ peerId }) => peerId === state.peer.id)) return;
     if (!this.#ask(state.peer, height, "forkClaim")) return;
@@ -196,18 +198,18 @@ export class ForkWatch {
     return height <= head.height - evidenceAgeBlocks;
   }
 
-  /** Nearly always without reading a block: every peer says this of every height. */
+  /** Avoids reading a block if it can, because this runs for every peer at every height. */
   #isOurs(height: Height, blockHash: Uint8Array): boolean {
     const { chain, store } = this.#options;
     const { head } = chain;
     if (height === head.height) return equalBytes(blockHash, head.blockHash);
     if (store.heightOf(blockHash) === height) return true;
-    // The index may be damaged, or the block itself: nobody is accused of that.
+    // The index or the block may be damaged here, which is not a peer's fault.
     const own = store.block(height);
     return own === undefined || equalBytes(blockHash, blockHashOf(own.block.header));
   }
 
-  /** Shows the pair that proves most: of one round before two, then the most names. */
+  /** Halts with the strongest proof: a pair from one round before a pair from two, then the most names. */
   #stop(ours: readonly Certificate[], theirs: Certificate): never {
     const { onFork, metrics, chain } = this.#options;
     const pairs = ours

@@ -1,6 +1,6 @@
-// A validator that has lost its sign state: it follows, and signs only where its earlier self cannot
-// have signed (docs/adr/0011), whatever others send it and whenever it is restarted. The first heights of
-// a network are in first-start.test.ts.
+// A validator that has lost its sign state: it follows, and signs only if its earlier self cannot have signed
+// (docs/adr/0011), whatever others send it and whenever it is restarted. The first heights of a network are in
+// first-start.test.ts.
 
 import { PREVOTE } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
@@ -107,7 +107,7 @@ describe("a validator that has lost its sign state", () => {
     }
   });
 
-  it("holds too where only the sign state is lost, and not where only the blocks are", () => {
+  it("holds too if only the sign state is lost, and not if only the blocks are", () => {
     const { network, wiped } = wipedAt(15);
     const from = network.signed.length;
     wiped.start();

@@ -1,5 +1,7 @@
-// The end of a node that has seen two certified blocks at one height: says who is to answer for it, has it
-// written down, and stops the process for good. Called by the driver's fork watch.
+// Halts the node permanently, for one of two reasons. Each is logged and recorded in a halt marker.
+// - A fork: two certified blocks at one height.
+// - Divergence: the local ledger refuses a certified block. Going on would mean signing on a state that the others do
+//   not have, and penalizing honest peers for their blocks.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Divergence } from "@timecoin/protocol/types/divergence";
@@ -8,8 +10,8 @@ import { type ForkFound, namedIn } from "@timecoin/protocol/types/fork";
 import type { Log } from "../../ports.ts";
 
 /**
- * Never returns. `record` makes the fork durable; where it fails, the process ends all the same, and the
- * next one finds the fork again.
+ * Never returns. `record` makes the fork durable; if it fails, the process ends all the same, and the next one finds
+ * the fork again.
  * @throws CodedError CHAIN_FORKED.
  */
 export function haltOnFork(
@@ -43,8 +45,8 @@ const sideOf = ({ round, blockHash }: ForkFound["ours"]) => ({
 });
 
 /**
- * Never returns. `record` makes it durable; where that fails, the process ends all the same, and the next one
- * finds it again at the same block.
+ * Never returns. `record` makes it durable; if that fails, the process ends all the same, and the next one finds it
+ * again at the same block.
  * @throws CodedError STATE_DIVERGED.
  */
 export function haltOnDivergence(

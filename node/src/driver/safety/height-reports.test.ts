@@ -1,4 +1,4 @@
-// Which reports end the wait of a validator. It is one of four, and its only link leads to a liar.
+// Which reports end the wait of a validator. It is one of four, and its only link leads to a dishonest peer.
 
 import { equalBytes, ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { heightReportSignBytes } from "@timecoin/protocol/codec/sign-bytes";
@@ -41,7 +41,7 @@ describe("a height report", () => {
     expect(signsAfter([reportOf(1)])).toBe(true);
   });
 
-  it("does not count where it answers an earlier start, however new its time is", () => {
+  it("does not count if it answers an earlier start, however new its time is", () => {
     const { network, questions, reportOf, signsAfter } = waiting();
     network.at(0).crash();
     network.start(network.at(0));
@@ -69,7 +69,7 @@ describe("a height report", () => {
     expect(questions().length).toBeGreaterThan(before);
   });
 
-  it("does not count where its signer is further, and an older one does not take its place", () => {
+  it("does not count if its signer is further, and an older one does not take its place", () => {
     const { network, reportOf, signsAfter } = waiting();
     const earlier = reportOf(1);
     network.run(10);
@@ -88,7 +88,7 @@ describe("a height report", () => {
     expect(signsAfter([reportOf(1)])).toBe(true);
   });
 
-  it("repeats each answer until its question is taken back", () => {
+  it("repeats each response until its request is taken back", () => {
     const { network, own, reportOf, signsAfter } = waiting();
     const answersAfter = (index: number, question: bigint) => {
       signsAfter([reportOf(index, { question, answers: [] })]);
@@ -100,7 +100,7 @@ describe("a height report", () => {
     expect(answersAfter(1, 0n)).toEqual(new Set([33n]));
   });
 
-  it("takes the own question back once, and then none follows", () => {
+  it("takes the own request back once, and then none follows", () => {
     const { network, own, reportOf, signsAfter } = waiting();
     signsAfter([reportOf(1)]);
     const before = own().length;
@@ -121,7 +121,7 @@ describe("a height report", () => {
     expect(liar.links).toEqual([]);
   });
 
-  it("is not taken from a peer that is no validator", () => {
+  it("is not taken from a peer that is not a validator", () => {
     const { network, reportOf, signsAfter } = waiting();
     const stranger = network.loosePeer();
     network.until("linked", () => stranger.links.length === 1);

@@ -1,9 +1,11 @@
-// After a start a validator must learn the heights of others before it signs (sign-hold.ts). Its links tell it.
-// In a ring or a star it has too few links for that. Then it asks all validators for signed reports of their
-// heights, and every validator passes the reports on (docs/adr/0046).
-// Its question is the random number of its start. Only a report that repeats this number counts, so no replay does.
+// After a start, a validator must learn the heights of others before it signs (sign-hold.ts). Normally their statuses
+// are enough, but in a ring or a star it has too few links. Then it asks all validators for signed height reports,
+// which every validator forwards (docs/adr/0046).
 //
-// Bounds: one report is kept for each validator. Each link gets at most one frame for each call of check().
+// Its challenge (the field `question`) is the random nonce of its start. Only a report that repeats the nonce (in
+// `answers`) counts, so a replayed one never does.
+//
+// Bounds: one report is kept per validator. Each link gets at most one frame per call of check().
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { heightReportSignBytes } from "@timecoin/protocol/codec/sign-bytes";
@@ -51,12 +53,12 @@ export class HeightReports {
   /** The newest report of each validator, by node key. */
   readonly #reports = new Map<HashHex, HeightReport>();
   readonly #unsent = new Map<HashHex, HeightReport>();
-  /** The heights in the answers to this node's question, by node key. */
+  /** The heights in the responses to this node's challenge, by node key. */
   readonly #answers = new Map<HashHex, Height>();
   readonly #budgets = new WeakMap<Peer, TokenBucket>();
-  /** A question has come since the last own report. */
+  /** A challenge has arrived since this node's last report. */
   #isAsked = false;
-  /** The last own report holds a question. The next one takes it back, so that nobody repeats it for ever. */
+  /** This node's last report holds a challenge. The next one withdraws it, so that nobody repeats it forever. */
   #isChallengeOpen = false;
   #hasAsked = false;
   #mostLinks = 0;
@@ -70,7 +72,7 @@ export class HeightReports {
     this.#options = options;
   }
 
-  /** Power of the other validators that say they are at `height` or below: on their own link, or in an answer. */
+  /** Power of the other validators that say they are at `height` or below: on their own link, or in a response. */
   powerUpTo(height: Height): number {
     const { chain, peers } = this.#options;
     const claims = peers.claimedHeights();
@@ -171,7 +173,7 @@ export class HeightReports {
     log.info({ height }, "too few linked validators confirm this height: asking all validators");
   }
 
-  /** Every report answers all of them. Otherwise a relay could hide an answer by rushing a later report. */
+  /** Every report responds to all challenges. Otherwise a relay could hide a response by rushing a later report. */
   #openChallenges(): bigint[] {
     return this.#keys()
       .map((key) => this.#reports.get(key)?.question ?? NO_CHALLENGE)

@@ -148,7 +148,7 @@ describe("store, log and sign state", () => {
 });
 
 describe("a validator whose whole data directory was put back", () => {
-  it("waits after the hold also where it is started again in the middle of the catch-up", () => {
+  it("waits after the hold even if it is started again in the middle of the catch-up", () => {
     const world = crashed();
     const { network, node, kept } = world;
     network.untilHeight(kept.height + 3);
@@ -189,7 +189,7 @@ describe("a validator that has forgotten its lock", () => {
     return { network, node, height };
   }
 
-  it("does not sign at that height, also where the chain waits for it", () => {
+  it("does not sign at that height, even if the chain waits for it", () => {
     const { network, node, height } = locked();
     const { blocks } = node.copyDisks();
     node.putDisks({ blocks });
@@ -205,7 +205,7 @@ describe("a validator that has forgotten its lock", () => {
     network.checkSafety();
   });
 
-  it("signs at that height where its log is there", () => {
+  it("signs at that height if its log is there", () => {
     const { network, node, height } = locked();
     node.start();
     network.at(2).start();

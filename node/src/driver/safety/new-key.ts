@@ -31,7 +31,7 @@ export interface NewKeyContext {
   readonly isHeadRecent: boolean;
 }
 
-/** False means "not proven". The answer can change with every block and every new link. */
+/** False means "not proven". The response can change with every block and every new link. */
 export function isKeyNew({ chain, peers, isHeadRecent }: NewKeyContext): boolean {
   if (!isHeadRecent || chain.mayHaveVoted) return false;
   const { height } = chain.head;

@@ -6,7 +6,10 @@ import { expect, it } from "vitest";
 import type { LastingSigner } from "../../ports.ts";
 import { OwnSignatures, type OwnSignaturesOptions } from "./own-signatures.ts";
 
-/** The heights that are taken for signed elsewhere, and those told to the signer, where every certificate holds an own signature. */
+/**
+ * The heights that are taken for signed elsewhere, and those told to the signer, if every certificate holds an own
+ * signature.
+ */
 function elsewhere(last: number | undefined, minHeight: number, isNew = true) {
   const found: number[] = [];
   const forgotten: number[] = [];
@@ -52,7 +55,7 @@ it("logs a signature that it did not know", () => {
   expect(elsewhere(1_842, 0).errors).toEqual([{ height: 1_843, lastSigned: 1_842 }]);
 });
 
-it("warns where the log ends before the last signature", () => {
+it("warns if the log ends before the last signature", () => {
   const warnings: object[] = [];
   const options = {
     chain: { head: { height: 4 } },

@@ -1,7 +1,6 @@
 // Looks for this node's past signatures, and reports two findings to SignHold:
 // - a log that ends before the last signature;
 // - a certificate with a signature of this node that the sign state does not know.
-// Called by the driver, after the replay and with each block.
 
 import type { LastingSigner, Log } from "../../ports.ts";
 import type { DecidedBlock } from "../chain/block-run.ts";
@@ -23,7 +22,7 @@ export class OwnSignatures {
     this.#options = options;
   }
 
-  /** Undefined where the log had nothing of the height in progress. */
+  /** Undefined if the log had nothing of the current height. */
   replayed(outstanding: Outstanding | undefined): void {
     const { chain, signer, hold, log } = this.#options;
     const last = signer?.last;
@@ -40,13 +39,13 @@ export class OwnSignatures {
   decided({ certified: { block, certificate }, applied }: DecidedBlock): void {
     const { chain, signer, hold, log } = this.#options;
     if (signer === undefined) return;
-    // Of what lies at or below the floor, somebody has given their word (docs/adr/0015).
+    // The operator has vouched for everything at or below the floor (docs/adr/0015).
     const known = Math.max(signer.last?.height ?? 0, signer.minHeight);
     for (const found of [block.lastCommit, certificate]) {
       if (found === undefined || found.height <= known || !chain.hasSigned(found, applied.head))
         continue;
       if (!hold.signedElsewhere(found.height)) continue;
-      // A start in the middle of the catch-up knows it, too: it waits and is not refused.
+      // Persisted, so that a restart during catch-up waits too, instead of being refused.
       signer.forget(found.height);
       log.error(
         { height: found.height, lastSigned: known },

@@ -57,7 +57,7 @@ describe("SignHold", () => {
     expect(hold.awaitedPower).toBe(0);
   });
 
-  it("ends the learning only where q - 1 others are no further", () => {
+  it("ends the learning only if q - 1 others are no further", () => {
     const hold = new SignHold(lost);
     hold.learned(1);
     hold.decided(2, 1);
@@ -67,7 +67,7 @@ describe("SignHold", () => {
     expect(hold.signsFrom).toBe(13);
   });
 
-  it("holds a lost memory at the very beginning, too, and also where the validator is alone", () => {
+  it("holds a lost memory at the very beginning, too, and even if the validator is alone", () => {
     for (const others of [0, 2]) {
       const hold = new SignHold({ ...lost, othersNeeded: () => others });
       expect(hold.maySign(1)).toBe(false);

@@ -1,24 +1,24 @@
-// When a validator may sign (docs/adr/0013 and 0015). The double-sign guard knows only what its own disk
-// remembers; this knows when that memory cannot be trusted. Nothing is signed
+// Decides when a validator may sign (docs/adr/0013 and 0015). The double-sign guard knows only its own disk; this
+// module knows when that disk cannot be trusted. Nothing is signed
 //
-// - by a node whose sign state was lost, until `holdHeights` past the last block it had to learn. A block
-//   that its own consensus decided ends the learning only where q - 1 others say that they are no further:
-//   old votes can be replayed, by its own log too. It has lost nothing if its key has never had a vote (new-key.ts);
-// - by any node before f + 1 others have said that they are no further: all its disks may be old copies;
-// - at a height whose log does not hold the last signature: the node may have forgotten a lock;
-// - while its own signatures are found above its memory: an older copy, or a second process with the key;
+// - after the sign state was lost, until `holdHeights` past the last block that the node had to catch up on. A block
+//   decided by its own consensus ends the catching up only if q - 1 others report that they are not ahead, because
+//   old votes can be replayed, even from its own log. A key that has never had a vote has lost nothing (new-key.ts);
+// - before f + 1 others have reported that they are not ahead, because all local disks may be old copies;
+// - at a height whose log lacks the last signature, because the node may have forgotten a lock;
+// - while its signatures appear above its sign state: an older copy, or a second process with the key;
 // - while its clock is off (clock-guard.ts);
-// - above `consensus.stopHeight`, where another version goes on (docs/adr/0055).
+// - above `consensus.stopHeight`, from which another version continues (docs/adr/0055).
 //
-// A new sign state, made with the key, is one whose last signature is at height 0: it waits for nothing
-// more than any other state after a start. All power is voting power, never a number of validators.
+// A new sign state, created with the key, has its last signature at height 0 and waits no longer than any other after
+// a start. All thresholds are voting power, never a number of validators.
 
 import type { Height } from "@timecoin/protocol/types/chain";
 
 export interface SignHoldOptions {
-  /** What the key signed before is not known. */
+  /** The key's earlier signatures are unknown. */
   readonly isLost: boolean;
-  /** Heights that such a node waits above what it learned. */
+  /** How many heights such a node waits after catching up. */
   readonly holdHeights: number;
   /** q - 1, in power, of the set at that moment. */
   readonly othersNeeded: () => number;
@@ -63,8 +63,8 @@ export class SignHold {
   }
 
   /**
-   * A block that the node's own consensus decided. `powerUpTo`: power of the other validators that say
-   * they are at `height` or below. Where that is q - 1, nothing extends the hold from here on.
+   * A block that the node's own consensus decided. `powerUpTo`: power of the other validators that say they are at
+   * `height` or below. If that is q - 1, nothing extends the hold from here on.
    */
   decided(height: Height, powerUpTo: number): void {
     if (powerUpTo >= this.#othersNeeded()) this.#caughtUp = true;
@@ -89,8 +89,8 @@ export class SignHold {
   }
 
   /**
-   * This node's signature stands in a certificate of `height`, and its sign state does not know it. From
-   * here on the node has no past that it could rely on. True where that is news.
+   * A certificate of `height` holds a signature of this key that the sign state does not know. The sign state counts
+   * as lost from now on. True if it did not already.
    */
   signedElsewhere(height: Height): boolean {
     if (height <= this.#elsewhereHeight) return false;
@@ -118,7 +118,7 @@ export class SignHold {
     return this.refusal(height) === undefined;
   }
 
-  /** Why nothing is signed at `height`, for status and logs; undefined where it may be. */
+  /** Why nothing is signed at `height`, for status and logs; undefined if it may be. */
   refusal(height: Height): string | undefined {
     if (height > this.stopHeight)
       return `it has stopped after height ${this.stopHeight}: start it without consensus.stopHeight`;
@@ -130,7 +130,7 @@ export class SignHold {
     return this.#pause;
   }
 
-  /** The power of other validators whose heights it still waits for; 0 where it waits for none. */
+  /** The power of other validators whose heights it still waits for; 0 if it waits for none. */
   get awaitedPower(): number {
     if (this.#isLost && !this.#caughtUp) return this.#othersNeeded();
     return this.#isCompared ? 0 : this.#comparedNeeded();
@@ -141,7 +141,7 @@ export class SignHold {
     return Math.max(this.#pastFrom, this.#forgottenHeight + 1, this.#floor + 1);
   }
 
-  /** Whether it is for want of a memory, and not of links, that `height` is not signed. */
+  /** Whether `height` is not signed because the sign state was lost, rather than for lack of links. */
   waitsForPast(height: Height): boolean {
     return this.#isCompared && height < this.#pastFrom;
   }

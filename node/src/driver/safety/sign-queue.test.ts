@@ -28,7 +28,7 @@ function queueWith(
 }
 
 describe("SignQueue", () => {
-  it("signs at once where nothing holds", () => {
+  it("signs at once if nothing holds", () => {
     const { queue, signed, said } = queueWith(undefined);
     queue.add(vote(0));
     expect(signed).toEqual([0]);

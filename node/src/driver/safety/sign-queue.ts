@@ -1,7 +1,6 @@
-// What the core wants signed, in the order in which it asked, until SignHold lets it. A signature that
-// comes late is to everybody else what a slow network is, so it is given when the hold ends, not dropped:
-// the core asks once, and a quorum that was held for a moment could never go on otherwise. Cleared with
-// the height. Bound: MAX_WAITING; the oldest are dropped, of rounds long over.
+// Queues the core's signing requests in order until SignHold allows them. They are delayed, not dropped: to others a
+// late signature looks like a slow network, and the core asks only once, so a quorum that was held briefly could
+// otherwise never continue. Cleared at each height. Bound: MAX_WAITING; the oldest, of rounds long past, are dropped.
 
 import type { Log } from "../../ports.ts";
 import type { SignProposal, SignVote } from "../core/sign-position.ts";
@@ -31,7 +30,7 @@ export class SignQueue {
     this.release();
   }
 
-  /** Signs what may be signed now. Signing may bring further wishes: they queue behind. */
+  /** Signs what may be signed now. Requests that arise meanwhile join the end of the queue. */
   release(): void {
     for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
       const refusal = this.#hold.refusal(first.height);
@@ -47,7 +46,7 @@ export class SignQueue {
     this.#waiting.length = 0;
   }
 
-  /** Once for each change: a hold lasts many heights. */
+  /** Logs only changes, because a hold lasts many heights. */
   #logChange(refusal: string | undefined, height: number): void {
     if (refusal === this.#logged) return;
     this.#logged = refusal;

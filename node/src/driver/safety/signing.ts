@@ -1,7 +1,6 @@
-// Turns the core's wish to vote or propose into a signed message, or into nothing where it must not be
-// signed: no key, or the double-sign guard's refusal. What it returns has been checked by the same gate
-// that receivers use, so that nobody sends what others would refuse. SignHold was asked before
-// (sign-queue.ts).
+// Signs a vote or proposal for the core, unless there is no key or the double-sign guard refuses. The result passes
+// the same verification as a peer's message, so this node never sends what others would refuse. SignHold has already
+// allowed it (sign-queue.ts).
 
 import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";

@@ -39,7 +39,7 @@ describe("blocks that a disk has lost", () => {
     network.checkSafety();
   });
 
-  it("come from a peer that takes 15 s for each answer", () => {
+  it("come from a peer that takes 15 s for each response", () => {
     const { network, node } = damaged(5);
     network.partition([node], network.nodes.slice(1));
     const slow = network.loosePeer();
@@ -69,7 +69,7 @@ describe("blocks that a disk has lost", () => {
     expect([node.fatal, peer.links.some(({ id }) => id === node.options.id)]).toEqual([[], true]);
   });
 
-  it("are taken as the chain has them, and from the next peer where one shows others", () => {
+  it("are taken as the chain has them, and from the next peer if one shows others", () => {
     const { network, node } = damaged(5);
     network.partition([node], network.nodes.slice(1));
     const liar = network.loosePeer();
@@ -79,7 +79,7 @@ describe("blocks that a disk has lost", () => {
     const claim = { height: head.height, baseHeight: 1, blockHash: head.blockHash };
     liar.send(node, { type: "status", status: claim });
     for (const [count, wrong] of wrongBlocks(network, sound).entries()) {
-      network.until("the liar is asked", () => requestsOf(liar).length > count);
+      network.until("the dishonest peer is asked", () => requestsOf(liar).length > count);
       const { requestId } = requestsOf(liar).at(-1) as BlocksRequest;
       liar.send(node, { type: "blocks", requestId, blocks: wrong });
     }

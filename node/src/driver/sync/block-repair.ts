@@ -1,10 +1,10 @@
-// Blocks that the disk has lost are had again from peers (docs/adr/0020). It walks once through what was here
-// at the start, a slice at each tick, so that damage is found before anybody asks for it. A lost block is
-// asked for until a peer has it, the highest first: the block above it names its hash and carries its certificate.
-// So no validator set is needed, which the state may have forgotten. A block that no peer has holds up only the lost
-// blocks directly below it. Nothing that consensus needs is read or written here.
+// Fetches blocks that the disk has lost from peers (docs/adr/0020). It scans the blocks that were stored at startup
+// once, a slice per tick, so that damage is found before anybody requests them. Lost blocks are fetched highest
+// first, because the block above names the hash and carries the certificate. So no validator set is needed, which the
+// state may have forgotten. A block that no peer has holds up only the lost blocks directly below it. Nothing that
+// consensus needs is read or written here.
 //
-// Bounds: one question and one write at a time; SLICE_BLOCKS or SLICE_TXS per tick.
+// Bounds: one request and one write at a time; SLICE_BLOCKS or SLICE_TXS per tick.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { blockHashOf, storedBlockOf } from "@timecoin/protocol/crypto/ids";
@@ -21,13 +21,13 @@ const SLICE_BLOCKS = 32;
 const SLICE_TXS = 256;
 /** The walk pauses at so many lost blocks: the store remembers only a bounded number. */
 const MAX_WALKED_HOLES = 1_000;
-/** It doubles with each answer that is late, so that a large block can cross a slow link. */
+/** It doubles with each response that is late, so that a large block can cross a slow link. */
 const RESPONSE_MS = 10_000;
 const MAX_RESPONSE_MS = 80_000;
-/** After every peer was asked in vain. */
+/** The pause after every peer has failed. */
 const PAUSE_MS = 10_000;
 
-/** A write has ended: goes on with `next`, or ends the process where the disk failed. */
+/** A write has ended: goes on with `next`, or ends the process if the disk failed. */
 export type Written = (error: Error | undefined, next: () => void) => void;
 
 export interface BlockRepairOptions {
@@ -55,7 +55,7 @@ export class BlockRepair {
   #responseMs = RESPONSE_MS;
   #pausedUntilMs = 0;
 
-  /** Whether the log has said that blocks are lost. */
+  /** Whether the loss has been logged. */
   #logged = false;
 
   constructor(options: BlockRepairOptions) {
@@ -90,7 +90,7 @@ export class BlockRepair {
     this.#asked.add(peerId);
   }
 
-  /** Looks at some of the blocks below the last ones that it looked at. */
+  /** Audits the next slice of blocks, going down. */
   #walk(): void {
     const { store } = this.#options;
     let txs = 0;

@@ -13,7 +13,7 @@ network.start();
 network.untilHeight(20);
 const { store } = network.at(0);
 
-/** The pieces that an answer takes, and what is sent in the end. */
+/** The pieces that a response takes, and what is sent in the end. */
 function answerOf(from: Pick<Store, "block">, range: Omit<BlocksRequest, "requestId">) {
   const sent: Message[] = [];
   let reads = 0;
@@ -48,7 +48,7 @@ function answerOf(from: Pick<Store, "block">, range: Omit<BlocksRequest, "reques
 const blocksOf = (sent: readonly Message[]): readonly CertifiedBlock[] =>
   sent.flatMap((message) => (message.type === "blocks" ? message.blocks : []));
 
-describe("an answer with blocks", () => {
+describe("a response with blocks", () => {
   it("holds the range, as far as it is here", () => {
     const heights = (fromHeight: number, count: number): number[] =>
       blocksOf(answerOf(store, { fromHeight, count }).sent).map(({ block }) => block.header.height);
@@ -57,7 +57,7 @@ describe("an answer with blocks", () => {
     expect(heights(10_000, 5)).toEqual([]);
   });
 
-  it("is sent once, under the id of its request, also where it is empty", () => {
+  it("is sent once, under the id of its request, even if it is empty", () => {
     for (const fromHeight of [3, 10_000]) {
       const { sent } = answerOf(store, { fromHeight, count: 2 });
       expect(sent).toMatchObject([{ type: "blocks", requestId: 7 }]);
@@ -77,7 +77,7 @@ describe("an answer with blocks", () => {
   });
 });
 
-describe("room for an answer", () => {
+describe("room for a response", () => {
   const peerOf = (id: string): Peer => ({
     id,
     nodeKey: new Uint8Array(32).fill(id.length),
@@ -88,7 +88,7 @@ describe("room for an answer", () => {
     version: 2,
   });
 
-  it("is none where the peer has not read the last ones", () => {
+  it("is none if the peer has not read the last ones", () => {
     const peers = new PeerBook([]);
     peers.connected(peerOf("a"));
     const roomWith = (queuedBytes: number): boolean =>
@@ -104,7 +104,7 @@ describe("room for an answer", () => {
     expect(roomWith(MAX_SYNC_ANSWER_BYTES)).toBe(false);
   });
 
-  it("is bounded for all strangers together, and validators do not count", () => {
+  it("is bounded for all untrusted peers together, and validators do not count", () => {
     const [validator] = network.set;
     if (validator === undefined) throw new Error("the set has a validator");
     const peers = new PeerBook(network.set);

@@ -1,8 +1,6 @@
-// Answers peers that ask for decided blocks. Each piece of work reads one block, so that nothing waits for 64 reads. An
-// answer begins only if the link has room for it.
+// Serves decided blocks to peers. Each piece of work reads one block, so that nothing waits for 64 reads.
 //
-// Bounds: MAX_SYNC_BLOCKS blocks and MAX_SYNC_ANSWER_BYTES per answer; MAX_QUEUED_BYTES wait for a peer before
-// one begins, MAX_UNTRUSTED_BYTES for all peers that are no validators. Called by the intake's work lanes.
+// Bounds: MAX_SYNC_BLOCKS blocks and MAX_SYNC_ANSWER_BYTES per response.
 
 import { certifiedBlockSizeBytes } from "@timecoin/protocol/codec/chain";
 import { blockCostMs } from "@timecoin/protocol/codec/frame-costs";
@@ -12,7 +10,7 @@ import { MAX_SYNC_ANSWER_BYTES, MAX_SYNC_BLOCKS } from "@timecoin/protocol/types
 import type { Peer, Store } from "../../ports.ts";
 import type { Outbound } from "../peers/outbound.ts";
 
-/** The blocks for a request, as many as fit; none where the first is not here. Each call does one piece. */
+/** Responds with as many of the requested blocks as fit; none if the first is not stored. Each call does one piece. */
 export function blockResponse(
   options: { readonly store: Pick<Store, "block">; readonly outbound: Pick<Outbound, "to"> },
   { id }: Pick<Peer, "id">,

@@ -90,7 +90,7 @@ describe("BlockSync", () => {
     expect(sync.take(2)).toBeUndefined();
   });
 
-  it("takes an answer only from the peer that it asked, once, and as it was asked", () => {
+  it("takes a response only from the peer that it asked, once, and as it was asked", () => {
     const { asked, respond, advance } = world("a", "b");
     advance();
     const requestId = asked[0]?.request.requestId ?? 0;
@@ -104,7 +104,7 @@ describe("BlockSync", () => {
   it.each([
     ["more blocks", blocks(1, 5)],
     ["other heights", blocks(2, 4)],
-  ])("asks others first after an answer with %s than asked for", (what, answer) => {
+  ])("asks others first after a response with %s than asked for", (what, answer) => {
     const { asked, respond, advance } = world("a", "b");
     advance();
     expect(respond("a", asked[0]?.request.requestId ?? 0, answer)).toContain(what);
@@ -123,7 +123,7 @@ describe("BlockSync", () => {
     expect(asked.length).toBe(1);
   });
 
-  it("asks another peer where an answer is overdue or its peer is gone", () => {
+  it("asks another peer if a response is overdue or its peer is gone", () => {
     const { asked, sync, requester, respond, advance, clock } = world("a", "b", "c");
     advance();
     respond("b", asked[1]?.request.requestId ?? 0, blocks(5, 4));
@@ -136,7 +136,7 @@ describe("BlockSync", () => {
     expect(asked.length).toBe(3);
   });
 
-  it("takes an answer that comes too late, and gives its peer longer the next time", () => {
+  it("takes a response that comes too late, and gives its peer longer the next time", () => {
     const { asked, sync, respond, advance, clock } = world("a");
     advance();
     const requestId = asked[0]?.request.requestId ?? 0;

@@ -1,9 +1,7 @@
-// Catch-up beside consensus: asks peers for blocks by the planner's plan, checks that an answer belongs
-// to a request, and hands the blocks to the driver one by one, lowest first. It verifies nothing
-// and decides nothing: the driver verifies each certificate and the core alone decides.
+// Requests the block ranges that the planner chooses, checks that each response matches its request, and buffers the
+// blocks for catch-up.ts, which verifies them.
 //
-// Bounds: the planner's; while MAX_WAITING_BYTES wait, only the next block is asked for. Of each peer one
-// request that was too late is remembered, so that its answer still counts.
+// Bounds: those of the planner. While MAX_WAITING_BYTES are buffered, only the next block is requested.
 
 import { certifiedBlockSizeBytes } from "@timecoin/protocol/codec/chain";
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
@@ -19,7 +17,7 @@ import {
 import { SyncScores } from "./plan/scores.ts";
 
 const MAX_WAITING_BYTES = 32 * 1024 * 1024;
-/** Least time after which a second peer is asked for the lowest range. */
+/** The minimum wait before a second peer is asked for the lowest range. */
 const MIN_GRACE_MS = 500;
 
 interface WaitingBlock {
@@ -45,9 +43,9 @@ export class BlockSync {
 
   /** The height whose certificate is held without its block. */
   #urgentHeight: Height | undefined;
-  /** The head above which peers have more, and when that was first heard. */
+  /** The head that peers are ahead of, and since when. */
   #ahead = { headHeight: -1, sinceMs: 0 };
-  /** What answers take, smoothed. */
+  /** The smoothed response time. */
   #responseMs = 0;
 
   constructor(
@@ -65,9 +63,9 @@ export class BlockSync {
     this.#urgentHeight = height;
   }
 
-  /** Sends what the planner wants now; called on every status, commit, answer and tick. */
+  /** Sends the requests that the planner wants now. */
   advance(position: SyncPosition): void {
-    // As it is nearly always: nothing is asked for, and nobody has more.
+    // The usual case: no request is open, and no peer is ahead.
     if (
       this.#requester.open("catchUp").length === 0 &&
       this.#peers.highest() <= position.headHeight
@@ -99,7 +97,7 @@ export class BlockSync {
   onBlocks(request: BlockRequest, blocks: readonly CertifiedBlock[]): string | undefined {
     const { peerId } = request;
     if (blocks.length === 0) {
-      // It does not have what it claimed: believe it no further until its next status.
+      // The peer lacks what it claimed. Lower its height until its next status.
       const state = this.#peers.get(peerId);
       if (state !== undefined) state.height = Math.min(state.height, request.fromHeight - 1);
       this.#scores.failed(peerId);

@@ -103,7 +103,7 @@ describe("CatchUp", () => {
     ],
   ];
 
-  it.each(bad)("punishes who sends a block whose certificate fails: %s", (reason, make) => {
+  it.each(bad)("penalizes who sends a block whose certificate fails: %s", (reason, make) => {
     const { catchUp, fed, penalized, answer } = world();
     answer(make());
     expect(fed).toEqual([]);

@@ -1,6 +1,5 @@
-// Catch-up as the driver sees it: when to look for blocks, and the way of a synced block into the core.
-// A synced block is verified in full (its commit certificate against the set of its height, its own
-// rules by the ledger) before the core sees it; the core alone decides.
+// Decides when to fetch blocks, and feeds fetched blocks to the core. Each is fully verified first: its commit
+// certificate against the set of its height, and its contents by the ledger. Only the core decides.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
@@ -15,7 +14,7 @@ import type { ForkWatch } from "../safety/fork-watch.ts";
 import type { SignHold } from "../safety/sign-hold.ts";
 import type { BlockSync } from "./block-sync.ts";
 
-/** Blocks of one write, and transactions at which no further block is taken along. */
+/** A write ends at this many blocks, or once it has this many transactions. */
 const MAX_RUN_BLOCKS = 64;
 const MAX_RUN_TXS = 500;
 
@@ -53,7 +52,7 @@ export class CatchUp {
   /** Asks peers for what is missing, if anything is. */
   advance(): void {
     const { chain, hold, sync } = this.#options;
-    // A block that was handed over is on its way to the disk: it need not come again.
+    // A delivered block is being written, so it need not be fetched again.
     const headHeight = Math.max(chain.head.height, this.#deliveredHeight);
     if (headHeight >= hold.stopHeight) return;
     sync.advance({
@@ -62,17 +61,17 @@ export class CatchUp {
     });
   }
 
-  /** Hands the block of the height in progress to the core, if it is here and stands. */
+  /** Feeds the block of the current height to the core, if it has arrived and is valid. */
   deliver(): void {
     const { chain, hold, sync, peers, forks, loop, penalize } = this.#options;
     const height = chain.head.height + 1;
-    // It is on its way to the disk, or is not to be taken.
+    // Already being written, or above the stop height.
     if (this.#deliveredHeight >= height || height > hold.stopHeight) return;
     const waiting = sync.take(height);
     if (waiting === undefined) return;
     const { block } = waiting.certified;
     const sender = peers.get(waiting.peerId)?.peer;
-    // Its parent may be another block than ours, and certified: then it is not the sender who is wrong.
+    // Its parent may be a certified block other than ours. That is a fork, not the sender's fault.
     if (sender !== undefined && block.lastCommit !== undefined)
       forks.past(sender, block.lastCommit);
     const blockHash = blockHashOf(block.header);
@@ -83,7 +82,7 @@ export class CatchUp {
       loop.feed({ type: "certifiedBlock", certified: waiting.certified, blockHash });
       return;
     }
-    // It is what its certificate commits, on the parent that is the head here: the sender is not to blame.
+    // The block is certified and builds on our head, so our state is wrong and the sender is not to blame.
     if (unproved === undefined && chain.isWholeSuccessor(block))
       this.#options.onDivergence({
         certified: waiting.certified,
@@ -95,8 +94,8 @@ export class CatchUp {
   }
 
   /**
-   * The decided block, and where catch-up brought it, the certified blocks after it that are here: they go
-   * into one write. What does not follow stays where it is: deliver() will say what is wrong with it.
+   * The blocks for one write: the decided one and, if it was fetched, the fetched blocks that follow it. An invalid
+   * one stays queued, and deliver() reports it later.
    */
   withFollowers(first: DecidedBlock): readonly DecidedBlock[] {
     const { chain, hold, sync } = this.#options;

@@ -1,5 +1,5 @@
-// Strangers that claim heights which do not exist, and never answer. A validator that lags behind must not
-// wait for them, however many they are and however often they come back.
+// Untrusted peers that claim heights which do not exist, and never answer. A validator that lags behind must not wait
+// for them, however many they are and however often they come back.
 
 import { expect, it } from "vitest";
 import { DriverNetwork, type LoosePeer } from "../../../test/driver-network.ts";
@@ -7,7 +7,7 @@ import type { TestNode } from "../../../test/driver-node.ts";
 
 const LIARS = 8;
 const CLAIM = { height: 2 ** 40, baseHeight: 1, blockHash: new Uint8Array(32).fill(1) };
-/** One range may wait for a second peer; the answers themselves take milliseconds. */
+/** One range may wait for a second peer; the responses themselves take milliseconds. */
 const CAUGHT_UP_MS = 3_000;
 
 it("do not hold up a validator that lags", () => {
@@ -19,7 +19,9 @@ it("do not hold up a validator that lags", () => {
   network.partition(others, [late]);
   network.untilHeight(60, ...others);
   const liars = Array.from({ length: LIARS }, () => network.loosePeer());
-  network.until("the liars are linked", () => liars.every((liar) => isLinked(liar, late)));
+  network.until("the dishonest peers are linked", () =>
+    liars.every((liar) => isLinked(liar, late)),
+  );
   // They speak first, and again and again.
   const lie = (): void => {
     for (const liar of liars)
@@ -49,7 +51,7 @@ it("are banned once a block was made that they claimed to have", () => {
   network.start();
   network.untilHeight(2);
   const liar = network.loosePeer();
-  network.until("the liar is linked", () => liar.links.length >= 4);
+  network.until("the dishonest peer is linked", () => liar.links.length >= 4);
   for (const node of network.nodes)
     liar.send(node, { type: "status", status: { ...CLAIM, height: 1_000 } });
   network.until("it is banned", () => liar.links.length === 0, 20_000);

@@ -44,7 +44,7 @@ function world(isValidator = false) {
 }
 
 describe("a claimed height", () => {
-  it("is a lie where a block below it was made long after the claim", () => {
+  it("is a lie if a block below it was made long after the claim", () => {
     const { clock, caught, claims, takes } = world();
     claims.claimed(PEER, 1_000);
     clock.advance(13_000);
@@ -79,7 +79,7 @@ describe("a claimed height", () => {
     expect(caught).toEqual([]);
   });
 
-  it("is not judged where its own clock was set meanwhile, or is off now", () => {
+  it("is not judged if its own clock was set meanwhile, or is off now", () => {
     for (const change of [{ aheadMs: 3_600_000 }, { aheadMs: -3_600_000 }, { offsetMs: 9_000 }]) {
       const { clock, own, caught, claims, takes } = world();
       claims.claimed(PEER, 1_000);

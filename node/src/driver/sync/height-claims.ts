@@ -17,7 +17,7 @@ import type { Clock, Peer } from "../../ports.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
 
-/** A lie by less than this is not told from a clock that is a little off; nor does it harm. */
+/** A smaller lie cannot be distinguished from clock error, and does no harm. */
 const SLACK_MS = 10_000;
 /** This node's clock, that of the validators, and the time of a block: each may be off by the precision. */
 const CLOCKS = 4;
@@ -33,7 +33,7 @@ export interface HeightClaimsOptions {
   readonly chain: { readonly head: Pick<ChainHead, "height" | "timestampMs"> };
   readonly peers: Pick<PeerBook, "get">;
   readonly precisionMs: number;
-  /** Our clock less that of the validators; undefined where they do not say. */
+  /** The offset between this node's clock and the validators'; undefined if it is unknown. */
   readonly offsetMs: () => number | undefined;
   readonly penalize: Penalize;
 }
@@ -84,7 +84,7 @@ export class HeightClaims {
     return this.#options.peers.get(id)?.validatorIndex === undefined;
   }
 
-  /** Whether the wall clock has gone otherwise than the monotonic one. */
+  /** Whether the wall clock was set since the claim. */
   #wasSetSince({ atMs, atMonotonicMs }: Claim): boolean {
     const { clock, precisionMs } = this.#options;
     const wallMs = clock.nowMs() - atMs;

@@ -41,7 +41,7 @@ it("says once a minute that no peer keeps the next block, and from where on they
   expect(said).toHaveLength(2);
 });
 
-it("is silent where one has it, and where nobody is ahead", () => {
+it("is silent if one has it, and if nobody is ahead", () => {
   watch.check();
   peer("behind", 10, 5);
   watch.check();

@@ -1,5 +1,5 @@
-// Says so where no peer keeps the next block: then this node can only join by snapshot (docs/adr/0025), and no
-// waiting helps. Called on each tick.
+// Logs an error if no peer keeps the next block. Waiting does not help then: the node can only join from a snapshot
+// (docs/adr/0025).
 
 import type { Clock, Log } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";

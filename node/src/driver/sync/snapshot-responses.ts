@@ -1,5 +1,5 @@
-// Answers to nodes that join by snapshot (docs/adr/0025). A chunk is read in the background; its sender is charged
-// for it when it is sent. Called by the intake's work lanes, so what strangers ask for waits for its turn.
+// Serves snapshots to joining nodes (docs/adr/0025). A chunk is read in the background, and charged to the peer that
+// requested it when it is sent.
 
 import { chunkCostMs } from "@timecoin/protocol/codec/frame-costs";
 import type { ChunkRequest, GetSnapshotMessage } from "@timecoin/protocol/codec/snapshot-frames";

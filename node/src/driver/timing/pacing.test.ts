@@ -24,7 +24,7 @@ describe("startDelayMs", () => {
     expect(startDelayMs(PACING, 4_000, false)).toBe(0);
   });
 
-  it("is the rest of minBlockMs where transactions wait", () => {
+  it("is the rest of minBlockMs if transactions wait", () => {
     expect(startDelayMs(PACING, 20, true)).toBe(30);
     expect(startDelayMs(PACING, 51, true)).toBe(0);
   });
@@ -178,7 +178,7 @@ describe("a validator out of step", () => {
       .at(0)
       .commits.slice(from)
       .map(({ certificate }) => certificate.round);
-    // Only where the validator that is down would lead; it is passed over after it failed.
+    // Only if the validator that is down would lead; it is passed over after it failed.
     expect(rounds.filter((round) => round > 0).length).toBeLessThanOrEqual(2);
     network.checkSafety();
   }
@@ -221,7 +221,7 @@ describe("a validator out of step", () => {
   });
 
   it("because a transaction reached it first waits for the others' next start", () => {
-    // An announcement, a request and the answer: 300 ms, as long as T_propose.
+    // An announcement, a request and the response: 300 ms, as long as T_propose.
     const network = new DriverNetwork({ parameters: PARAMETERS, delayMs: () => 100 });
     network.start();
     network.untilHeight(3);

@@ -1,19 +1,19 @@
-// When the next height begins: a fixed cadence of empty blocks, or as soon as minBlockMs allows where
-// transactions wait. Counted from the start of the last height, so that a slow height does not push all
-// later ones back: what it took beyond its time is made up by the next one, which does not wait. No more
-// than that: a chain that stood still does not run through empty blocks to catch up.
+// Decides when the next height begins: at a fixed interval for empty blocks, or after minBlockMs if transactions are
+// pending. Both count from the start of the previous height, so after a slow height the next one begins at once. No
+// more than that is made up: a chain that was halted does not race through empty blocks.
 //
-// Validators should begin together, and no validator should control the pace of empty blocks. So only three things end
-// the wait early:
-// - a transaction in this node's pool;
+// Validators should begin together, and none should control the pace of empty blocks. So only three things end the
+// wait early:
+// - a transaction in this node's mempool;
 // - a valid proposal of round 0 that holds a transaction;
-// - votes of more than f power at this height (CoreView.othersPower). One of those voters is honest and began in time.
-// An empty proposal does not end the wait, nor does a proposal of a later round. So while no transaction waits, two
-// starts of the first honest validator are at least emptyBlockIntervalMs apart.
+// - votes of more than f power at this height (CoreView.othersPower). One of those voters is honest and began in
+//   time.
+// So while no transaction is pending, two starts of the first honest validator are at least emptyBlockIntervalMs
+// apart.
 //
 // A node that began before the leader counts from the leader's start, which is the block's timestamp (Pace.received).
-// Otherwise it would always stay early, and give up each round before the proposal arrives. This only moves the node's
-// start later, and never into the future. Called by the driver.
+// Otherwise it would always stay early, and give up each round before the proposal arrives. This only moves the
+// node's start later, and never into the future.
 
 import type { UnixMs } from "@timecoin/protocol/types/chain";
 import type { Input } from "../../consensus/api.ts";
@@ -71,8 +71,8 @@ export class Pace {
   }
 
   /**
-   * A height is decided, and `more` after it are with it. Where the last of them had not begun here, others
-   * began it: the next one has its time, too.
+   * A height is decided; `more` if later ones are written with it. If the last of them never began here, the next
+   * interval counts from now.
    */
   decided(more: boolean): void {
     if (more || this.#options.core.step === "newHeight") this.begun();
@@ -93,14 +93,14 @@ export class Pace {
     else if (block.transactions.length > 0) this.hurry();
   }
 
-  /** The core has taken an input that was news. */
+  /** An input changed the core's state. */
   onNewInput(): void {
     const { timers, core } = this.#options;
-    // Of more than f power one is honest, and has begun.
+    // More than f power includes an honest validator, which has begun.
     if (timers.waitsForHeight && core.othersPower > core.faultyPower) this.hurry();
   }
 
-  /** The leader stamped its block as it began the height that has begun here, too. */
+  /** The block's timestamp is when the leader began this height. */
   #beganWith(stampMs: UnixMs): void {
     const { clock } = this.#options;
     const nowMs = clock.monotonicMs();

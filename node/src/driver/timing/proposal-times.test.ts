@@ -1,4 +1,4 @@
-// How long proposals take: what liars cannot do to it, how it rises and how it falls again.
+// How long proposals take: what dishonest peers cannot do to it, how it rises and how it falls again.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate";

@@ -1,15 +1,13 @@
-// How long proposals take, measured where they arrive: from this node's entering a round, when it begins to
-// wait, to the whole proposal, with all its transactions. A proposal that comes after its round, or after its
-// height, is measured all the same: that is how a node learns that it waits too little.
+// Measures how long proposals take: from when this node enters a round until it has the whole proposal. Proposals
+// that miss their round or height are measured too, which is how a node learns that its timeout is too short.
 //
-// X, what the set's proposals take, is the least time within which leaders of a quorum's power have recently
-// proposed (this node and those that have not led yet at 0). At least one honest leader is as slow as X or
-// slower, so up to f leaders that hold their proposals back cannot raise it; and f that hurry cannot keep
-// it below what the other q - f take. Of each leader the slowest proposal of the last two heights counts in
-// which it proposed: later rounds of a height offer smaller blocks. So when blocks become small again, X has
-// followed once every leader has led twice: after 2 n heights.
+// X is the shortest time within which leaders with a quorum of the power have recently proposed. This node, and
+// validators that have not led yet, count as 0. At least one honest leader is as slow as X, so f leaders that delay
+// cannot raise it, and f that hurry cannot push it below the time of the other q - f. For each leader, the slowest
+// proposal of its last two heights counts, because later rounds offer smaller blocks. So X follows shrinking blocks
+// once every leader has led twice: after 2n heights.
 //
-// Bounds: MAX_OPEN rounds that are waited for, SAMPLES for each validator of the last set.
+// Bounds: MAX_OPEN awaited rounds, and SAMPLES per validator of the last set.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
@@ -68,7 +66,7 @@ export class ProposalTimes {
     return this.#find(position, leader) !== undefined;
   }
 
-  /** The leader's proposal is here, whole; or it is given up, and took at least so long. */
+  /** The leader's proposal is here, whole; or it is given up, and took at least this long. */
   arrived({ height, round }: Position, leader: HashHex, nowMs: number): void {
     const position = { height, round };
     const open = this.#find(position, leader);
@@ -93,7 +91,7 @@ export class ProposalTimes {
     return quorumDelayMs(samples, quorumPower(totalPowerOf(validators))) ?? 0;
   }
 
-  /** Of a new set: forgets who has left. */
+  /** Forgets the validators that have left. */
   #follow(validators: ValidatorSet): void {
     if (validators === this.#set) return;
     this.#set = validators;

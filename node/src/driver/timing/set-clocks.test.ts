@@ -11,7 +11,7 @@ const INTERVAL_MS = 200;
 it.each([
   ["back", -HOUR_MS],
   ["forward", HOUR_MS],
-])("goes on in seconds where all clocks are set %s by an hour, and returns", (_, byMs) => {
+])("goes on in seconds if all clocks are set %s by an hour, and returns", (_, byMs) => {
   const network = new DriverNetwork({ fullNodes: 1 });
   network.start();
   network.untilHeight(5);

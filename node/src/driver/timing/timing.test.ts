@@ -1,4 +1,4 @@
-// Measured timeouts: what the quantile promises against liars, and whole nodes on slow links.
+// Measured timeouts: what the quantile promises against dishonest peers, and whole nodes on slow links.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate";
@@ -27,7 +27,7 @@ describe("quorumDelayMs", () => {
     expect(quorumDelayMs([], 1)).toBeUndefined();
   });
 
-  it("stays among the honest delays, whatever f liars claim", () => {
+  it("stays among the honest delays, whatever f Byzantine validators claim", () => {
     const world = fc.integer({ min: 1, max: 31 }).chain((count) =>
       fc.record({
         delays: fc.array(fc.nat(5_000), { minLength: count, maxLength: count }),
@@ -104,7 +104,7 @@ describe("delayTo", () => {
     expect(delayAfter(4, [...steady, 400, 400, 400, 400, 400])).toBeGreaterThanOrEqual(200);
   });
 
-  it("is doubled where no fault is tolerated", () => {
+  it("is doubled if no fault is tolerated", () => {
     const steady = Array<number>(9).fill(100);
     expect(delayAfter(3, steady)).toBe(100);
     expect(delayAfter(4, steady)).toBe(50);
@@ -150,7 +150,7 @@ describe("on slow links", () => {
     expect(rounds.filter((round) => round > 0)).toEqual([]);
   });
 
-  it("they stay as configured where they are frozen", () => {
+  it("they stay as configured if they are frozen", () => {
     const rounds = roundsAt400Ms(false, 3, 5);
     expect(Math.min(...rounds)).toBeGreaterThan(0);
   });

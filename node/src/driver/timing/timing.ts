@@ -1,15 +1,14 @@
-// How long this node waits for others, measured (docs/reference/protocol.md#timeouts): the timeouts of a height follow
-// the delay to the other validators, the time that proposals take to come and the time that blocks take to
-// check. They touch liveness only, so every node may have its own, and a replay may run with others.
+// Adaptive timeouts (docs/reference/protocol.md#timeouts). They affect only liveness, so each node may have its own,
+// and a replay may run with different ones.
 //
-// D, the delay, is the least time within which validators of a quorum's power (this one at 0) answer one
-// way: half of (round trip + 4 x deviation) of each, as RFC 6298 would wait for an answer, and for one
-// without a link of its own the lateness of its votes (vote-times.ts). Where fewer than a quorum are measured
-// there is no D, and a guess by the size of the set stands for it (all-to-all.ts).
-// X is what proposals take (proposal-times.ts): a round trip of 20 bytes says nothing of a
-// block of a megabyte. Up to f liars can neither raise D or X above the slowest honest validator's, nor
-// starve them. P is the time of a block check. Then T_propose = max(2 D + P, 1.25 X) and T_vote = 1.5 D.
-// The configured timeouts are the least ones. Called by the driver and the intake.
+// T_propose = max(2 D + P, 1.25 X) and T_vote = 1.5 D, but at least the configured timeouts.
+// - D is the shortest one-way delay within which a quorum of the power is reached, with this node at 0. For a link it
+//   is half of (round trip + 4 deviations), as in RFC 6298. For a validator without a link it is the lateness of its
+//   votes (vote-times.ts). If less than a quorum is measured, an estimate from the size of the set is used
+//   (peers/all-to-all.ts).
+// - X is the time that proposals take (proposal-times.ts). A 20-byte ping does not predict a block of a megabyte.
+// - P is the time to validate a block.
+// Up to f Byzantine validators can neither raise D or X above the slowest honest validator's, nor starve them.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { faultyPower, quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
@@ -23,7 +22,7 @@ import { type Position, ProposalTimes } from "./proposal-times.ts";
 import { quorumDelayMs } from "./quorum-delay.ts";
 import { VoteTimes } from "./vote-times.ts";
 
-/** Measured timeouts end here, before they grow by the round; configured ones may lie above. */
+/** The cap on measured timeouts, before they grow with the round. Configured ones may be higher. */
 const MAX_PROPOSE_MS = 5_000;
 const MAX_VOTE_MS = 3_000;
 /** A block that is a little larger, or comes a little later, than the last ones is still waited for. */
@@ -73,7 +72,7 @@ export class Timing {
     this.#validations++;
   }
 
-  /** A round has begun here: the proposal of the leader with this public key is waited for; undefined: of none. */
+  /** A round has begun, and this leader's proposal is awaited. Undefined if this node leads. */
   entered(position: Position, leader: Uint8Array | undefined): void {
     const key = leader === undefined ? undefined : toHex(leader);
     this.#proposals.entered(position, key, this.#nowMs());
@@ -94,14 +93,14 @@ export class Timing {
     this.#votes.voted(vote, this.#nowMs());
   }
 
-  /** The first vote for its place of the validator with this public key, verified, by the link of another one. */
+  /** A new, verified vote of this validator that another one has forwarded. */
   heardVote(vote: Vote, publicKey: Uint8Array): void {
     this.#votes.heard(vote, toHex(publicKey), this.#nowMs());
   }
 
   /**
    * The timeouts of a height of `validators`, seen from member `self` (or from outside).
-   * @param voteHops 2 where votes go by way of the leader: T_vote is twice as long then.
+   * @param voteHops 2 if votes go by way of the leader: T_vote is twice as long then.
    */
   timeouts(
     validators: ValidatorSet,

@@ -1,10 +1,8 @@
-// How much later than this node's own votes those of others come, by whatever way: the delay to validators
-// without a link of their own, whose round trips nobody can measure. A vote counts where it is for the block
-// that this node voted for: both then waited for the same messages. Nil votes follow timeouts, so they would
-// only tell how long others wait, and two nodes would learn longer and longer times from each other.
+// Estimates the delay to validators without a direct link, from how much later their forwarded votes arrive than this
+// node's own. Only votes for the block that this node voted for count, because both then waited for the same
+// messages. Nil votes follow timeouts, so two nodes would learn ever longer delays from each other.
 //
-// Bounds: this node's votes of the last MAX_OWN places, and the samples of median.ts for each validator of the last sets.
-// Called by timing.ts, with verified first votes that came by another validator's link.
+// Bounds: this node's last MAX_OWN votes, and one median window per validator.
 
 import { equalBytes, isZero } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -29,7 +27,7 @@ export class VoteTimes {
     this.#own = [...this.#own.slice(1 - MAX_OWN), vote];
   }
 
-  /** The first vote of another validator for its place. */
+  /** Another validator's first vote of its round and type. */
   heard(vote: Vote, validator: HashHex, nowMs: number): void {
     const newest = this.#own.at(-1);
     if (newest === undefined || isZero(vote.blockHash)) return;
@@ -42,7 +40,7 @@ export class VoteTimes {
     }
   }
 
-  /** The delay as round trips would give it (median + 4 deviations); undefined where nothing was heard. */
+  /** The delay as round trips would give it (median + 4 deviations); undefined if nothing was heard. */
   delayMs(validator: HashHex): number | undefined {
     const samples = this.#latenessMs.get(validator);
     if (samples === undefined) return undefined;
@@ -50,7 +48,7 @@ export class VoteTimes {
     return middleMs + 4 * deviationMs(samples, middleMs);
   }
 
-  /** Forgets who is no validator any more. */
+  /** Forgets who is not a validator any more. */
   follow(validators: ValidatorSet): void {
     if (this.#latenessMs.size === 0) return;
     const keys = new Set(validators.map(({ publicKey }) => toHex(publicKey)));

@@ -5,7 +5,7 @@ import { GRACE_MS, LateResponses } from "./late-responses.ts";
 const ASKED_MS = 2_000;
 const lateAt = (nowMs: number) => ({ sentAtMs: nowMs - ASKED_MS, nowMs });
 
-describe("late answers", () => {
+describe("late responses", () => {
   it("keep their peer from being asked anything else, as long as there is patience", () => {
     const late = new LateResponses();
     expect(late.isAwaited("a", 0)).toBe(false);
@@ -26,16 +26,16 @@ describe("late answers", () => {
     expect(late.delivered("a", "x", 60_000)).toBe(false);
   });
 
-  it("that do not come are lies of a peer that goes on announcing, each question once", () => {
+  it("that do not come are lies of a peer that goes on announcing, each request once", () => {
     const late = new LateResponses();
     for (const peer of ["goes on", "is silent"]) late.add(peer, new Set(["x"]), lateAt(0));
     late.heard("goes on", 1_000);
-    expect(late.lies(1_000 + GRACE_MS - 1)).toEqual([]);
-    expect(late.lies(1_000 + GRACE_MS)).toEqual([{ peerId: "goes on", ids: new Set(["x"]) }]);
-    expect(late.lies(1_000_000)).toEqual([]);
+    expect(late.defaulted(1_000 + GRACE_MS - 1)).toEqual([]);
+    expect(late.defaulted(1_000 + GRACE_MS)).toEqual([{ peerId: "goes on", ids: new Set(["x"]) }]);
+    expect(late.defaulted(1_000_000)).toEqual([]);
   });
 
-  // Four whole questions ban a peer, two of one whose neighbours lied.
+  // Four whole requests ban a peer, two of one whose neighbours lied.
   it.each([
     [9_500, 0],
     [18_000, 1],
@@ -51,12 +51,12 @@ describe("late answers", () => {
           let asked = 0;
           for (let nowMs = ASKED_MS; nowMs < 600_000; nowMs += 500) {
             late.heard("a", nowMs);
-            lies += late.lies(nowMs).length;
+            lies += late.defaulted(nowMs).length;
             while (due[0] !== undefined && due[0].atMs <= nowMs)
               expect(late.delivered("a", due.shift()?.id ?? "", nowMs)).toBe(true);
             const isAsked = due.some(({ atMs }) => atMs - delayMs + ASKED_MS > nowMs);
             if (late.isAwaited("a", nowMs) || isAsked) continue;
-            // The question of two seconds ago is late by now.
+            // The request of two seconds ago is late by now.
             const id = `id${asked++}`;
             due.push({ id, atMs: nowMs - ASKED_MS + delayMs });
             late.add("a", new Set([id]), lateAt(nowMs));

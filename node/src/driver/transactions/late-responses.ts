@@ -1,13 +1,13 @@
-// Tracks requests for transactions that were not answered in time (tx-wants.ts). A slow peer may still answer. Its
-// transactions then count, and it gets more time from then on. A peer that keeps announcing but does not answer is a
-// liar. A silent peer is not a liar: its link may be cut, so that it never saw the request.
+// Tracks requests for transactions that timed out (tx-wants.ts). A slow peer may still respond. Its transactions then
+// count, and it gets more time from then on. A peer that keeps announcing but does not respond has defaulted. A
+// silent peer has not: its link may be cut, so that it never saw the request.
 //
-// Bound: MAX_LATE questions of each link. Pure; the caller brings the time. Called by tx-relay.ts.
+// Bound: MAX_LATE requests per link. Pure: the caller supplies the time.
 
 import type { HashHex } from "@timecoin/protocol/types/chain";
 
 const MAX_LATE = 4;
-/** From the first announcement after the question's time until it counts as a lie, at first. */
+/** The initial grace period, counted from the peer's first announcement after the timeout. */
 export const GRACE_MS = 8_000;
 const MAX_GRACE_MS = 60_000;
 
@@ -30,7 +30,7 @@ interface Peer {
 export class LateResponses {
   readonly #peers = new Map<string, Peer>();
 
-  /** This question, put at `sentAtMs`, has got no answer in its time. */
+  /** Records a request that has timed out. */
   add(peerId: string, ids: ReadonlySet<HashHex>, at: { sentAtMs: number; nowMs: number }): void {
     const peer = this.#peers.get(peerId) ?? { late: [], gracePeriodMs: GRACE_MS };
     this.#peers.set(peerId, peer);
@@ -50,7 +50,7 @@ export class LateResponses {
     for (const late of this.#peers.get(peerId)?.late ?? []) late.heardAtMs ??= nowMs;
   }
 
-  /** A body came: whether it answers a late question. */
+  /** Whether a received transaction belongs to a late request. */
   delivered(peerId: string, hex: HashHex, nowMs: number): boolean {
     const peer = this.#peers.get(peerId);
     const late = peer?.late.find(({ ids }) => ids.has(hex));
@@ -62,7 +62,7 @@ export class LateResponses {
     return true;
   }
 
-  /** Whether its answer is still awaited, so that it is asked nothing else. */
+  /** Whether its response is still awaited, so that it is asked nothing else. */
   isAwaited(peerId: string, nowMs: number): boolean {
     const peer = this.#peers.get(peerId);
     const last = peer?.late.at(-1);
@@ -70,18 +70,20 @@ export class LateResponses {
     return nowMs - last.sinceMs < peer.gracePeriodMs;
   }
 
-  /** The peers that have lied, and the ids that did not come; each question once. */
-  lies(nowMs: number): readonly { readonly peerId: string; readonly ids: ReadonlySet<HashHex> }[] {
-    const lies: { peerId: string; ids: ReadonlySet<HashHex> }[] = [];
+  /** The peers whose grace period is over, with the undelivered ids. Each request is returned once. */
+  defaulted(
+    nowMs: number,
+  ): readonly { readonly peerId: string; readonly ids: ReadonlySet<HashHex> }[] {
+    const defaulted: { peerId: string; ids: ReadonlySet<HashHex> }[] = [];
     for (const [peerId, { late, gracePeriodMs }] of this.#peers) {
       for (const each of late) {
         const { heardAtMs, isSettled, ids } = each;
         if (isSettled || heardAtMs === undefined || nowMs - heardAtMs < gracePeriodMs) continue;
         each.isSettled = true;
-        lies.push({ peerId, ids });
+        defaulted.push({ peerId, ids });
       }
     }
-    return lies;
+    return defaulted;
   }
 
   disconnected(peerId: string): void {

@@ -1,7 +1,7 @@
-// Tells peers the ids of transactions that are new here. The first one goes out at once, so that a payment to a quiet
-// network reaches the next leader before it builds; those that follow within BATCH_MS go together.
+// Announces the ids of new transactions. The first goes out at once, so that a payment to an idle network reaches the
+// next leader before it builds its block. Those that follow within BATCH_MS are batched.
 //
-// Bounds: MAX_PENDING ids wait; FAN_OUT links are told at a time. Called by tx-relay.ts.
+// Bounds: MAX_PENDING ids wait, and each batch goes to FAN_OUT links.
 
 import { fromHex } from "@timecoin/protocol/codec/hex";
 import type { HashHex } from "@timecoin/protocol/types/chain";
@@ -13,7 +13,7 @@ import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 
 const BATCH_MS = 100;
-/** A client's batch is taken within it, and announced as one. */
+/** Long enough to admit a client's batch, so that it is announced as one. */
 const AT_ONCE_MS = 5;
 const FAN_OUT = 8;
 const MAX_PENDING = 20_000;

@@ -153,7 +153,7 @@ describe("TxRelay", () => {
     expect(relay.submit(txOf(0))).toMatchObject({ code: "TX_KNOWN" });
   });
 
-  it("has a validator's new transactions verified ahead, one answer's worth, and no stranger's", () => {
+  it("has a validator's new transactions verified ahead, one response's worth, and no untrusted peer's", () => {
     const txs = Array.from({ length: 300 }, (_, i) => txOf(i));
     const [validators, strangers] = [world(1, { areValidators: true }), world(1)];
     for (const { relay, receive, all } of [validators, strangers]) {
@@ -227,7 +227,7 @@ describe("TxRelay", () => {
     ]);
   });
 
-  it("takes a body once, and only where it asked for it", () => {
+  it("takes a body once, and only if it asked for it", () => {
     const { relay, receive, all, held, metrics } = world();
     const [asked, unasked] = [txOf(0), txOf(1)];
     relay.announced(first(all), [witnessIdOf(asked)]);
@@ -239,7 +239,7 @@ describe("TxRelay", () => {
     expect(metrics.value("mempool_admitted_total", { source: "peer" })).toBe(1);
   });
 
-  it("has a stranger asked for a hundred at once, and remembers a thousand of what it announces", () => {
+  it("has an untrusted peer asked for a hundred at once, and remembers a thousand of what it announces", () => {
     const { clock, relay, all, idsSent, metrics } = world();
     for (let i = 0; i < 3; i++) {
       const ids = Array.from({ length: MAX_TX_IDS }, (_, j) => witnessIdOf(txOf(i * 1_000 + j)));
@@ -271,7 +271,7 @@ describe("TxRelay", () => {
     expect(held.has(idOf(payment))).toBe(true);
   });
 
-  it("lets the work of a peer that does not deliver wait, and charges it where it goes on announcing", () => {
+  it("lets the work of a peer that does not deliver wait, and charges it if it goes on announcing", () => {
     const { clock, relay, all, charges } = world();
     const ids = Array.from({ length: 60 }, (_, i) => witnessIdOf(txOf(i)));
     const check = (afterMs: number): void => {
@@ -293,7 +293,7 @@ describe("TxRelay", () => {
     expect(charges.filter(({ points }) => points > 0).length).toBe(1);
   });
 
-  it("asks a stranger nothing else while it owes an answer, for ten seconds", () => {
+  it("asks an untrusted peer nothing else while it owes a response, for ten seconds", () => {
     const { clock, relay, all, idsSent } = world();
     relay.announced(
       first(all),
@@ -326,7 +326,7 @@ describe("TxRelay", () => {
         Array.from({ length: 100 }, (_, j) => witnessIdOf(txOf(100 * i + j))),
       );
       tick(LATE_MS);
-      // It answers every question, each 9 s after it was put or later.
+      // It answers every request, each 9 s after it was put or later.
       const questions = sent.flatMap(({ message }) => (message.type === "getTxs" ? [message] : []));
       for (const { witnessIds } of questions.slice(answered)) {
         const wanted = new Set(witnessIds.map(toHex));
@@ -391,7 +391,7 @@ describe("TxRelay", () => {
     expect(charges).toEqual([]);
   });
 
-  it("asks again for what an answer had no room for", () => {
+  it("asks again for what a response had no capacity for", () => {
     const { relay, receive, all, held, idsSent } = world();
     relay.announced(first(all), [witnessIdOf(txOf(0)), witnessIdOf(txOf(1))]);
     receive(first(all), [txOf(0)]);
@@ -464,7 +464,7 @@ describe("TxRelay", () => {
     ]);
   });
 
-  it("answers with what it has, within the size of one answer", () => {
+  it("answers with what it has, within the size of one response", () => {
     const { relay, all, held, sent } = world();
     const large = (i: number): Transaction => {
       const tx = txOf(i);
@@ -502,7 +502,7 @@ describe("TxRelay", () => {
   });
 });
 
-describe("a block that overtakes an answer", () => {
+describe("a block that overtakes a response", () => {
   const blockOf = (...txs: readonly Transaction[]) => ({
     txids: txs.map(({ body }) => txidOf(body)),
     witnessIds: txs.map(witnessIdOf),
@@ -520,7 +520,7 @@ describe("a block that overtakes an answer", () => {
     expect([...held.keys()]).toEqual([idOf(left)]);
   });
 
-  it("ends the question, so that the next one is asked at once", () => {
+  it("ends the request, so that the next one is asked at once", () => {
     const { relay, all, idsSent } = world(1);
     relay.announced(first(all), [txOf(0), txOf(1)].map(witnessIdOf));
     relay.announced(first(all), [witnessIdOf(txOf(2))]);
@@ -552,7 +552,7 @@ it.each([
   },
 );
 
-it("takes the late answer of a validator, and does not let its work wait", () => {
+it("takes the late response of a validator, and does not let its work wait", () => {
   const { relay, receive, all, clock, held, charges } = world(1, { areValidators: true });
   relay.announced(first(all), [witnessIdOf(txOf(0))]);
   clock.advance(2_000);

@@ -1,8 +1,9 @@
-// Transactions between peers: batched id announcements, bodies on request (docs/reference/protocol.md#messages). An id is
-// announced when the transaction enters the pool, and again where blocks pass it over. A peer that lacks it asks for it.
+// The transactions feature: ids are announced in batches, and bodies are sent on request
+// (docs/reference/protocol.md#messages). An id is announced when its transaction enters the mempool, and again if
+// blocks skip it.
 //
-// Bounds: of each peer a quota of ids is remembered (tx-wants.ts); an
-// answer holds at most MAX_SYNC_ANSWER_BYTES, and is made only where the link has room.
+// Bounds: a quota of announced ids per peer (tx-wants.ts). A response holds at most MAX_SYNC_ANSWER_BYTES, and is
+// sent only if the link has capacity.
 
 import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
 import { transactionCostMs } from "@timecoin/protocol/codec/frame-costs";
@@ -28,26 +29,26 @@ import { LateResponses } from "./late-responses.ts";
 import { TxAnnouncements } from "./tx-announcements.ts";
 import { RESPONSE_MS, TxWants, type WantLimits } from "./tx-wants.ts";
 
-/** At least so many of the last blocks' ids are known, and at most twice as many. */
+/** Between this many and twice as many committed ids are remembered. */
 const FINAL_IDS = 10_000;
-/** A question and its answer both wait behind consensus, each for up to two T_propose. */
+/** A request and its response both wait behind consensus, each for up to two T_propose. */
 const GRACE_PROPOSALS = 4;
 
-/** A peer's own questions wait while its answer is checked. With 1,000 in an answer they waited too long. */
+/** A peer's own requests wait while its response is checked. With 1,000 per response they waited too long. */
 const VALIDATOR_WANTS: WantLimits = { perRequest: 250, offers: 20_000 };
 const UNTRUSTED_WANTS: WantLimits = { perRequest: 100, offers: 1_000 };
 
-/** Of ids in a row that a peer announced and did not deliver, one point for each so many. */
+/** One penalty point for this many consecutive ids that a peer announced and did not deliver. */
 const IDS_PER_POINT = 4;
-/** So many are forgiven who brought something: an honest pool drops what it has announced where it is full. */
+/** Forgiven after each delivery: an honest mempool drops announced transactions when it is full. */
 const FORGIVEN_IDS = UNTRUSTED_WANTS.perRequest;
-/** Of one peer, transactions that wait for their parents for free. */
+/** Transactions per peer that may wait for their parents without a penalty. */
 const FREE_EARLY = 50;
-/** A peer that did not deliver waits so long for each id, and MAX_HOLD_MS at most. */
+/** A peer's work is delayed this long per undelivered id, up to MAX_HOLD_MS. */
 const HOLD_MS_PER_ID = 5;
 const MAX_HOLD_MS = 1_000;
 
-/** What is wrong with a transaction whatever the chain's state: a peer that passes it on has not checked it. */
+/** Errors that do not depend on the chain's state. A peer that relays such a transaction has not checked it. */
 const FAULTS: ReadonlySet<string> = new Set([
   "TX_VERSION",
   "TX_STRUCTURE",
@@ -70,7 +71,7 @@ export interface TxPool {
   get(witnessId: HashHex): CheckedTransaction | undefined;
   /** Validates against the committed state and keeps the transaction, or says why not. */
   admit(tx: IdentifiedTx): Result<CheckedTransaction>;
-  /** Is told what will be offered to `admit` soon. */
+  /** A hint of what will soon be passed to `admit`. */
   readonly verifyAhead?: TxRules["verifyAhead"];
   /** Witness ids of those that the last block could have taken and did not, the oldest first. */
   passedOver(limit: number): readonly HashHex[];
@@ -100,7 +101,7 @@ export interface TxRelayOptions {
   readonly delayWork: (peer: Peer, ms: number) => void;
   /** Whether a transaction of this id is in the chain. */
   readonly isFinal: (txid: Uint8Array) => boolean;
-  /** Whether this node's head is about as new as the chain: a node that lags cannot tell what is of use. */
+  /** Whether this node is near the tip. A lagging node cannot judge which transactions are useful. */
   readonly isHeadRecent: () => boolean;
   /** A transaction entered the pool. */
   readonly onAdmitted: () => void;
@@ -149,11 +150,11 @@ export class TxRelay implements Feature<TxType> {
     const { txid, witnessId } = admitted.value;
     this.#announcements.add(toHex(witnessId));
     this.#options.onAdmitted();
-    if (this.#early.size > 0) this.#bringIn(toHex(txid));
+    if (this.#early.size > 0) this.#admitChildren(toHex(txid));
     return ok(txid);
   }
 
-  /** Ids that a peer has: asks for those that are neither here nor on their way. */
+  /** Requests the announced transactions that are neither known nor already requested. */
   announced(peer: Peer, witnessIds: readonly Uint8Array[]): void {
     const { metrics, clock } = this.#options;
     const limits = this.#isValidator(peer.id) ? VALIDATOR_WANTS : UNTRUSTED_WANTS;
@@ -161,13 +162,13 @@ export class TxRelay implements Feature<TxType> {
     let refused = 0;
     for (const id of witnessIds) {
       const hex = toHex(id);
-      if (!this.#isHere(hex) && !this.#wants.offered(peer.id, hex, { id, limits })) refused++;
+      if (!this.#isKnown(hex) && !this.#wants.offered(peer.id, hex, { id, limits })) refused++;
     }
     if (refused > 0) metrics.count("p2p_dropped_total", { reason: "txIdsQuota" }, refused);
     this.#ask(peer.id);
   }
 
-  /** Answers a peer's request with what is here and fits. */
+  /** Responds with the requested transactions that are in the mempool and fit. */
   requested(peer: Peer, witnessIds: readonly Uint8Array[]): void {
     if (!hasSendCapacity(this.#options, peer.id)) return;
     const transactions: Transaction[] = [];
@@ -182,19 +183,20 @@ export class TxRelay implements Feature<TxType> {
     if (transactions.length > 0) this.#options.outbound.to(peer.id, { type: "txs", transactions });
   }
 
-  /** Takes bodies, one a piece; of a stranger only those that were asked for count. What a piece costs at least, in ms. */
+  /** Admits one transaction per piece of work. From an untrusted peer only requested ones count. */
   received(peer: Peer, transactions: readonly Transaction[]): Work {
-    // Not for strangers: the work of other threads is in nobody's budget.
+    // Not for untrusted peers: no budget covers the work of other threads.
     const most = this.#isValidator(peer.id) ? VALIDATOR_WANTS.perRequest : 0;
     const named = transactions.slice(0, most).map(identify);
-    const isNew = ({ witnessId }: IdentifiedTx): boolean => !this.#isHere(toHex(witnessId));
+    const isNew = ({ witnessId }: IdentifiedTx): boolean => !this.#isKnown(toHex(witnessId));
     this.#options.pool.verifyAhead?.(named.filter(isNew));
     let next = 0;
     return () => {
       const tx = transactions[next++];
       if (tx !== undefined) {
         // Its link is closed: the rest of what it sent is of no interest.
-        if (!this.#body(peer, named[next - 1] ?? identify(tx))) next = transactions.length + 1;
+        if (!this.#onTransaction(peer, named[next - 1] ?? identify(tx)))
+          next = transactions.length + 1;
         return transactionCostMs(transactionSizeBytes(tx));
       }
       if (next > transactions.length + 1) return undefined;
@@ -204,17 +206,17 @@ export class TxRelay implements Feature<TxType> {
     };
   }
 
-  /** All that waits here is announced to a peer that has just come. */
+  /** Announces pending transactions to a new peer. */
   greet(peer: Peer, witnessIds: readonly HashHex[]): void {
     const ids = witnessIds.slice(0, MAX_TX_IDS).map((hex) => fromHex(hex, 32));
     if (ids.length > 0) this.#options.outbound.to(peer.id, { type: "txIds", witnessIds: ids });
   }
 
-  /** A block is final. Those that wait for its transactions can come in, and what it passed over is said again. */
+  /** Admits the children of a committed block's transactions, and announces again what the block skipped. */
   committed({ txids, witnessIds }: Pick<AppliedBlock, "txids" | "witnessIds">): void {
     for (const id of witnessIds) this.#final.add(toHex(id));
-    if (this.#early.size > 0) for (const txid of txids) this.#bringIn(toHex(txid));
-    this.#wants.dropSettled((hex) => this.#isHere(hex));
+    if (this.#early.size > 0) for (const txid of txids) this.#admitChildren(toHex(txid));
+    this.#wants.dropSettled((hex) => this.#isKnown(hex));
     for (const peerId of this.#wants.announcers()) this.#ask(peerId);
     const nowMs = this.#options.clock.monotonicMs();
     if (nowMs - this.#reannouncedAtMs < this.#gracePeriodMs()) return;
@@ -224,7 +226,7 @@ export class TxRelay implements Feature<TxType> {
     for (const witnessId of passedOver) this.#announcements.add(witnessId);
   }
 
-  /** From time to time: a peer that does not deliver waits, and in the end is charged; the next one is asked. */
+  /** Delays, and eventually penalizes, peers that do not deliver, and asks the next peer. */
   onTick(): void {
     const { clock, peers } = this.#options;
     const nowMs = clock.monotonicMs();
@@ -234,12 +236,12 @@ export class TxRelay implements Feature<TxType> {
     for (const { peerId, ids, sentAtMs } of this.#wants.overdue(nowMs, responseMs)) {
       const peer = peers.get(peerId)?.peer;
       const missing = this.#missing(ids);
-      // A late validator is not held: its answer and its own questions would wait, and be late in turn.
+      // A late validator is not held: its response and its own requests would wait, and be late in turn.
       if (peer === undefined || missing.size === 0 || this.#isValidator(peerId)) continue;
       this.#hold(peer, missing.size);
       this.#late.add(peerId, missing, { sentAtMs, nowMs });
     }
-    for (const { peerId, ids } of this.#late.lies(nowMs)) {
+    for (const { peerId, ids } of this.#late.defaulted(nowMs)) {
       const peer = peers.get(peerId)?.peer;
       if (peer !== undefined) this.#charge(peer, this.#missing(ids).size);
     }
@@ -258,20 +260,20 @@ export class TxRelay implements Feature<TxType> {
   }
 
   /**
-   * After so long a validator's answer is given up, and what blocks pass over is announced again. It follows the
-   * measured timeouts: in an overloaded network a fixed time had each body sent six times.
+   * The timeout of a request to a validator, and the interval for announcing skipped transactions again. It follows
+   * the measured timeouts: with a fixed time, an overloaded network sent each body six times.
    */
   #gracePeriodMs(): number {
     return Math.max(RESPONSE_MS, GRACE_PROPOSALS * this.#options.core.proposeMs);
   }
 
-  #isHere(hex: HashHex): boolean {
+  #isKnown(hex: HashHex): boolean {
     return this.#options.pool.has(hex) || this.#early.has(hex) || this.#final.has(hex);
   }
 
-  /** What a block took meanwhile nobody holds any more. */
+  /** Leaves out what has arrived or been committed since: no peer holds the latter any more. */
   #missing(ids: ReadonlySet<HashHex>): ReadonlySet<HashHex> {
-    return new Set([...ids].filter((hex) => !this.#isHere(hex)));
+    return new Set([...ids].filter((hex) => !this.#isKnown(hex)));
   }
 
   #isValidator(peerId: string): boolean {
@@ -282,23 +284,23 @@ export class TxRelay implements Feature<TxType> {
     const { clock, outbound } = this.#options;
     const nowMs = clock.monotonicMs();
     if (this.#late.isAwaited(peerId, nowMs)) return;
-    const isHere = (hex: HashHex): boolean => this.#isHere(hex);
+    const isHere = (hex: HashHex): boolean => this.#isKnown(hex);
     const witnessIds = this.#wants.request(peerId, nowMs, isHere);
     if (witnessIds.length > 0) outbound.to(peerId, { type: "getTxs", witnessIds });
   }
 
-  /** False where it proves that its sender does not check what it passes on. */
-  #body(peer: Peer, identified: IdentifiedTx): boolean {
+  /** False if the transaction proves that its sender relays without checking. */
+  #onTransaction(peer: Peer, identified: IdentifiedTx): boolean {
     const nowMs = this.#options.clock.monotonicMs();
     const witnessId = toHex(identified.witnessId);
     const isAsked =
       this.#wants.delivered(peer.id, witnessId) || this.#late.delivered(peer.id, witnessId, nowMs);
-    // A validator's late answer counts, too. It has one answer for each question (open-requests.ts).
+    // A validator's late response counts too. It can send only one per request (peers/open-requests.ts).
     if (!isAsked && !this.#isValidator(peer.id)) {
       this.#options.metrics.count("p2p_dropped_total", { reason: "unsolicited" });
       return true;
     }
-    // A block has overtaken the answer. That is no fault of the peer, and under load it happens all the time.
+    // A block has overtaken the response. That is no fault of the peer, and under load it happens all the time.
     if (this.#final.has(witnessId)) return true;
     const taken = this.#take(identified, "peer");
     if (taken.ok || taken.code === "TX_KNOWN") this.#undelivered.set(peer.id, -FORGIVEN_IDS);
@@ -306,9 +308,9 @@ export class TxRelay implements Feature<TxType> {
       this.#relayedInvalid(peer, taken.code);
       return false;
     } else if (taken.code === "TX_INPUT_MISSING") {
-      // It spends what is not here yet, or what is not there any more, or what never was.
+      // An input is not here yet, is already spent, or never existed.
       const isFinal = this.#options.isFinal(identified.txid);
-      // A validator's late answer may hold what became final long ago.
+      // A validator's late response may hold what became final long ago.
       if (!isFinal || !this.#isValidator(peer.id)) this.#hold(peer, 1);
       if (isFinal) return true;
       if (this.#early.countOf(peer.id) >= FREE_EARLY) this.#charge(peer, 1);
@@ -321,12 +323,12 @@ export class TxRelay implements Feature<TxType> {
     this.#options.penalize(peer, violation(`a transaction that nobody may pass on: ${code}`));
   }
 
-  /** The peer's work waits for so many that did not come, or that are of no use. */
+  /** Delays the peer's work for this many undelivered or unusable transactions. */
   #hold(peer: Peer, ids: number): void {
     this.#options.delayWork(peer, Math.min(MAX_HOLD_MS, ids * HOLD_MS_PER_ID));
   }
 
-  /** The peer announced so many that it never brought, or whose inputs nobody knows. */
+  /** Penalizes the peer for this many transactions that were undelivered or have unknown inputs. */
   #charge(peer: Peer, ids: number): void {
     if (!this.#options.isHeadRecent()) return;
     const before = this.#undelivered.get(peer.id) ?? 0;
@@ -338,8 +340,8 @@ export class TxRelay implements Feature<TxType> {
     if (points > 0) this.#options.penalize(peer, { severity: "misbehavior", points, reason });
   }
 
-  /** This transaction is in the pool or in the chain: takes in those that came before it. */
-  #bringIn(txid: HashHex): void {
+  /** Admits the transactions that arrived before this parent of theirs. */
+  #admitChildren(txid: HashHex): void {
     for (const { tx, peerId, ...early } of this.#early.takeChildrenOf(txid)) {
       const taken = this.#take(identify(tx), "peer");
       const peer = this.#options.peers.get(peerId)?.peer;
@@ -351,7 +353,7 @@ export class TxRelay implements Feature<TxType> {
   }
 }
 
-/** The last ids that were added: `most` at least and twice as many at most. */
+/** Remembers between `most` and twice as many of the latest ids, in two sets that take turns. */
 export class RecentIds {
   readonly #most: number;
   #newer = new Set<HashHex>();

@@ -23,7 +23,7 @@ const step = fc.oneof(
 );
 
 describe("TxWants", () => {
-  it("asks a peer one question at a time, each id of one peer, and forgets what nobody has", () => {
+  it("asks a peer one request at a time, each id of one peer, and forgets what nobody has", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
         const wants = new TxWants();

@@ -1,14 +1,14 @@
-// Which transactions are wanted and who has them: ids that peers announced and that are not here. Each is asked
-// of one peer at a time; where that one does not deliver, of the next that announced it. What always holds:
-// - a peer is asked one question at a time, of at most `perRequest` ids;
-// - of each peer at most `offers` ids are remembered, so a flood of ids takes no place from anybody else;
-// - an id is forgotten with the last peer that announced it.
-// Pure of the world: the caller brings the time and sends the questions. Called by tx-relay.ts.
+// Tracks the transactions that peers announced and this node lacks. Each is requested from one peer at a time, and
+// from the next announcer if that one does not deliver. Invariants:
+// - A peer has one open request at a time, of at most `perRequest` ids.
+// - At most `offers` ids are kept per peer, so one peer's flood displaces nobody else's ids.
+// - An id is forgotten with its last announcer.
+// Pure: the caller supplies the time and sends the requests.
 
 import type { HashHex } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 
-/** How long a peer has for its answer, at least. */
+/** The minimum time that a peer has to respond. */
 export const RESPONSE_MS = 2_000;
 
 export interface WantLimits {
@@ -25,7 +25,7 @@ interface PeerRequest {
 
 interface Announcer {
   readonly limits: WantLimits;
-  /** What it has and was not asked for yet, in the order in which it said so. */
+  /** Announced and not yet requested, in order. */
   readonly offered: Set<HashHex>;
   request: PeerRequest | undefined;
 }
@@ -51,7 +51,7 @@ export class TxWants {
     return this.#wants.size;
   }
 
-  /** A peer has this one. False where it has announced too many already. */
+  /** Records an announcement. False if the peer's quota is full. */
   offered(
     peerId: string,
     hex: HashHex,
@@ -68,7 +68,7 @@ export class TxWants {
     return true;
   }
 
-  /** What to ask of this peer now: nothing where a question to it is open, nor what is here meanwhile. */
+  /** The ids to request from this peer now, leaving out known ones. None if it has a request open. */
   request(peerId: string, nowMs: number, isHere: (hex: HashHex) => boolean): readonly Uint8Array[] {
     const announcer = this.#announcers.get(peerId);
     if (announcer === undefined || announcer.request !== undefined) return [];
@@ -93,7 +93,7 @@ export class TxWants {
     return ids;
   }
 
-  /** A body came from this peer: whether it was asked for it. */
+  /** Whether a received transaction was requested from this peer. */
   delivered(peerId: string, hex: HashHex): boolean {
     const request = this.#announcers.get(peerId)?.request;
     if (request?.ids.delete(hex) !== true) return false;
@@ -103,8 +103,8 @@ export class TxWants {
   }
 
   /**
-   * The whole answer of this peer has come. What it left out is asked for again where it brought anything: an
-   * answer has only so much room.
+   * The peer's response is complete. If it delivered anything, the rest is requested again, because a response has a
+   * size limit.
    */
   answered(peerId: string): void {
     const announcer = this.#announcers.get(peerId);
@@ -120,7 +120,7 @@ export class TxWants {
     }
   }
 
-  /** Ends the questions that nobody answered; whom each was put to, and what did not come. */
+  /** Closes and returns the requests that timed out. */
   overdue(
     nowMs: number,
     responseMs: (peerId: string) => number = () => RESPONSE_MS,
@@ -136,7 +136,7 @@ export class TxWants {
     return over;
   }
 
-  /** Ends the questions for which nothing is missing any more: a peer says nothing of what a block took from it. */
+  /** Closes requests with nothing left to deliver. A peer does not respond for transactions that a block has taken. */
   dropSettled(isHere: (hex: HashHex) => boolean): void {
     for (const announcer of this.#announcers.values()) {
       const ids = announcer.request?.ids;

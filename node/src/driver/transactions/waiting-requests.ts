@@ -1,8 +1,9 @@
-// The requests of validators among the transactions that wait (docs/reference/protocol.md#membership). A block takes one
-// request of a key, so one of each key waits: else whoever may ask once could fill the pool and every leader's
-// selection with requests that never pay a fee. What the next block would refuse leaves at once, on every node.
+// Admission rules for membership requests in the mempool (docs/reference/protocol.md#membership). A block takes one
+// request per key, so only one per key may wait. Otherwise one key could fill the mempool and every leader's
+// selection with requests that never pay a fee. A request that the next block would refuse is removed at once, on
+// every node.
 //
-// Bound: two keys for each request that waits.
+// Bound: two keys per pending request.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { refuseRequest } from "@timecoin/protocol/ledger/block-members";
@@ -29,14 +30,14 @@ function keysOf(request: MemberRequest): HashHex[] {
 
 export class WaitingRequests {
   readonly #options: WaitingRequestsOptions;
-  /** By each key that is in one. The mempool may have dropped it since. */
+  /** By each key that a request names. The mempool may have dropped the entry since. */
   readonly #waiting = new Map<HashHex, MempoolEntry>();
 
   constructor(options: WaitingRequestsOptions) {
     this.#options = options;
   }
 
-  /** Why a transaction may not wait for what it asks. That it is well made and signed is for the mempool to say. */
+  /** Why a transaction's request is not admitted. The mempool checks its form and signatures. */
   refuse({ tx, witnessId }: IdentifiedTx): string | undefined {
     const { payload } = tx.body;
     const request = payload.length === 0 ? undefined : requestIn(payload);
@@ -53,7 +54,7 @@ export class WaitingRequests {
     for (const key of keysOf(entry.request)) this.#waiting.set(key, entry);
   }
 
-  /** A block is final: takes out what the next one would refuse, with all that stands on it. */
+  /** After a commit: removes the requests that the next block would refuse, with their descendants. */
   committed(): readonly MempoolEntry[] {
     const removed: MempoolEntry[] = [];
     for (const [key, entry] of this.#waiting) {

@@ -1,5 +1,5 @@
-// The mempool as the driver and the relay use it: over the store's outputs and the chain's height. What
-// enters and leaves is measured here, so that no way in or out is forgotten.
+// Binds the mempool to the store's outputs and the chain's height. All mempool metrics are recorded here, so that no
+// way in or out is missed.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
@@ -22,7 +22,7 @@ export interface WaitingTransactionsOptions {
   readonly verifyAhead?: DriverPool["verifyAhead"];
 }
 
-/** Of those that the block of `height` could have taken, the oldest. */
+/** The oldest transactions that the block of `height` could have included. */
 function passedOver(mempool: Mempool, height: Height, limit: number): readonly HashHex[] {
   const ids: HashHex[] = [];
   for (const { id, admittedHeight } of mempool.entries()) {

@@ -39,7 +39,7 @@ const request = (peerId: string, fromHeight: number, sentAtMs = 9_900) => ({
 });
 
 describe("planRequests", () => {
-  it("asks nothing where nobody claims more", () => {
+  it("asks nothing if nobody claims more", () => {
     expect(planRequests(facts({ peers: [peer("a", 10)] }))).toEqual([]);
   });
 
@@ -51,7 +51,7 @@ describe("planRequests", () => {
     ]);
   });
 
-  it("asks validators first, then peers that have answered, then strangers; each failure costs a place", () => {
+  it("asks validators first, then peers that have answered, then untrusted peers; each failure costs a place", () => {
     const peers = [
       peer("untrusted", 290, { tier: "untrusted" }),
       peer("proven", 250, { tier: "proven" }),
@@ -68,7 +68,7 @@ describe("planRequests", () => {
     ]);
   });
 
-  it("leaves strangers no more than two requests, whatever they claim", () => {
+  it("leaves untrusted peers no more than two requests, whatever they claim", () => {
     const strangers = Array.from({ length: 8 }, (_, i) =>
       peer(`s${i}`, 2 ** 40, { tier: "untrusted" }),
     );
@@ -108,7 +108,7 @@ describe("planRequests", () => {
     expect(planRequests(full)).toEqual([{ peerId: "a", fromHeight: 11, count: 1 }]);
   });
 
-  it("never asks a height twice, stays in bounds, and is not moved far by liars", () => {
+  it("never asks a height twice, stays in bounds, and is not moved far by dishonest peers", () => {
     const tier = fc.constantFrom("validator", "proven", "untrusted");
     fc.assert(
       fc.property(
@@ -147,7 +147,7 @@ describe("isOwnConsensusEnough", () => {
     expect(isEnough({ peers: [peer("a", 12)] })).toBe(false);
   });
 
-  it("is not hurried by what strangers claim", () => {
+  it("is not hurried by what untrusted peers claim", () => {
     expect(isEnough({ peers: [peer("s", 2 ** 40, { tier: "untrusted" })] })).toBe(true);
     expect(isEnough({ peers: [peer("p", 12, { tier: "proven" })] })).toBe(false);
   });

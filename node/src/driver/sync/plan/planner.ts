@@ -1,13 +1,13 @@
-// Decides which blocks to ask of whom (docs/adr/0020). It plans over claims. What a peer says of its height says
-// whom to ask, and costs one request at most; only a verified certificate moves the chain
-// (docs/reference/protocol.md#catch-up). Pure.
+// Decides which blocks to request from which peer (docs/adr/0020). Pure. A peer's claimed height only selects whom to
+// ask, and costs at most one request; only a verified certificate advances the chain
+// (docs/reference/protocol.md#catch-up).
 //
-// Order: the lowest blocks are asked of the best peer. Validators of the set come first, then peers that have
-// answered well, then strangers; each failure puts a peer one place back. Strangers have at most two of the
-// open requests together. A lowest range that waits too long is asked of a second peer, too.
+// The best peer gets the lowest range. Validators rank first, then peers that have delivered before, then untrusted
+// peers. Each failure costs one rank. Untrusted peers hold at most two open requests together. If the lowest range
+// takes too long, a second peer is asked for it too.
 //
-// Bounds: one open request for each peer, MAX_PARALLEL in all and one for the second peer; none further ahead
-// than MAX_AHEAD blocks, and none but the lowest while `isFull`. So the blocks that wait are bounded.
+// Bounds: one open request per peer, and MAX_PARALLEL in total plus one for the second peer. Nothing beyond MAX_AHEAD
+// blocks is requested, and only the next block while `isFull`. So the buffered blocks are bounded.
 
 import type { Height } from "@timecoin/protocol/types/chain";
 
@@ -18,7 +18,7 @@ const MAX_UNTRUSTED = 2;
 export interface SyncOptions {
   /** Blocks in the first request to a peer. */
   readonly window: number;
-  /** Least wait for an answer; a peer that was too late has longer the next time. */
+  /** The minimum request timeout. It grows for a peer that was late. */
   readonly requestTimeoutMs: number;
   /** How long a voter waits for its own consensus once a peer has the block in progress. */
   readonly graceMs: number;
@@ -33,7 +33,7 @@ export interface SyncPeer {
   readonly height: Height;
   readonly baseHeight: Height;
   readonly tier: PeerTier;
-  /** Failed answers, of this link and those before it; good ones take them back. */
+  /** Failed requests, across reconnects. Good responses reduce the count. */
   readonly failures: number;
   /** Blocks to ask of it at a time. */
   readonly window: number;
@@ -62,9 +62,9 @@ export interface SyncFacts {
   readonly open: readonly SyncRequest[];
   /** Heights whose blocks wait for their turn. */
   readonly waiting: ReadonlySet<Height>;
-  /** As many bytes wait as may. */
+  /** The block buffer is full. */
   readonly isFull: boolean;
-  /** So long the lowest range may wait before a second peer is asked. */
+  /** How long the lowest range may take before a second peer is asked. */
   readonly gracePeriodMs: number;
 }
 
@@ -79,8 +79,8 @@ export function planRequests(facts: SyncFacts): readonly SyncRange[] {
 }
 
 /**
- * Whether a voter leaves the next block to its own consensus. What a stranger claims does not hurry it: it
- * would ask strangers for blocks that do not exist.
+ * Whether a validator leaves the next block to its own consensus. Untrusted peers' claims do not hurry it, or it
+ * would request blocks that do not exist.
  */
 export function isOwnConsensusEnough(
   facts: Pick<SyncFacts, "votes" | "urgent" | "headHeight" | "aheadSinceMs" | "nowMs" | "peers">,
@@ -139,7 +139,7 @@ class Plan {
   }
 }
 
-/** The range that holds the block that everything waits for, for one more peer where its first is slow. */
+/** A second request for the range with the next needed block, if the first is slow. */
 function backupRequest(facts: SyncFacts, busy: ReadonlySet<string>): SyncRange | undefined {
   const { open, nowMs, gracePeriodMs, peers, waiting } = facts;
   let fromHeight = facts.headHeight + 1;

@@ -4,7 +4,7 @@ import { SyncScores } from "./scores.ts";
 const OPTIONS = { window: 20, requestTimeoutMs: 5_000 };
 
 describe("SyncScores", () => {
-  it("remembers failures, and takes half of them back with a good answer", () => {
+  it("remembers failures, and takes half of them back with a good response", () => {
     const scores = new SyncScores(OPTIONS);
     for (let i = 0; i < 5; i++) scores.failed("a");
     expect(scores.of("a")).toMatchObject({ failures: 5, proven: false });

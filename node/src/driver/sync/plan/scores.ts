@@ -1,22 +1,21 @@
-// How peers have answered catch-up, by node id: a new link washes nothing off. A failure puts a peer back in the
-// order (planner.ts); a good answer takes half of its failures back. The number of blocks asked of a peer, and
-// the time that it has for them, follow what its link carries. Pure.
+// Scores how peers have served catch-up, by node id, so scores survive a reconnect. A failure lowers a peer's rank
+// (planner.ts), and a good response halves its failure count. Its range size and timeout adapt to its link. Pure.
 //
-// Bound: MAX_SCORES; the one that was touched longest ago makes room.
+// Bound: MAX_SCORES; the least recently updated is evicted.
 
 import { BoundedMap } from "@timecoin/runtime/pure/bounded-map";
 import type { SyncOptions } from "./planner.ts";
 
 const MAX_SCORES = 1_024;
 const MAX_WINDOW = 64;
-/** Most that timeouts grow by, as often as doubled. */
+/** How often a timeout may double. */
 const MAX_DOUBLINGS = 4;
-/** An answer within this part of its time came fast. */
+/** A response within this part of its time came fast. */
 const FAST_SHARE = 1 / 8;
 
 export interface Score {
   readonly failures: number;
-  /** Whether it has answered well at all. */
+  /** Whether it has ever delivered blocks. */
   readonly proven: boolean;
   readonly window: number;
   readonly timeoutMs: number;
@@ -46,7 +45,7 @@ export class SyncScores {
     return { ...score, timeoutMs: this.#options.requestTimeoutMs * 2 ** late };
   }
 
-  /** A good answer came after `tookMs`. */
+  /** A good response came after `tookMs`. */
   answered(peerId: string, tookMs: number): void {
     const score = this.#kept(peerId);
     const isFast = tookMs < this.of(peerId).timeoutMs * FAST_SHARE;
@@ -58,7 +57,7 @@ export class SyncScores {
     });
   }
 
-  /** No answer came in time: fewer blocks are asked of it next, and it has longer. */
+  /** No response came in time: fewer blocks are asked of it next, and it has longer. */
   late(peerId: string): void {
     const score = this.#kept(peerId);
     this.#keep(peerId, {
@@ -69,7 +68,7 @@ export class SyncScores {
     });
   }
 
-  /** Its answer was none, or not what was asked for. */
+  /** The response was empty, or not what was requested. */
   failed(peerId: string): void {
     const score = this.#kept(peerId);
     this.#keep(peerId, { ...score, failures: score.failures + 1 });

@@ -25,7 +25,7 @@ beforeEach(() => {
   world = new JoiningWorld(50);
 });
 
-describe("a node among liars", () => {
+describe("a node among dishonest peers", () => {
   const otherManifest =
     (change: (manifest: SnapshotManifest) => Partial<SnapshotManifest>): Answer =>
     (asked) => {
@@ -82,7 +82,7 @@ describe("a node among liars", () => {
         message.type === "getSnapshotChunk" &&
         message.request.height === 40 &&
         message.request.index === other;
-      // The answer is on its way when the other snapshot is chosen.
+      // The response is on its way when the other snapshot is chosen.
       if (isLate && ++asked === 1 && answer !== undefined)
         world.clock.startTimer(14_900, () => world.say("validator", answer));
       return isLate ? undefined : answer;
@@ -260,7 +260,7 @@ describe("a node among liars", () => {
   });
 
   it.each([42, 40, 38, 36])(
-    "keeps what it has proven where block %i of an answer is forged",
+    "keeps what it has proven if block %i of a response is forged",
     (at) => {
       const forged = butFor("blocks", (answer) => ({
         ...answer,
@@ -303,7 +303,7 @@ describe("a node among liars", () => {
     expect(world.written.blocks).toEqual([]);
   });
 
-  it("refuses to go on also where a silent peer is among those that have another block", () => {
+  it("refuses to go on even if a silent peer is among those that have another block", () => {
     world = new JoiningWorld(50, new Uint8Array(32).fill(1));
     world.join("silent", () => undefined);
     for (const id of ["a", "b"]) world.join(id, honest);
@@ -322,7 +322,7 @@ describe("a node among liars", () => {
     expect(world.outcome).toBeUndefined();
   });
 
-  it("heeds no answer that it did not ask for, and charges its sender", () => {
+  it("heeds no response that it did not ask for, and charges its sender", () => {
     world.join("a", honest);
     for (let requestId = 0; requestId < 20; requestId++) {
       world.say("a", { type: "snapshotChunk", requestId, records: new Uint8Array(72) });

@@ -14,11 +14,11 @@ interface Range {
   readonly count: number;
 }
 
-/** So long the peers that have not linked or answered yet may hold up the choice. */
+/** How long the choice waits for peers that have not connected or responded yet. */
 const OFFERS_MS = 2_000;
-/** Peers that have none are asked again after so long. */
+/** Peers without a snapshot are asked again after this long. */
 const ASK_AGAIN_MS = 5_000;
-/** Where no peer has a snapshot for so long, those that claim to have all blocks are asked for the first. */
+/** If no peer has a snapshot for this long, those that claim to have all blocks are asked for the first. */
 const NO_SNAPSHOT_MS = 10_000;
 const FIRST_BLOCK: Range = { fromHeight: 1, count: 1 };
 const FIRST_BLOCK_MS = 5_000;
@@ -90,7 +90,7 @@ export class ChoosingSnapshot implements Phase {
     end("none");
   }
 
-  /** Nobody has one. */
+  /** No peer offers a snapshot. */
   #nobody(waitedMs: number): void {
     const { clock, peers } = this.#tools;
     const nowMs = clock.monotonicMs();

@@ -1,4 +1,5 @@
-// Which chunks of a snapshot are still to come, and which was asked for long ago. Pure; the caller brings the time.
+// Tracks which chunks of a snapshot are still missing, and when each was requested. Pure: the caller supplies the
+// time.
 
 import { RACE_MS } from "./phase.ts";
 
@@ -36,14 +37,14 @@ export class ChunkPlan {
     if (this.#askedAtMs.delete(index)) this.#open.unshift(index);
   }
 
-  /** It has come and is right. False where it has come before. */
+  /** It has come and is right. False if it has come before. */
   came(index: number): boolean {
     const isAwaited = this.#askedAtMs.delete(index) || this.#takeOpen(index);
     if (isAwaited) this.#done++;
     return isAwaited;
   }
 
-  /** The latest asked stands last. */
+  /** Keeps the map in order of request time. */
   #asked(index: number, nowMs: number): void {
     this.#askedAtMs.delete(index);
     this.#askedAtMs.set(index, nowMs);
@@ -54,7 +55,7 @@ export class ChunkPlan {
     return first !== undefined && nowMs - first[1] >= RACE_MS ? first[0] : undefined;
   }
 
-  /** It was given up when its first peer failed, and comes from the second one. */
+  /** The chunk was reopened when its first peer failed, and has now arrived from the second. */
   #takeOpen(index: number): boolean {
     const place = this.#open.indexOf(index);
     if (place < 0) return false;

@@ -1,5 +1,5 @@
-// Joining by snapshot, third: its chunks, from all peers that offer the very same one. Each chunk is held against
-// its sum in the manifest before it is written.
+// Joining from a snapshot, step 3: download its chunks from all peers that offer the same manifest. Each chunk is
+// checked against its sum in the manifest before it is written.
 
 import { decodeOutputs } from "@timecoin/protocol/codec/output-records";
 import { refuseChunk } from "@timecoin/protocol/ledger/snapshot";
@@ -15,11 +15,11 @@ import type { Chosen } from "./proving.ts";
 /** It doubles with each of a peer's failures in a row, so that a slow link still brings chunks. */
 const CHUNK_MS = 15_000;
 const MAX_CHUNK_MS = 120_000;
-/** Where nobody has offered it any more for so long, another is chosen. */
+/** If no peer has offered the snapshot for this long, another is chosen. */
 const GONE_MS = 10_000;
-/** Where no chunk has come for so long, and others offer another snapshot, that one is taken: see #isStuck. */
+/** If no chunk has come for this long, and others offer another snapshot, that one is taken: see #isStuck. */
 const STUCK_MS = 10_000;
-/** As before, where the snapshots of all others did not come either: they may only be slow. */
+/** The same if all other snapshots have failed too: the peers may only be slow. */
 const ALL_SLOW_MS = 60_000;
 
 export class DownloadingChunks implements Phase {
@@ -83,7 +83,7 @@ export class DownloadingChunks implements Phase {
     if (records.length === 0) {
       plan.failed(index);
       peers.failed(from);
-      // It has no time now, or the snapshot no more: then its next offer is another one.
+      // The peer is busy, or no longer has the snapshot. Ask for its offer again.
       from.offer = undefined;
       return;
     }
@@ -107,8 +107,8 @@ export class DownloadingChunks implements Phase {
   }
 
   /**
-   * Sums that were shifted from one chunk to another add up to the same, so a manifest may be true whose chunks
-   * nobody has (ledger/snapshot.ts). A peer that offers it may also only be slow, and is not punished.
+   * Moving a sum from one chunk to another keeps the total, so a manifest can be valid although nobody has its
+   * chunks. A peer that offers it may also just be slow, so it is not penalized.
    */
   #isStuck(nowMs: number): boolean {
     const { peers } = this.#tools;

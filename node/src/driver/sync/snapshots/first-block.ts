@@ -1,5 +1,5 @@
 // Whether a block is the first one of the chain: it follows the genesis, and the validators of the genesis have
-// certified it. A peer that has it may have all others, too; a peer that has none of them is found out.
+// certified it. A peer that has it may have all others, too; a peer that has none of them is detected.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { CertifiedBlock } from "@timecoin/protocol/types/chain";

@@ -1,5 +1,5 @@
-// The peers of a node that joins: what they say of themselves, and the one question that each may have open. A
-// peer that fails is asked less: after each failure it rests a little longer.
+// The peers of a joining node: their claims, and the one request that each may have open. After each failure a peer
+// is left alone a little longer.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
@@ -45,7 +45,7 @@ interface OpenRequest {
 
 export class JoinedPeer {
   readonly peer: Peer;
-  /** As it says; undefined before it has said anything. */
+  /** Undefined before its first status. */
   claim: { readonly height: Height; readonly baseHeight: Height } | undefined;
   /** "none": it has no snapshot that serves; undefined: it has not answered. */
   offer: Offer | "none" | undefined;
@@ -53,13 +53,13 @@ export class JoinedPeer {
   disagrees = false;
   open: OpenRequest | undefined;
   failures = 0;
-  /** Its last answer was late. */
+  /** Its last response was late. */
   isSlow = false;
   restsUntilMs = 0;
 
   constructor(peer: Peer) {
     this.peer = peer;
-    // An older program would not know the question, and close the link.
+    // An older program would not know the request, and close the link.
     this.offer = peer.version < SNAPSHOT_VERSION ? "none" : undefined;
   }
 }
@@ -99,7 +99,7 @@ export class JoinedPeers {
     this.#peers.set(peer.id, new JoinedPeer(peer));
   }
 
-  /** What it was asked and did not answer. */
+  /** Returns its open request, if any. */
   disconnected(peerId: string): PeerRequest | undefined {
     const open = this.#peers.get(peerId)?.open;
     this.#peers.delete(peerId);
@@ -114,7 +114,7 @@ export class JoinedPeers {
       .sort((a, b) => this.#rankOf(a) - this.#rankOf(b));
   }
 
-  /** Of the trusted block. Until those are known, of the genesis, although it may have left or been ejected since. */
+  /** By the set of the trusted block. Until that is known, by the genesis, although the peer may have left since. */
   isValidator(peer: Peer): boolean {
     const isIt = ({ nodeKey }: ValidatorSet[number]) => equalBytes(nodeKey, peer.nodeKey);
     return this.#validators?.some(isIt) ?? this.#isOfGenesis(peer);
@@ -149,15 +149,15 @@ export class JoinedPeers {
   }
 
   /**
-   * Of peers that offer a snapshot those whose offers count: none that was set aside where there are others, and of
-   * these the validators where there are any. So no number of strangers outvotes a validator.
+   * The peers whose offers count. Peers that were set aside count only if there are no others, and validators take
+   * precedence. So no number of untrusted peers outvotes a validator.
    */
   preferred(offering: readonly JoinedPeer[]): readonly JoinedPeer[] {
     const others = someOrAll(offering, (peer) => !this.isSetAside(peer));
     return someOrAll(others, ({ peer }) => this.isValidator(peer));
   }
 
-  /** False where the link does not take the question. */
+  /** False if the link does not take the request. */
   ask(to: JoinedPeer, request: PeerRequest, timeoutMs: number): boolean {
     const requestId = this.#nextId++;
     const frame = encodeFrame(messageOf(request, requestId));
@@ -167,7 +167,7 @@ export class JoinedPeers {
     return true;
   }
 
-  /** The question that this answers; undefined: it was not asked for, or came too late. */
+  /** Closes and returns the request that a response belongs to; undefined if it is unsolicited or too late. */
   takeRequest(
     from: JoinedPeer,
     kind: PeerRequest["kind"],
@@ -180,7 +180,7 @@ export class JoinedPeers {
     return open.request;
   }
 
-  /** Questions that have waited too long; each counts as a failure. */
+  /** Requests that have waited too long; each counts as a failure. */
   overdue(): readonly PeerRequest[] {
     const nowMs = this.#clock.monotonicMs();
     return this.all().flatMap((from) => {
@@ -192,7 +192,7 @@ export class JoinedPeers {
     });
   }
 
-  /** Everybody is asked anew. */
+  /** Every peer will be asked for its offer again. */
   forgetOffers(): void {
     for (const one of this.all()) if (one.peer.version >= SNAPSHOT_VERSION) one.offer = undefined;
   }
@@ -201,7 +201,7 @@ export class JoinedPeers {
     return this.#setAside.has(peer.id);
   }
 
-  /** What these peers offered did not come: others are preferred from now on. */
+  /** These peers did not deliver their snapshot, so others are preferred from now on. */
   setAside(ids: Iterable<string>): void {
     for (const id of ids) this.#setAside.add(id);
     for (const oldest of this.#setAside) {

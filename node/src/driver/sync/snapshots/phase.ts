@@ -1,4 +1,4 @@
-// What the phases of joining by snapshot have in common: choosing one, proving its block, taking its chunks.
+// What the three phases of joining from a snapshot share: choosing it, proving its block and downloading its chunks.
 
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import type { ChainHead, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
@@ -8,7 +8,7 @@ import type { Penalize } from "../../peers/penalties.ts";
 import type { JoinedPeer, JoinedPeers, PeerRequest } from "./joined-peers.ts";
 import type { TrustedBlock } from "./trusted-links.ts";
 
-/** Takes what is proven. The calls come one after the other, and may be done later. */
+/** Stores what has been proven. Calls are made in order, and may complete later. */
 export interface SnapshotSink {
   /** Drops all that came before. */
   reset(done: (error?: Error) => void): void;
@@ -27,7 +27,7 @@ export interface JoinTools {
   readonly trust: TrustedBlock;
   /** Why this is not the first block of the chain, certified by the validators of the genesis; undefined: it is. */
   readonly refuseFirst: (certified: CertifiedBlock) => Refusal;
-  /** Blocks up to the snapshot's that come along. */
+  /** How many blocks up to the snapshot's are fetched with it. */
   readonly keepBlocks: number;
   readonly sink: SnapshotSink;
   readonly peers: JoinedPeers;
@@ -36,7 +36,7 @@ export interface JoinTools {
   readonly writes: () => number;
   readonly write: (write: (done: (error?: Error) => void) => void) => void;
   readonly enter: (phase: Phase) => void;
-  /** Drops everything and chooses anew. */
+  /** Drops everything and chooses again. */
   readonly restart: (why: string) => void;
   readonly finish: (head: ChainHead) => void;
   readonly end: (outcome: StateSyncOutcome) => void;
@@ -45,11 +45,11 @@ export interface JoinTools {
 export type ChunkPeerRequest = Extract<PeerRequest, { readonly kind: "chunk" }>;
 
 export interface Phase {
-  /** What it does or waits for, in words. */
+  /** What it is doing or waiting for, for logs and status. */
   readonly state: string;
   /** Snapshots above it are of no use. */
   readonly maxHeight: Height;
-  /** Asks what is to be asked, or goes on to the next phase. Called after every input. */
+  /** Sends the next requests, or moves to the next phase. Runs after every input. */
   advance(): void;
   onBlocks?(
     from: JoinedPeer,
@@ -61,8 +61,8 @@ export interface Phase {
   onChunkLost?(asked: ChunkPeerRequest): void;
 }
 
-/** What a peer was asked for so long ago is asked of another one, too. */
+/** After this long, a request is also sent to another peer. */
 export const RACE_MS = 2_000;
 
-/** No further question is asked while so many writes are under way. */
+/** No further request is asked while so many writes are under way. */
 export const MAX_WRITES = 4;

@@ -1,6 +1,6 @@
-// Joining by snapshot, second: the snapshot's block is proven from the trusted one down (trusted-links.ts). With
-// its header each offered manifest is either true or false. The choice is not final until then: a validator's newer snapshot
-// replaces it, and one whose blocks do not come is given up.
+// Joining from a snapshot, step 2: prove the snapshot's block by following hashes down from the trusted block
+// (trusted-links.ts). Its header then shows whether each offered manifest is valid. Until then the choice is not
+// final: a validator's newer snapshot replaces it, and it is abandoned if its blocks do not arrive.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { headOfSnapshot } from "@timecoin/protocol/ledger/snapshot";
@@ -14,14 +14,17 @@ import { type JoinTools, MAX_WRITES, type Phase, RACE_MS } from "./phase.ts";
 import { TrustedLinks } from "./trusted-links.ts";
 
 const REQUEST_MS = 5_000;
-/** So long blocks below the snapshot's are waited for that no peer brings. */
+/** How long to wait for blocks below the snapshot's that no peer delivers. */
 const OLDER_BLOCKS_MS = 10_000;
-/** A snapshot is given up if no block on the way down to it has come for so long. */
+/** A snapshot is given up if no block on the way down to it has come for this long. */
 const UNREACHABLE_MS = 30_000;
-/** Where peers have another block than the trusted one, and none has that one for so long, it is the wrong one. */
+/**
+ * If peers have another block at the trusted height and none has the trusted one for this long, the trusted hash is
+ * wrong.
+ */
 const MISMATCH_MS = 20_000;
 
-/** A snapshot that is true, and the head that it gives. */
+/** A valid snapshot, and the head that results from it. */
 export interface Chosen {
   readonly offer: Offer;
   readonly head: ChainHead;
@@ -105,7 +108,7 @@ export class ProvingBlock implements Phase {
     const outcome = links.take(blocks);
     if (outcome.kind === "otherTrusted") this.#otherTrusted(from, outcome.hash);
     if (outcome.kind === "otherTrusted" || outcome.kind === "short") return;
-    // Also those above a false one: they are proven, and not asked for again.
+    // Blocks above an invalid one are proven too, and are not requested again.
     for (const block of outcome.kept) write((done) => sink.block(block, done));
     if (outcome.kind === "false") {
       penalize(from.peer, violation(outcome.reason));
@@ -141,7 +144,9 @@ export class ProvingBlock implements Phase {
     return true;
   }
 
-  /** Peers that keep them may come yet; what peers claim to keep and do not bring is not waited for. */
+  /**
+   * Waits a limited time for older blocks: a peer that has them may still connect, but a claim alone proves nothing.
+   */
   #doWithoutOlder(): void {
     const waitedMs = this.#tools.clock.monotonicMs() - this.#linkedAtMs;
     if (waitedMs >= OLDER_BLOCKS_MS) this.#links.doWithoutOlder();
@@ -161,8 +166,8 @@ export class ProvingBlock implements Phase {
   }
 
   /**
-   * The true snapshot that most of the preferred peers offer; a peer that offers a false one pays for it. How a true one
-   * is cut up stands under no hash, so there may be several (ledger/snapshot.ts).
+   * The valid snapshot that most preferred peers offer. A peer that offers an invalid one is penalized. No hash
+   * covers how a snapshot is split into chunks, so several may be valid.
    */
   #best(header: BlockHeader): Chosen | undefined {
     const { peers, penalize } = this.#tools;
@@ -185,7 +190,7 @@ export class ProvingBlock implements Phase {
     return most && known.get(most[0]);
   }
 
-  /** Who is right, the peer or the operator? Others are asked. */
+  /** Either the peer or the operator is wrong, so other peers are asked. */
   #otherTrusted(from: JoinedPeer, hash: Uint8Array): void {
     const { log, trust } = this.#tools;
     const [trusted, theirs] = [toHex(trust.hash), toHex(hash)];
@@ -197,7 +202,7 @@ export class ProvingBlock implements Phase {
     );
   }
 
-  /** @throws CodedError TRUST_MISMATCH where peers have another block at the trusted height, and none has that one. */
+  /** @throws CodedError TRUST_MISMATCH if peers have another block at the trusted height, and none has that one. */
   #refuseMismatch(): void {
     const { clock, trust, peers } = this.#tools;
     const theirs = this.#theirHash;

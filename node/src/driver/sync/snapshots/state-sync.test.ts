@@ -22,7 +22,7 @@ describe("a node that joins", () => {
       expect(world.count(id, "getSnapshotChunk")).toBeGreaterThan(0);
   });
 
-  it("takes an older one where the trusted block is older", () => {
+  it("takes an older one if the trusted block is older", () => {
     world = new JoiningWorld(31);
     world.join("a", honest);
     world.run();
@@ -45,7 +45,7 @@ describe("a node that joins", () => {
     expectRestored(world, 40);
   });
 
-  it("asks for more blocks at a time where answers are whole, and for none below those that it keeps", () => {
+  it("asks for more blocks at a time if answers are whole, and for none below those that it keeps", () => {
     world = new JoiningWorld(60, undefined, 39);
     world.join("a", honest);
     world.run();
@@ -59,7 +59,7 @@ describe("a node that joins", () => {
     ]);
   });
 
-  it("asks others where a peer is silent, has nothing, or goes", () => {
+  it("asks others if a peer is silent, has nothing, or goes", () => {
     world.join("silent", () => undefined);
     world.join(
       "empty",
@@ -84,7 +84,7 @@ describe("a node that joins", () => {
     expect(world.count("old", "getSnapshotChunk")).toBe(0);
   });
 
-  it("begins again where all that had the snapshot are gone", () => {
+  it("begins again if all that had the snapshot are gone", () => {
     world.join("a", (asked) => (asked.type === "getSnapshotChunk" ? undefined : honest(asked)));
     world.run(3_000);
     world.leave("a");
@@ -94,14 +94,14 @@ describe("a node that joins", () => {
     expectRestored(world, 40);
   });
 
-  it("follows from block 1 where nobody has a snapshot so low, and somebody keeps all blocks", () => {
+  it("follows from block 1 if nobody has a snapshot so low, and somebody keeps all blocks", () => {
     world = new JoiningWorld(12);
     world.join("a", honest);
     world.run();
     expect(world.outcome).toBe("none");
   });
 
-  it("waits, and asks again, where nobody has a snapshot so low and nobody keeps all blocks", () => {
+  it("waits, and asks again, if nobody has a snapshot so low and nobody keeps all blocks", () => {
     world = new JoiningWorld(12);
     world.join("a", honest, { height: TOP, baseHeight: 30 });
     world.run();
@@ -127,7 +127,7 @@ describe("a node that joins", () => {
     expect(heights).toEqual([40, 39]);
   });
 
-  it("asks again, and follows from block 1, also where a peer never answers", () => {
+  it("asks again, and follows from block 1, even if a peer never answers", () => {
     let isLow = false;
     world = new JoiningWorld(12);
     world.join("silent", () => undefined, { height: TOP, baseHeight: 30 });
@@ -151,14 +151,14 @@ describe("a node that joins", () => {
     expectRestored(world, 40);
   });
 
-  it("says so where nobody keeps the blocks down to the snapshot's", () => {
+  it("reports it if nobody keeps the blocks down to the snapshot's", () => {
     world.join("a", honest, { height: TOP, baseHeight: 45 });
     world.run();
     expect(world.outcome).toBeUndefined();
     expect(world.sync.state).toContain("no peer has block 44");
   });
 
-  it("takes another snapshot soon where peers have dropped the one that it began with", () => {
+  it("takes another snapshot soon if peers have dropped the one that it began with", () => {
     let isGone = false;
     world.join("a", (asked) => {
       if (asked.type === "getSnapshotChunk") isGone = true;

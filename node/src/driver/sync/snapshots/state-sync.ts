@@ -1,10 +1,10 @@
-// How a fresh node joins by snapshot, before its driver starts (docs/adr/0025). It asks peers for the newest
-// snapshot below the block that its operator trusts. It fetches the blocks from there down to the snapshot's,
-// each proven by the hash in the one above. Then the state root of the snapshot's block proves the manifest, and
-// the manifest each chunk, whoever sends it. Nothing of a peer is trusted, and nothing is signed.
+// How a new node joins from a snapshot, before its driver starts (docs/adr/0025). It asks peers for the newest
+// snapshot below the block that its operator trusts. It fetches the blocks from there down to the snapshot's, each
+// proven by the hash in the one above. That block's state root proves the manifest, and the manifest proves each
+// chunk, whoever sends it. No peer is trusted, and nothing is signed.
 //
-// No await: frames, timers and finished writes come one after the other, as in the driver. What is proven goes to
-// the sink, which makes a database of it. Bound: one question open for each peer.
+// As in the driver, frames, timers and finished writes are handled one at a time, without await. Proven data goes to
+// the sink, which builds the database. Bound: one open request per peer.
 
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
@@ -84,7 +84,7 @@ export class StateSync {
     this.#loggedAtMs = options.clock.monotonicMs();
   }
 
-  /** What it does or waits for, in words. */
+  /** What it is doing or waiting for, for logs and status. */
   get state(): string {
     return this.#phase?.state ?? "writing the last of it";
   }
@@ -98,13 +98,13 @@ export class StateSync {
     this.#startTick();
   }
 
-  /** Asks nothing more, and heeds nothing more. */
+  /** Sends no more requests and ignores all input. */
   stop(): void {
     this.#phase = undefined;
     this.#tick?.cancel();
   }
 
-  /** Runs one input, then asks what is to be asked. */
+  /** Handles one input, then sends the next requests. */
   #guard(input: () => void): void {
     if (this.#phase === undefined) return;
     try {
@@ -150,13 +150,13 @@ export class StateSync {
         return;
       }
       default:
-        // Pings among them: the driver will answer, and until then the other side measures nothing.
+        // Including pings: the driver will respond to them once it runs.
         return;
     }
   }
 
   #offered(from: JoinedPeer, maxHeight: Height, manifest: SnapshotManifest | undefined): void {
-    // No block has such a height, or nobody asked for it: proving it would be in vain.
+    // A height outside the requested range is not worth proving.
     if (manifest !== undefined && (manifest.height < 1 || manifest.height > maxHeight))
       this.#penalize(
         from.peer,
@@ -165,7 +165,7 @@ export class StateSync {
     else from.offer = manifest === undefined ? "none" : offerOf(manifest);
   }
 
-  /** The question that this answers. What was not asked for, or comes too late, costs its sender a little. */
+  /** The request that a response belongs to. An unsolicited or late response costs its sender a few points. */
   #answers(
     from: JoinedPeer,
     kind: PeerRequest["kind"],
@@ -176,7 +176,7 @@ export class StateSync {
     return request;
   }
 
-  /** A question that will not be answered. */
+  /** A request that will not be answered. */
   #lost(request: PeerRequest | undefined): void {
     if (request?.kind === "chunk") this.#phase?.onChunkLost?.(request);
   }
@@ -188,7 +188,7 @@ export class StateSync {
     this.#phase?.advance();
   }
 
-  /** Of everybody who has not said yet which snapshot it has; a newcomer may have the one that is being taken. */
+  /** Asks each peer that has made no offer yet. A new peer may have the snapshot that is being downloaded. */
   #askForOffers(maxHeight: number): void {
     for (const peer of this.#peers.free()) {
       if (peer.offer === undefined)
@@ -221,7 +221,7 @@ export class StateSync {
     });
   }
 
-  /** From time to time: what it does and what it waits for. */
+  /** Logs the progress periodically. */
   #report(): void {
     const { clock, log } = this.#options;
     if (clock.monotonicMs() - this.#loggedAtMs < PROGRESS_MS) return;

@@ -24,15 +24,14 @@ export interface LinksOptions {
   readonly keepBlocks: number;
 }
 
-/** What an answer brought. */
 export type LinkOutcome =
   /** The kept ones among the blocks, the highest first. */
   | { readonly kind: "linked"; readonly kept: readonly StoredBlock[] }
-  /** Its highest blocks did not fit into the answer: a shorter range is asked for next. */
+  /** Its highest blocks did not fit into the response: a shorter range is asked for next. */
   | { readonly kind: "short" }
   /** The peer has another block at the trusted height; one of the two is wrong. */
   | { readonly kind: "otherTrusted"; readonly hash: Uint8Array }
-  /** Not the block that the one above it names: the sender made it up. What stands above it is linked, as in "linked". */
+  /** Not the parent that the block above names, so the sender forged it. `kept` holds the proven blocks above it. */
   | { readonly kind: "false"; readonly reason: string; readonly kept: readonly StoredBlock[] };
 
 const FIRST_WINDOW = 16;
@@ -78,12 +77,12 @@ export class TrustedLinks {
     return this.#trustedHeader;
   }
 
-  /** What is not needed to prove the snapshot's block is done without. */
+  /** Gives up on the blocks below the snapshot's, which the proof does not need. */
   doWithoutOlder(): void {
     if (this.#snapshotHeader !== undefined) this.#lowest = this.#height + 1;
   }
 
-  /** An answer to `wanted`: at least one block, in rising order. */
+  /** A response to `wanted`: at least one block, in rising order. */
   take(blocks: readonly CertifiedBlock[]): LinkOutcome {
     const last = blocks.at(-1)?.block.header.height;
     if (last !== this.#height) {
