@@ -1,7 +1,7 @@
 // docs/reference/rpc.md: every JSON-RPC method of the node.
 
 import { HTTP_LIMITS } from "@timecoin/node/internal/adapters/http/http-server";
-import { RESPONSE_LIMITS } from "@timecoin/node/internal/rpc/answer-room";
+import { RESPONSE_LIMITS } from "@timecoin/node/internal/rpc/response-buffer";
 import { numberTable } from "@timecoin/node/internal/rpc/error-numbers";
 import type { RpcMethod } from "@timecoin/node/internal/rpc/method";
 import { RPC_METHODS } from "@timecoin/node/internal/rpc/method-table";
