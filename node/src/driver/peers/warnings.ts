@@ -1,28 +1,24 @@
-// Log lines that a peer can cause: MAX_LINES of one text about one peer or validator in a minute, then one line that
-// says how many more there were. So a flood fills no disk and hides nothing else.
-//
-// Bound: MAX_OPEN such counts at a time; what comes beyond is counted as from "others".
+// Throttles the log lines that a peer can cause: three per minute for each message and peer, then one line with the
+// number of omitted ones. Beyond 64 such counts, peers are counted together as "others".
 
+import { LogThrottle } from "@timecoin/runtime/pure/log-throttle";
 import type { Clock, Log, LogFields } from "../../ports.ts";
 
-const MAX_LINES = 3;
-const MAX_OPEN = 64;
-const MINUTE_MS = 60_000;
-
-interface Count {
-  readonly who: string;
+interface Subject {
+  readonly topic: string;
+  readonly source: string;
   readonly level: "warn" | "error";
   readonly text: string;
-  readonly beganAtMs: number;
-  lines: number;
-  unsaid: number;
 }
 
 export class Warnings {
+  readonly #throttle = new LogThrottle<Subject>({
+    linesPerWindow: 3,
+    windowMs: 60_000,
+    maxWindows: 64,
+  });
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #log: Log;
-  /** By level, text and who; the oldest first. */
-  readonly #counts = new Map<string, Count>();
 
   constructor({ clock, log }: { readonly clock: Pick<Clock, "monotonicMs">; readonly log: Log }) {
     this.#clock = clock;
@@ -31,44 +27,25 @@ export class Warnings {
 
   /** @param who the peer or validator that caused it. */
   warn(who: string, fields: LogFields, text: string): void {
-    if (this.#isReported(this.#countOf(who, "warn", text))) this.#log.warn(fields, text);
+    if (this.#admits(who, "warn", text)) this.#log.warn(fields, text);
   }
 
   error(who: string, fields: LogFields, text: string): void {
-    if (this.#isReported(this.#countOf(who, "error", text))) this.#log.error(fields, text);
+    if (this.#admits(who, "error", text)) this.#log.error(fields, text);
   }
 
-  /** Periodically: says of each minute that is over how much was left unsaid in it. */
+  /** Logs how many lines were omitted in each minute that has ended. Call it periodically. */
   check(): void {
-    const nowMs = this.#clock.monotonicMs();
-    for (const [key, count] of this.#counts) {
-      if (nowMs - count.beganAtMs < MINUTE_MS) return;
-      this.#counts.delete(key);
-      const { who, level, text, unsaid } = count;
-      if (unsaid > 0) this.#log[level]({ who, unsaid }, `${text} (and more of these in a minute)`);
+    for (const { source, level, text, omitted } of this.#throttle.expire(
+      this.#clock.monotonicMs(),
+    )) {
+      this.#log[level]({ who: source, unsaid: omitted }, `${text} (and more of these in a minute)`);
     }
   }
 
-  #isReported(count: Count): boolean {
-    if (count.lines >= MAX_LINES) {
-      count.unsaid++;
-      return false;
-    }
-    count.lines++;
-    return true;
-  }
-
-  #countOf(who: string, level: Count["level"], text: string): Count {
+  #admits(source: string, level: Subject["level"], text: string): boolean {
     this.check();
-    const key = `${level}/${text}/${who}`;
-    const known = this.#counts.get(key);
-    if (known !== undefined) return known;
-    if (this.#counts.size >= MAX_OPEN && who !== "others") {
-      return this.#countOf("others", level, text);
-    }
-    const beganAtMs = this.#clock.monotonicMs();
-    const count: Count = { who, level, text, beganAtMs, lines: 0, unsaid: 0 };
-    this.#counts.set(key, count);
-    return count;
+    const subject = { topic: `${level}/${text}`, source, level, text };
+    return this.#throttle.admit(subject, this.#clock.monotonicMs()) !== undefined;
   }
 }
