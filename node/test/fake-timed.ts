@@ -5,6 +5,7 @@
 import { createServer } from "node:http";
 import { fakeStatus } from "@timecoin/sdk/test/fake-status";
 import { loadConfig } from "../src/config/load.ts";
+import { onParentGone } from "../src/devnet/node-process.ts";
 
 const mode = process.env.FAKE_TIMED;
 const loaded = loadConfig({ file: process.argv[4], env: process.env, directory: process.cwd() });
@@ -20,7 +21,7 @@ createServer((_request, response) => response.end(JSON.stringify(status))).liste
   ops.port,
   ops.host,
 );
-process.once("disconnect", () => process.exit(0));
+onParentGone(() => process.exit(0));
 process.on("SIGTERM", () => {
   if (mode !== "deaf") process.exit(0);
 });

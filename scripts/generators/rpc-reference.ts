@@ -1,11 +1,11 @@
 // docs/reference/rpc.md: every JSON-RPC method of the node.
 
 import { HTTP_LIMITS } from "@timecoin/node/internal/adapters/http/http-server";
-import { RESPONSE_LIMITS } from "@timecoin/node/internal/rpc/response-buffer";
 import { numberTable } from "@timecoin/node/internal/rpc/error-numbers";
 import type { RpcMethod } from "@timecoin/node/internal/rpc/method";
 import { RPC_METHODS } from "@timecoin/node/internal/rpc/method-table";
 import { MAX_BODY_VALUES } from "@timecoin/node/internal/rpc/raw-ids";
+import { RESPONSE_LIMITS } from "@timecoin/node/internal/rpc/response-buffer";
 import { schemaTable } from "./json-schema.ts";
 import { code, pageHead, table } from "./markdown.ts";
 import { transactionFormat } from "./transaction-format.ts";

@@ -65,6 +65,11 @@ export function startNode({ name, logPath, args, env }: NodeProcessOptions): Nod
   };
 }
 
+/** Calls `stop` in a child process when the devnet that started it is gone. */
+export function onParentGone(stop: () => void): void {
+  if (process.connected) process.once("disconnect", stop);
+}
+
 const TAIL_BYTES = 16 * 1024;
 const TAIL_COLUMNS = 400;
 
