@@ -98,6 +98,7 @@ describe.each(Object.entries(LAYERS))("the modules of %s", (folder, layers) => {
   it("exist, and each folder has a README with its invariants", () => {
     const undocumented = longestFirst.filter((module) => {
       const path = join(folder, module);
+      if (sources.includes(path)) return false;
       if (!existsSync(join(ROOT, path))) return !sources.includes(`${path}.ts`);
       const readme = join(path, "README.md");
       return !existsSync(join(ROOT, readme)) || !/^\| .* \| test \|$/m.test(read(readme));

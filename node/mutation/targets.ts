@@ -44,9 +44,9 @@ export const TARGETS: readonly Target[] = [
     "apply-certificate",
     "apply-round-certificate",
     "round-certificate",
-    "proposer",
     "timeouts",
   ].map((name) => inCore(`node/src/consensus/${name}.ts`)),
+  inCore("packages/protocol/src/ledger/proposer.ts"),
   inCore("packages/protocol/src/crypto/certificate.ts"),
   inCore("packages/protocol/src/crypto/round-certificate.ts"),
   outside(

@@ -14,7 +14,7 @@ import type { JsonObject, KubeObject } from "../src/kube/types.ts";
 import { httpProbe, type NodeProbe } from "../src/reconcile/gather/collector.ts";
 import type { ProbeTarget } from "../src/reconcile/gather/node-probe.ts";
 import { objectIn, textIn } from "../src/reconcile/gather/read.ts";
-import type { Ownership } from "./fake-apiserver/managed-fields.ts";
+import { type Ownership, SEPARATOR } from "./fake-apiserver/managed-fields.ts";
 import { OperatorBench } from "./operator-bench.ts";
 
 const FIXTURES = new URL("../../fixtures/", import.meta.url);
@@ -119,7 +119,7 @@ function ownershipOf(object: KubeObject): Ownership {
 function pathsIn(owned: JsonObject, value: unknown, path: readonly string[]): readonly string[] {
   const fields = Object.keys(owned).filter((key) => key.startsWith("f:"));
   if (!isJsonObject(value) || fields.length === 0 || path.at(-1) === "selector")
-    return [JSON.stringify(path)];
+    return [path.join(SEPARATOR)];
   return fields.flatMap((key) =>
     pathsIn(objectIn(owned, key), value[key.slice(2)], [...path, key.slice(2)]),
   );

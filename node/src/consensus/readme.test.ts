@@ -14,7 +14,7 @@ const rows = readme
   .map((line) => line.split("|").map((cell) => cell.trim()));
 const rules = rows.filter((cells) => cells.length === 6 && /`/.test(cells[3] ?? ""));
 
-const FOLDERS = ["src/consensus", "src/crypto", "src/codec", "src/driver", "src/ledger"];
+const FOLDERS = ["src/consensus", "src/driver", "../packages/protocol/src"];
 const sources = FOLDERS.flatMap((folder) =>
   readdirSync(join(NODE, folder), { encoding: "utf8", recursive: true })
     .filter((name) => name.endsWith(".ts") && !name.endsWith(".test.ts"))

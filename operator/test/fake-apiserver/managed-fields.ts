@@ -16,7 +16,7 @@ export interface Applied {
 }
 
 /** A path is its field names joined by this, which no name contains. */
-const SEPARATOR = "\n";
+export const SEPARATOR = "\n";
 
 const SERVER_FIELDS = new Set([
   "apiVersion",
