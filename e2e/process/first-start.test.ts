@@ -37,7 +37,7 @@ describe("validators that are started by hand", () => {
   it("have signed nothing once they are initialised, and it is done once", async () => {
     expect(await init(0)).toContain("sign-state: created. The key has signed nothing");
     expect(await init(0)).toContain("nothing to do");
-    expect(await init(1)).toContain("begun");
+    expect(await init(1)).toContain("sign-state: created");
   });
 
   it("wait where they were not, and say what to do", async () => {
