@@ -12,7 +12,7 @@ const failure = {
 } as const;
 
 describe("formatFailure", () => {
-  it("says that a disk is full, whoever has met it", () => {
+  it("reports a full disk, whichever program hit it", () => {
     const ofNode = formatFailure(new Error("ENOSPC: no space left on device, write"));
     expect(ofNode).toMatch(/^error DISK_FULL: ENOSPC.*\nnext: Free some space/);
     const logTail = ["npm error nospc ENOSPC: no space left on device, write"];
@@ -33,12 +33,12 @@ describe("formatFailure", () => {
     expect(text.split("\n").slice(1)).toEqual(["  | one", "  | two", `next: ${failure.action}`]);
   });
 
-  it("takes the next step from the catalogue where the failure names none", () => {
+  it("takes the next step from the catalogue if the failure has none", () => {
     const text = formatFailure(new ToolingError({ ...failure, action: undefined }));
     expect(text.split("\nnext: ")[1]).toBe(TOOLING_ERRORS.CLUSTER_ENGINE_START.action);
   });
 
-  it("calls anything else a fault of the tooling, with its stack", () => {
+  it("reports any other error as a bug in the tooling, with its stack", () => {
     const text = formatFailure(new TypeError("x is undefined"));
     expect(text).toContain("error TOOLING_UNEXPECTED: TypeError: x is undefined\n    at ");
     expect(text).toContain("\nnext: ");

@@ -1,7 +1,6 @@
-// The one shape in which the tooling fails: a code of its catalogue, the thing, the place, the reason
-// and the next step. Every module under e2e/tools throws it for operating errors; the entry points
-// (start.ts, down.ts, cluster/main.ts) print it with `formatFailure` and exit with 1.
-// A message never carries a secret: `place` is a path, a socket or a resource name.
+// The tooling's one error type, with a code from its catalogue, what failed, where, why, and the next step.
+// Entry points print it with `formatFailure` and exit with 1.
+// A message never contains a secret: `place` is a path, a socket or a resource name.
 import { TOOLING_ERRORS, type ToolingErrorCode } from "./tooling-errors.ts";
 
 /** What a reader needs to act on a failure. */
@@ -12,7 +11,7 @@ export interface Failure {
   /** Where: a path, a socket, a cluster. */
   readonly place: string;
   readonly reason: string;
-  /** What the reader does now, where it can be said more exactly than in the catalogue. */
+  /** The next step, if it is more specific than the catalogue's. */
   readonly action?: string | undefined;
   /** The last line of a program's standard error. It opens the message, which a summary may cut short. */
   readonly complaint?: string | undefined;
@@ -26,8 +25,8 @@ export class ToolingError extends Error {
 
   constructor(failure: Failure, options?: ErrorOptions) {
     const { code, complaint, thing, place, reason } = failure;
-    const said = complaint === undefined ? "" : `"${complaint}" from `;
-    super(`${code}: ${said}${thing} at ${place}: ${reason}`, options);
+    const quoted = complaint === undefined ? "" : `"${complaint}" from `;
+    super(`${code}: ${quoted}${thing} at ${place}: ${reason}`, options);
     this.name = "ToolingError";
     this.failure = failure;
   }
@@ -58,14 +57,14 @@ export function formatFailure(error: unknown): string {
   }
   const { thing, place, reason, logTail } = error.failure;
   const tail = (logTail ?? []).map((line) => `  | ${line}`);
-  // Whatever failed, the disk is what to mend.
+  // A full disk is the real cause, whichever step failed.
   const { code, action } = isDiskFull(error)
     ? { code: "DISK_FULL", ...TOOLING_ERRORS.DISK_FULL }
     : error;
   return [`error ${code}: ${thing} at ${place}: ${reason}`, ...tail, `next: ${action}`].join("\n");
 }
 
-/** By the words of Node, and of every other program. No other way to the same goal is tried then. */
+/** Recognizes the messages of Node and of other programs. Callers must not try a fallback then. */
 export function isDiskFull(error: unknown): boolean {
   const tail = error instanceof ToolingError ? (error.failure.logTail ?? []) : [];
   return /ENOSPC|no space left on device/i.test([reasonOf(error), ...tail].join("\n"));

@@ -1,9 +1,7 @@
-// Options of the entry points: a wrong one is answered with the usage, as a coded error.
-// Called by start.ts, down.ts and cluster/main.ts.
+// Option parsing for the entry points. An invalid option gives a coded error with the usage.
 import { type ParseArgsConfig, parseArgs } from "node:util";
 import { reasonOf, ToolingError } from "./coded-error.ts";
 
-/** The command line is not understood; `usage` says what is. */
 export function usageFailure(reason: string, usage: string): ToolingError {
   return new ToolingError({
     code: "CLUSTER_USAGE",
@@ -14,7 +12,7 @@ export function usageFailure(reason: string, usage: string): ToolingError {
   });
 }
 
-/** `parseArgs`, with CLUSTER_USAGE for what it refuses. */
+/** `parseArgs`, with CLUSTER_USAGE for invalid options. */
 export function parseOptions<T extends ParseArgsConfig>(
   config: T,
   usage: string,

@@ -1,6 +1,6 @@
-// `npm run down`: removes all that `npm start` made: the cluster with its network, the engine that
-// was started for it, and with --cache everything that was built. An engine that somebody else
-// started and clusters that this cache did not make stay untouched.
+// `npm run down`: removes what `npm start` created: the cluster with its network, the engine if it was
+// started for it, and with --cache everything that was built. It never touches an engine that somebody
+// else started, or a cluster that this cache did not create.
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { cachePath, cacheRoot } from "./cluster/cache.ts";
@@ -13,8 +13,9 @@ import { Progress } from "./progress.ts";
 async function down(progress: Progress, withCache: boolean): Promise<void> {
   const made = readdirSync(cachePath("clusters"));
   for (const name of made) await deleteCluster(name, progress);
-  if (made.length === 0) progress.say("cluster", "none of this cache is there");
-  if (ownEngine() === undefined) progress.say("engine", "none was started here; nothing to stop");
+  if (made.length === 0) progress.say("cluster", "this cache has no cluster");
+  if (ownEngine() === undefined)
+    progress.say("engine", "not started by this tooling; nothing to stop");
   else await stopOwnEngine(progress);
   if (withCache && existsSync(cacheRoot())) {
     await progress.step("cache", `removing ${cacheRoot()}`, async () => {

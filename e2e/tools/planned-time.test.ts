@@ -16,7 +16,7 @@ describe("planned time", () => {
     expect(time.at(600_000)).toEqual({ share: 0.5, leftMs: 600_000 });
   });
 
-  it("takes a step that does not tell by its time, and never for done", () => {
+  it("estimates a step without a progress callback by its time, and never as done", () => {
     const time = new PlannedTime(plan, 0);
     time.started("cluster: creating timecoin", { startedMs: 0 });
     expect(time.at(50_000).share).toBe(50 / 400);

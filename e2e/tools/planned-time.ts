@@ -1,13 +1,12 @@
-// How much of a long piece of work is done, and how long the rest takes: each planned step has the seconds
-// that it usually takes, and the speed so far tells the time that is left. Steps that run beside the
-// planned ones are left out. Pure; called by progress.ts.
+// Estimates progress and remaining time from a plan of typical step durations, scaled by the speed
+// so far. Steps that are not in the plan are ignored.
 
-/** The beginning of a step's text, with its usual seconds. */
+/** Typical seconds, by the prefix of a step's text. */
 export type Plan = Readonly<Record<string, number>>;
 
 interface Running {
   readonly startedMs: number;
-  /** How much of the step is done, from 0 to 1, where that can be told. */
+  /** How much of the step is done, from 0 to 1, if that is known. */
   readonly share?: (() => number) | undefined;
 }
 
@@ -32,7 +31,7 @@ export class PlannedTime {
     if (part !== undefined) this.#done.add(part);
   }
 
-  /** The done part of the whole, from 0 to 1, and the milliseconds that are left. */
+  /** The fraction that is done, from 0 to 1, and the remaining time. */
   at(nowMs: number): { readonly share: number; readonly leftMs: number } {
     let doneSeconds = 0;
     for (const [part, seconds] of Object.entries(this.#plan)) {
@@ -54,7 +53,7 @@ export class PlannedTime {
   }
 }
 
-/** What a step cannot tell is taken from its time, and never as done. */
+/** A step without a callback is estimated from its time. A running step never counts as done. */
 function shareOf({ startedMs, share }: Running, seconds: number, nowMs: number): number {
   return Math.min(0.95, share?.() ?? (nowMs - startedMs) / 1000 / seconds);
 }

@@ -33,7 +33,7 @@ describe("progress", () => {
     expect(text.split("\n").slice(0, 2)).toEqual(["==> images: building ...", "error X"]);
   });
 
-  it("says every ten seconds that a long step still runs", async () => {
+  it("reports every ten seconds that a long step is still running", async () => {
     await new Progress(port).step("images", "building", taking(25_000));
     expect(text.split("\n")).toEqual([
       "==> images: building ...",
@@ -44,7 +44,7 @@ describe("progress", () => {
     ]);
   });
 
-  it("tells of all that runs at once on one line, with what is left of the whole", async () => {
+  it("lists all running steps on one line, with the remaining time", async () => {
     const progress = new Progress(port);
     progress.follow({ "programs: building": 60, "cluster: creating": 20 });
     const gate = Promise.withResolvers<void>();
@@ -55,7 +55,7 @@ describe("progress", () => {
     expect(text.split("\n")).toEqual([
       "==> images: building ...",
       "==> programs: building all ...",
-      "    still running: images: building (10 s), programs: building all (10 s); 37 % of the whole, about 1 min left",
+      "    still running: images: building (10 s), programs: building all (10 s); 37 % done, about 1 min left",
       "==> programs: building all ... (15 s)",
       "==> images: building ... (15 s)",
       "",

@@ -1,7 +1,6 @@
-// Progress lines of long steps: `==> engine: starting dockerd ... (4.2 s)`. While anything runs, one line
-// every ten seconds names all that runs, and how much of the whole is left where there is a plan. Lines
-// go to stderr, so that stdout stays free for results. One line may be open (waiting for its time) at
-// once; anything else that is printed closes it first. Called by every step of the tooling.
+// Progress lines of long steps: `==> engine: starting dockerd ... (4.2 s)`. Every ten seconds, one line
+// lists the running steps, and the remaining time if there is a plan. Lines go to stderr, so that stdout
+// stays free for results. At most one line is unfinished, waiting for its duration. Any other output ends it.
 import { performance } from "node:perf_hooks";
 import { type Plan, PlannedTime } from "./planned-time.ts";
 
@@ -18,7 +17,7 @@ const terminal: ProgressPort = {
   nowMs: () => performance.now(),
 };
 
-/** `950 ms` reads badly beside minutes: seconds below two minutes, then minutes and seconds. */
+/** Seconds below two minutes, then minutes and seconds. */
 export function formatElapsed(elapsedMs: number): string {
   const seconds = elapsedMs / 1000;
   if (seconds < 9.95) return `${seconds.toFixed(1)} s`;
@@ -33,7 +32,7 @@ export class Progress {
   #openLine: string | undefined;
   #planned: PlannedTime | undefined;
   #timer: NodeJS.Timeout | undefined;
-  /** What runs, by its line, with the time of its start. */
+  /** The start time of each running step, by its text. */
   readonly #running = new Map<string, number>();
   readonly #timings: { readonly step: string; readonly elapsedMs: number }[] = [];
 
@@ -46,18 +45,18 @@ export class Progress {
     return this.#timings;
   }
 
-  /** From now on the time that is left is told, too. */
+  /** From now on, also reports the remaining time. */
   follow(plan: Plan): void {
     this.#planned = new PlannedTime(plan, this.#port.nowMs());
   }
 
   /** A remark on its own line: what was detected, what was chosen and why. */
-  say(room: string, text: string): void {
+  say(area: string, text: string): void {
     this.#closeLine();
-    this.#port.write(`==> ${room}: ${text}\n`);
+    this.#port.write(`==> ${area}: ${text}\n`);
   }
 
-  /** The text of a failure, from the beginning of a line: another step may still have its line open. */
+  /** Prints a failure on a new line, since another step's line may be unfinished. */
   fail(text: string): void {
     this.#closeLine();
     this.#port.write(`${text}\n`);
@@ -65,22 +64,22 @@ export class Progress {
 
   /**
    * Runs `body` under a progress line. The line ends with the time, or with `failed`.
-   * `share` tells how much of it is done, from 0 to 1.
+   * `share` returns how much of it is done, from 0 to 1.
    */
   async step<T>(
-    room: string,
+    area: string,
     what: string,
     body: () => Promise<T>,
     share?: () => number,
   ): Promise<T> {
-    const step = `${room}: ${what}`;
+    const step = `${area}: ${what}`;
     const startedMs = this.#port.nowMs();
     this.#closeLine();
     this.#port.write(`==> ${step} ...`);
     this.#openLine = step;
     this.#running.set(step, startedMs);
     this.#planned?.started(step, { startedMs, share });
-    this.#timer ??= setInterval(() => this.#tellRunning(), stillEveryMs).unref();
+    this.#timer ??= setInterval(() => this.#printRunning(), stillEveryMs).unref();
     let outcome = "failed ";
     try {
       const result = await body();
@@ -91,20 +90,20 @@ export class Progress {
     }
   }
 
-  #tellRunning(): void {
+  #printRunning(): void {
     const nowMs = this.#port.nowMs();
     const steps = [...this.#running].map(
       ([step, startedMs]) => `${step} (${formatElapsed(nowMs - startedMs)})`,
     );
     this.#closeLine();
-    this.#port.write(`    still running: ${steps.join(", ")}${this.#whole(nowMs)}\n`);
+    this.#port.write(`    still running: ${steps.join(", ")}${this.#estimate(nowMs)}\n`);
   }
 
-  #whole(nowMs: number): string {
+  #estimate(nowMs: number): string {
     if (this.#planned === undefined) return "";
     const { share, leftMs } = this.#planned.at(nowMs);
     const minutes = Math.max(1, Math.round(leftMs / 60_000));
-    return `; ${Math.floor(share * 100)} % of the whole, about ${minutes} min left`;
+    return `; ${Math.floor(share * 100)} % done, about ${minutes} min left`;
   }
 
   #finish(step: string, startedMs: number, outcome: string): void {

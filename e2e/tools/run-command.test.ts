@@ -79,14 +79,14 @@ describe("run", () => {
     expect(result.exitCode).toBe(7);
   });
 
-  it("lets a slow program go on while it talks", async () => {
+  it("lets a slow program run as long as it produces output", async () => {
     const script =
       "let i = 0; setInterval(() => (console.log(i), ++i === 12 && process.exit()), 200)";
     const result = await run(node, ["-e", script], { timeoutMs: 2_000 });
     expect(result.stdout).toContain("11");
   });
 
-  it("stops a program that says nothing for too long", async () => {
+  it("stops a program that produces no output for too long", async () => {
     const seen = await failureOf(
       run(node, ["-e", "setInterval(() => 0, 1e6)"], { timeoutMs: 300 }),
     );
@@ -128,7 +128,7 @@ describe("run", () => {
 });
 
 describe("lastLines", () => {
-  it("keeps the last lines that say something", () => {
+  it("keeps the last non-empty lines", () => {
     expect(lastLines("a\n\nb  \nc\n", 2)).toEqual(["b", "c"]);
   });
 });

@@ -1,7 +1,6 @@
-// Runs another program: no shell, a bound on time and on captured output, everything it says
-// kept in a log file whose last lines travel with the failure. Arguments are visible to every
-// user of the machine, so secrets go in by `env` or `input`, never by `args`.
-// Called by every module that needs docker, kind, kubectl, go or apt.
+// Runs another program without a shell, with limits on time and captured output. The output can go to a
+// log file, and its last lines are attached to a failure. Arguments are visible to every user of the
+// machine, so pass secrets through `env` or `input`, never `args`.
 import { appendFileSync, mkdirSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { execa, type Result } from "execa";
@@ -13,10 +12,7 @@ const tailLines = 16;
 const killGraceMs = 5_000;
 
 export interface RunOptions {
-  /**
-   * The program is stopped after so long without output. A machine with other work to do is slow and goes on
-   * talking; a program that hangs says nothing.
-   */
+  /** The program is stopped after this long without output. That detects a hang, but allows a slow machine. */
   readonly timeoutMs: number;
   readonly cwd?: string | undefined;
   /** Added to the environment of this process; `undefined` removes a variable. */
@@ -25,11 +21,11 @@ export interface RunOptions {
   readonly input?: string | undefined;
   /** A file for standard input, streamed. */
   readonly inputFile?: string | undefined;
-  /** Everything the program says is appended here. */
+  /** All output is appended here. */
   readonly logFile?: string | undefined;
   /** Return any exit code instead of throwing RUN_FAILED. */
   readonly allowFailure?: boolean | undefined;
-  /** The code and the advice of the failure, where the caller knows better. */
+  /** A more specific error code and next step than RUN_FAILED's. */
   readonly failure?: { readonly code: ToolingErrorCode; readonly action?: string } | undefined;
 }
 
@@ -39,7 +35,7 @@ export interface RunResult {
   readonly stderr: string;
 }
 
-/** The last lines of a text that say something. */
+/** The last non-empty lines of a text. */
 export function lastLines(text: string, count = tailLines): string[] {
   return text
     .split("\n")
@@ -81,9 +77,9 @@ export async function run(
   }
   const result = await subprocess;
   clearTimeout(timer);
-  const words = [command, ...args];
+  const argv = [command, ...args];
   if (result.isCanceled) throw timeout(command, timeoutMs);
-  if (result.isMaxBuffer) throw failureOf(words, options, "more output than 16 MiB");
+  if (result.isMaxBuffer) throw failureOf(argv, options, "more output than 16 MiB");
   const { exitCode = 128, stdout, stderr } = result;
   if (result.failed && result.exitCode === undefined && !result.isTerminated) {
     throw notStarted(command, result);
@@ -92,7 +88,7 @@ export async function run(
     // Compilers complain on standard output, most others on standard error: show the end of both.
     const logTail = [...lastLines(stdout, tailLines / 2), ...lastLines(stderr)];
     const complaint = lastLines(stderr).at(-1)?.slice(0, 300);
-    throw failureOf(words, options, `exit code ${exitCode}`, { logTail, complaint });
+    throw failureOf(argv, options, `exit code ${exitCode}`, { logTail, complaint });
   }
   return { exitCode, stdout, stderr };
 }
@@ -132,14 +128,14 @@ const timeout = (command: string, timeoutMs: number): ToolingError =>
   });
 
 function failureOf(
-  words: readonly string[],
+  argv: readonly string[],
   options: RunOptions,
   reason: string,
   output: Pick<Failure, "logTail" | "complaint"> = {},
 ): ToolingError {
   return new ToolingError({
     code: options.failure?.code ?? "RUN_FAILED",
-    thing: [basename(words[0] ?? ""), ...words.slice(1)].join(" ").slice(0, 200),
+    thing: [basename(argv[0] ?? ""), ...argv.slice(1)].join(" ").slice(0, 200),
     place: options.cwd ?? process.cwd(),
     reason,
     action:

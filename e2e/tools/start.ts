@@ -1,5 +1,5 @@
 // `npm start`: a cluster, and a TimeCoin network on it. Leaves both running; `npm run down` removes
-// them. Options: --name, --workers, --yes (install packages unasked).
+// them. Options: --name, --workers, --yes (install packages without asking).
 import { withCacheLock } from "./cluster/cache-lock.ts";
 import { type Cluster, ensureCluster } from "./cluster/cluster.ts";
 import { formatFailure } from "./coded-error.ts";
@@ -23,18 +23,18 @@ try {
   const { name, yes } = values;
   const workers = Number(values.workers);
   const images = [nodeImage().spec, operatorImage().spec];
-  // DNS takes a new cluster up to 45 s. The members need it only once they run.
+  // DNS takes up to 45 s on a new cluster. Members need it only once they run, so install meanwhile.
   let applied: AppliedNetwork | undefined;
   const install = async (made: Cluster): Promise<void> => {
     applied = await applyNetwork(made, progress);
   };
   const cluster = await ensureCluster({ name, yes, workers, progress, images, install });
-  // A user who starts a second time meanwhile finds a network that works, not a half one.
+  // Under the lock, a concurrent second start finds a complete network.
   await withCacheLock(progress, async () => {
     await showNetwork(applied ?? (await applyNetwork(cluster, progress)), progress);
   });
 } catch (error) {
   progress.fail(formatFailure(error));
-  // What still runs beside the step that failed ends here, too.
+  // Also ends the steps that run in parallel with the failed one.
   process.exit(1);
 }

@@ -1,9 +1,8 @@
-// Waiting for a condition, never for a time: asked again and again until it holds or time is up, and the
-// last reason why it did not hold is in the error. Called by the start script and the tests.
+// Waits for a condition instead of a fixed time.
 
 import { ToolingError } from "./coded-error.ts";
 
-/** Asks `probe` every `everyMs` until it answers; the last reason is in the error when time is up. */
+/** Polls `probe` until it is done. On timeout, the error contains the last reason for waiting. */
 export async function waitFor<T>(
   what: string,
   timeoutMs: number,
@@ -11,17 +10,15 @@ export async function waitFor<T>(
   everyMs = 250,
 ): Promise<T> {
   const deadlineMs = performance.now() + timeoutMs;
-  let reason = "not asked yet";
   for (;;) {
-    const answer = await probe().catch((error: unknown) => ({ waiting: String(error) }));
-    if ("done" in answer) return answer.done;
-    reason = answer.waiting;
+    const result = await probe().catch((error: unknown) => ({ waiting: String(error) }));
+    if ("done" in result) return result.done;
     if (performance.now() >= deadlineMs) {
       throw new ToolingError({
         code: "WAIT_TIMEOUT",
         thing: what,
         place: "here",
-        reason: `not so after ${Math.round(timeoutMs / 1000)} s; last seen: ${reason}`,
+        reason: `timed out after ${Math.round(timeoutMs / 1000)} s; last seen: ${result.waiting}`,
       });
     }
     await new Promise((resolve) => setTimeout(resolve, everyMs));

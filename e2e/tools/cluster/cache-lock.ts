@@ -1,5 +1,5 @@
-// One command at a time changes engine, images and clusters of a cache. The lock is a file that
-// names its owner; a lock whose owner is gone is taken over. Called by cluster.ts.
+// Only one command at a time may change the engine, images and clusters of a cache. The lock is a file
+// that names its owner. If the owner has exited, the next process takes the lock over.
 import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { ToolingError } from "../coded-error.ts";
@@ -14,15 +14,15 @@ const pollMs = 500;
 export async function withCacheLock<T>(progress: Progress, body: () => Promise<T>): Promise<T> {
   const path = cachePath("", "lock");
   const deadlineMs = performance.now() + waitLimitMs;
-  let hasSaid = false;
+  let hasLogged = false;
   while (!tryTake(path)) {
     const owner = readOwner(path);
     if (owner === undefined || !isSameProcess(owner)) {
       discardStale(path, owner);
       continue;
     }
-    if (!hasSaid) progress.say("cache", `waiting for process ${owner.pid}, which works on it`);
-    hasSaid = true;
+    if (!hasLogged) progress.say("cache", `waiting for process ${owner.pid}, which holds the lock`);
+    hasLogged = true;
     if (performance.now() > deadlineMs) throw locked(path, owner);
     await delay(pollMs);
   }
@@ -33,7 +33,7 @@ export async function withCacheLock<T>(progress: Progress, body: () => Promise<T
   }
 }
 
-/** A link appears whole or not at all, so no reader ever sees a lock without its owner. */
+/** Creating a hard link is atomic, so no reader sees a lock file without its owner. */
 function tryTake(path: string): boolean {
   const mine = `${path}.${process.pid}`;
   try {
@@ -48,14 +48,14 @@ function tryTake(path: string): boolean {
   }
 }
 
-/** Moves a dead owner's lock away. Where another process was faster, its new lock is put back. */
+/** Removes a dead owner's lock. If another process has taken the lock meanwhile, its file is put back. */
 function discardStale(path: string, owner: ProcessIdentity | undefined): void {
   const aside = `${path}.stale.${process.pid}`;
   try {
     renameSync(path, aside);
     if (JSON.stringify(readOwner(aside)) !== JSON.stringify(owner)) linkSync(aside, path);
   } catch (error) {
-    // Gone already, or taken again: the caller looks anew.
+    // Already removed or taken again. The caller retries.
     if (!(error instanceof Error && "code" in error)) throw error;
   } finally {
     rmSync(aside, { force: true });
@@ -66,7 +66,7 @@ function readOwner(path: string): ProcessIdentity | undefined {
   try {
     return JSON.parse(readFileSync(path, "utf8")) as ProcessIdentity;
   } catch (error) {
-    // Gone in the meantime, or its writer ended before it had written.
+    // The file was removed meanwhile, or its writer exited before writing it.
     if (error instanceof SyntaxError || (error instanceof Error && "code" in error))
       return undefined;
     throw error;
@@ -79,6 +79,6 @@ function locked(path: string, owner: ProcessIdentity): ToolingError {
     thing: "the cache",
     place: path,
     reason: `process ${owner.pid} has held it for over ${waitLimitMs / 60_000} minutes`,
-    action: `See what process ${owner.pid} does; end it if it hangs, then run the same command again.`,
+    action: `Check what process ${owner.pid} is doing. Stop it if it hangs, then run the same command again.`,
   });
 }

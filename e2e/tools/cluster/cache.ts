@@ -1,6 +1,6 @@
-// The cache outside the checkout: `$TIMECOIN_CACHE`, else `~/.cache/timecoin`. Folders are named
-// by content key and appear whole or not at all (made aside, then renamed), so an interrupted run
-// leaves nothing that a later run would trust. Used by every step of the cluster tooling.
+// The cache outside the checkout: `$TIMECOIN_CACHE`, or `~/.cache/timecoin`. Folders are named by
+// content key. Each is filled under a temporary name and then renamed, so an interrupted run leaves
+// no partial result that a later run would trust.
 import {
   existsSync,
   mkdirSync,
@@ -13,13 +13,12 @@ import {
 import { homedir } from "node:os";
 import { join } from "node:path";
 
-/** The root of the cache. */
 export function cacheRoot(): string {
   const chosen = process.env["TIMECOIN_CACHE"];
   return chosen === undefined || chosen === "" ? join(homedir(), ".cache", "timecoin") : chosen;
 }
 
-/** A path below the cache's root; its folder exists afterwards. */
+/** A path in the cache. Creates `folder` if needed. */
 export function cachePath(folder: string, ...rest: readonly string[]): string {
   const directory = join(cacheRoot(), folder);
   mkdirSync(directory, { recursive: true });
@@ -31,15 +30,12 @@ export function logPath(step: string): string {
   return cachePath("logs", `${step}.log`);
 }
 
-/** A fresh folder for work in progress, on the cache's own file system. The caller removes it. */
+/** A new temporary folder on the cache's file system. The caller removes it. */
 export function scratchFolder(purpose: string): string {
   return mkdtempSync(cachePath("tmp", `${purpose}-`));
 }
 
-/**
- * The folder `<folder>/<name>` filled by `make`, which runs only where the folder is missing.
- * Returns its path and whether it was there already.
- */
+/** Returns the path of `<folder>/<name>`. If it is missing, `make` fills it first. */
 export async function cachedFolder(
   folder: string,
   name: string,
@@ -59,7 +55,7 @@ export async function cachedFolder(
 
 const scratchLifetimeMs = 86_400_000;
 
-/** Removes folders of work in progress that an interrupted run left more than a day ago. */
+/** Removes temporary folders that an interrupted run left more than a day ago. */
 export function removeOldScratch(): void {
   const folder = cachePath("tmp");
   for (const name of readdirSync(folder)) {

@@ -1,7 +1,6 @@
-// The one door to a Kubernetes cluster for everybody else: `ensureCluster` detects what this
-// machine has, says what it chose and why, and does it. With KUBE_CONTEXT and IMAGE_REPOSITORY it
-// uses that cluster and makes nothing of kind; else it makes its own kind cluster and never
-// touches the user's kubeconfig or current context. Called by start.ts, main.ts and the tests.
+// The entry point for getting a Kubernetes cluster. `ensureCluster` detects what this machine has, and
+// reports what it chose and why. With KUBE_CONTEXT and IMAGE_REPOSITORY it uses that cluster. Otherwise
+// it creates a kind cluster, and never touches the user's kubeconfig or current context.
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { ToolingError } from "../coded-error.ts";
@@ -17,9 +16,9 @@ import {
   deleteKindCluster,
   ensureKindCluster,
   type KindCluster,
+  raiseWatchLimits,
   wasMadeHere,
 } from "./kind/kind-cluster.ts";
-import { raiseWatchLimits } from "./kind/watch-limits.ts";
 import { kubectl } from "./kubectl.ts";
 import { ensureBaseImages } from "./packages/base-images.ts";
 import { makeFromPackages } from "./packages/from-packages.ts";
@@ -32,16 +31,16 @@ const maxWorkers = 8;
 export interface ClusterRequest {
   /** The kind cluster's name; default `timecoin`. */
   readonly name?: string | undefined;
-  /** Workers beside the control plane; 0 is one node that does all. At most 8. */
+  /** Workers in addition to the control plane, at most 8. With 0, one node does everything. */
   readonly workers?: number | undefined;
-  /** Makes the cluster of the oldest supported Kubernetes. Give it a name of its own. */
+  /** Uses the oldest supported Kubernetes. Give this cluster its own name. */
   readonly isOldest?: boolean | undefined;
-  /** Makes a cluster without IPv4. Give it a name of its own. */
+  /** Creates an IPv6-only cluster. Give it its own name. */
   readonly isIpv6?: boolean | undefined;
   /** Install packages without asking. */
   readonly yes?: boolean | undefined;
   readonly progress?: Progress | undefined;
-  /** Images that will be loaded: they are built and loaded while the cluster is made. */
+  /** Images to build and load while the cluster is being created. */
   readonly images?: readonly ImageSpec[] | undefined;
   /** Runs on a new kind cluster once it has those images. Its DNS and storage may still be starting. */
   readonly install?: ((cluster: Cluster) => Promise<void>) | undefined;
@@ -53,7 +52,7 @@ export interface Cluster {
   readonly context: string;
   readonly kubectlPath: string;
   readonly helmPath: string;
-  /** False: a cluster of the user's, by KUBE_CONTEXT. */
+  /** False for the user's own cluster, selected by KUBE_CONTEXT. */
   readonly isKind: boolean;
   readonly imageSource: ImageSource;
   /** Builds an image on this machine; an unchanged one is kept. */
@@ -91,28 +90,28 @@ export async function ensureCluster(request: ClusterRequest = {}): Promise<Clust
   });
 }
 
-/** Deletes the kind cluster that this cache made. Returns whether there was one. */
+/** Deletes the kind cluster that this cache created. Returns whether there was one. */
 export async function deleteCluster(
   name: string = defaultClusterName,
   progress: Progress = new Progress(),
 ): Promise<boolean> {
   return await withCacheLock(progress, async () => {
     if (!wasMadeHere(clusterName(name))) return false;
-    // Its containers outlive an engine that was stopped, by a reboot for instance.
+    // The cluster's containers still exist if the engine was stopped, for example by a reboot.
     await ensureEngine(progress, false);
     await deleteKindCluster(progress, clusterName(name));
-    // kind leaves its network behind; one that another cluster uses refuses to go.
+    // kind leaves its network behind. Removing it fails harmlessly if another cluster uses it.
     await docker(["network", "rm", "kind"], { timeoutMs: 30_000, allowFailure: true });
     return true;
   });
 }
 
-/** Stops the engine that this cache started, while nobody else works on it. Returns whether there was one. */
+/** Stops the engine that this cache started, under the cache's lock. Returns whether there was one. */
 export async function stopOwnEngine(progress: Progress = new Progress()): Promise<boolean> {
   return await withCacheLock(progress, async () => await stopEngine(progress));
 }
 
-/** An engine with the base of the product's images. */
+/** Ensures an engine and the base image of the product's images. */
 async function prepareBases(progress: Progress, yes: boolean): Promise<ImageSource> {
   await ensureEngine(progress, yes);
   const source = await chooseImageSource(progress, [baseImageNames.node]);
@@ -130,7 +129,7 @@ async function makeKind(progress: Progress, plan: KindPlan): Promise<Cluster> {
   const { kindNodeImage } = isOldest ? versions.oldest : versions;
   await ensureEngine(progress, yes);
   const official = [baseImageNames.node, kindNodeImage];
-  // Our images are built while kind's is still pulled. A build that fails is tried again below, and told there.
+  // Build our images while kind's is still being pulled. A failed build is retried and reported below.
   let early: Promise<unknown> = Promise.resolve();
   const imageSource = await chooseImageSource(progress, official, (image) => {
     if (image === baseImageNames.node) early = Promise.allSettled([buildImages(progress, images)]);
@@ -188,7 +187,7 @@ interface GivenCluster {
   readonly kubeconfigPath: string;
 }
 
-/** The cluster that the environment names, or nothing. Errors: CLUSTER_SETTING. */
+/** The cluster that the environment names, if any. Errors: CLUSTER_SETTING. */
 export function givenCluster(
   env: Readonly<Record<string, string | undefined>>,
 ): GivenCluster | undefined {
@@ -197,7 +196,7 @@ export function givenCluster(
   if (context === "" && repository === "") return undefined;
   if (context === "" || repository === "") {
     const missing = context === "" ? "KUBE_CONTEXT" : "IMAGE_REPOSITORY";
-    throw invalid(missing, "KUBE_CONTEXT and IMAGE_REPOSITORY are only used together");
+    throw invalid(missing, "KUBE_CONTEXT and IMAGE_REPOSITORY must be set together");
   }
   const kubeconfig = env["KUBECONFIG"] ?? "";
   return {
@@ -213,7 +212,7 @@ async function useGiven(progress: Progress, given: GivenCluster, yes: boolean): 
     kubeconfigPath: given.kubeconfigPath,
     context: given.context,
   };
-  progress.say("cluster", `KUBE_CONTEXT=${given.context}: that cluster is used, none is made`);
+  progress.say("cluster", `using the existing cluster KUBE_CONTEXT=${given.context}`);
   await kubectl(target, ["get", "--raw", "/readyz"], {
     timeoutMs: 30_000,
     failure: {
@@ -254,7 +253,10 @@ async function pushImage(progress: Progress, image: string, repository: string):
 export function clusterName(name: string | undefined): string {
   const chosen = name ?? defaultClusterName;
   if (!/^[a-z0-9][a-z0-9-]{0,39}$/.test(chosen)) {
-    throw invalid("--name", "a name is 1 to 40 of a-z, 0-9 and -, not starting with -");
+    throw invalid(
+      "--name",
+      "a name has 1 to 40 characters of a-z, 0-9 and -, and must not start with -",
+    );
   }
   return chosen;
 }

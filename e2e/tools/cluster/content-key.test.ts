@@ -43,7 +43,7 @@ describe("contentKey", () => {
 });
 
 describe("keyOfFiles", () => {
-  it("follows names and bytes, not places", () => {
+  it("depends on names and bytes, not on paths", () => {
     const folder = mkdtempSync(join(tmpdir(), "content-key-"));
     try {
       const [one, two] = [join(folder, "one"), join(folder, "two")];

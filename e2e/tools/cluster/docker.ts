@@ -1,9 +1,8 @@
-// The docker command line. One place decides how it is called, so that a changed socket or a
-// missing buildx is known everywhere. Called by all modules that make images or containers.
+// All calls of the docker command line, so that the choice of engine and builder is made in one place.
 import { ToolingError } from "../coded-error.ts";
 import { type RunOptions, type RunResult, run } from "../run-command.ts";
 
-/** What the engine says of itself. */
+/** Selected fields of `docker info`. */
 export interface EngineInfo {
   readonly serverVersion: string;
   readonly storageDriver: string;
@@ -16,8 +15,8 @@ export async function docker(args: readonly string[], options: RunOptions): Prom
   return await run("docker", args, options);
 }
 
-/** The engine's own description, or nothing where none answers (or no docker is installed). */
-export async function askEngine(): Promise<EngineInfo | undefined> {
+/** Undefined if no engine responds, or docker is not installed. */
+export async function engineInfo(): Promise<EngineInfo | undefined> {
   try {
     const result = await docker(["info", "--format", "{{json .}}"], {
       timeoutMs: 15_000,
@@ -30,7 +29,7 @@ export async function askEngine(): Promise<EngineInfo | undefined> {
   }
 }
 
-/** Reads `docker info --format '{{json .}}'`; without a server version no engine answered. */
+/** Parses `docker info --format '{{json .}}'`. A missing server version means that no engine responded. */
 export function parseEngineInfo(text: string): EngineInfo | undefined {
   const info: unknown = JSON.parse(text);
   if (typeof info !== "object" || info === null) return undefined;
@@ -48,15 +47,15 @@ export function parseEngineInfo(text: string): EngineInfo | undefined {
 }
 
 /**
- * `docker build`, by the classic builder where no buildx is installed. It is always the engine's own builder:
- * one in a container sees no local base image, and keeps what it builds to itself.
+ * `docker build`, with the classic builder if buildx is not installed. It always uses the engine's own builder,
+ * because a builder in a container cannot see local base images and does not export its result.
  */
 export async function dockerBuild(
   args: readonly string[],
   options: RunOptions,
 ): Promise<RunResult> {
   const usesBuildx = await hasBuildx();
-  // Attestations would make one image of two, which not every containerd imports.
+  // Attestations turn the image into an index, which not every containerd can import.
   const env = { DOCKER_BUILDKIT: usesBuildx ? "1" : "0", BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };
   return await docker(["build", ...(usesBuildx ? ["--load"] : []), ...args], {
     ...options,
@@ -69,7 +68,6 @@ export async function hasBuildx(): Promise<boolean> {
   return buildx.exitCode === 0;
 }
 
-/** Whether the engine's machine has the first version of control groups. */
 export async function hasCgroupV1(): Promise<boolean> {
   const { stdout } = await docker(["info", "--format", "{{.CgroupVersion}}"], {
     timeoutMs: 60_000,
@@ -80,7 +78,7 @@ export async function hasCgroupV1(): Promise<boolean> {
 /** The label that carries the content key of an image made by this tooling. */
 export const keyLabel = "timecoin.dev/content-key";
 
-/** The content key of a local image, or nothing where the image or the label is missing. */
+/** The content key of a local image, or undefined if the image or the label is missing. */
 export async function imageKey(image: string): Promise<string | undefined> {
   const result = await docker(
     ["image", "inspect", "--format", `{{index .Config.Labels "${keyLabel}"}}`, image],
@@ -90,7 +88,7 @@ export async function imageKey(image: string): Promise<string | undefined> {
   return result.exitCode === 0 && key !== "" ? key : undefined;
 }
 
-/** The id of a local image (`sha256:…`), or nothing. */
+/** The id of a local image (`sha256:…`), or undefined. */
 export async function imageId(image: string): Promise<string | undefined> {
   const result = await docker(["image", "inspect", "--format", "{{.Id}}", image], {
     timeoutMs: 20_000,

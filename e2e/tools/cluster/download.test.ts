@@ -1,4 +1,4 @@
-// Downloads from a server on loopback: what arrives whole is kept, and nothing else.
+// Downloads from a server on loopback. Only complete files with the right checksum are kept.
 import { createHash } from "node:crypto";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type RequestListener, type Server } from "node:http";
@@ -20,7 +20,7 @@ afterEach(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Listens on loopback; its address. */
+/** Listens on loopback and returns the address. */
 async function serve(listener: RequestListener): Promise<string> {
   const server = createServer(listener);
   servers.push(server);
@@ -35,18 +35,18 @@ describe("download", () => {
     expect(readFileSync(path, "utf8")).toBe(content);
   });
 
-  it("keeps nothing of another checksum, and names both", async () => {
+  it("discards a file with another checksum, and reports both checksums", async () => {
     const address = await serve((_, response) => response.end("<html>Please log in</html>"));
     await expect(download({ address, sha256 }, path)).rejects.toThrow(new RegExp(sha256));
     expect(existsSync(path)).toBe(false);
   });
 
-  it("names the server's answer where the file is not there", async () => {
+  it("reports the HTTP status if the file is missing", async () => {
     const address = await serve((_, response) => response.writeHead(404).end());
-    await expect(download({ address, sha256 }, path)).rejects.toThrow(/answers 404 Not Found/);
+    await expect(download({ address, sha256 }, path)).rejects.toThrow(/returned 404 Not Found/);
   });
 
-  it("keeps nothing of a transfer that was cut", async () => {
+  it("discards an interrupted transfer", async () => {
     const address = await serve((_, response) => {
       response.writeHead(200, { "content-length": content.length });
       response.write(content.slice(0, 1000), () => response.destroy());
@@ -55,7 +55,7 @@ describe("download", () => {
     expect(existsSync(path)).toBe(false);
   });
 
-  it("says that nobody answers", async () => {
+  it("reports a refused connection", async () => {
     const address = await serve(() => undefined);
     servers.splice(0)[0]?.close();
     await expect(download({ address, sha256 }, path)).rejects.toThrow(/ECONNREFUSED/);

@@ -1,5 +1,5 @@
-// Fetches a file and keeps it only where its SHA-256 is the expected one. Proxies (HTTPS_PROXY, NO_PROXY)
-// and the machine's certificate authorities count. Called by tools.ts.
+// Downloads a file, and keeps it only if it has the expected SHA-256. Honours proxies (HTTPS_PROXY,
+// NO_PROXY) and the machine's certificate authorities.
 import { createHash } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -14,13 +14,13 @@ export interface Download {
   readonly sha256: string;
 }
 
-/** The address below a mirror, which has each host's files in a folder of the host's name. */
+/** The URL on a mirror, which keeps each host's files in a folder named after the host. */
 export function mirrored(address: string, mirror: string | undefined): string {
   if (mirror === undefined || mirror === "") return address;
   return `${mirror.replace(/\/+$/, "")}/${address.replace(/^https?:\/\//, "")}`;
 }
 
-/** Fetches the file to `path`. Errors: CLUSTER_DOWNLOAD; nothing is left at `path` then. */
+/** Errors: CLUSTER_DOWNLOAD, after which no file is left at `path`. */
 export async function download(
   { address, sha256 }: Download,
   path: string,
@@ -38,7 +38,7 @@ export async function download(
   const found = createHash("sha256").update(readFileSync(path)).digest("hex");
   if (found === sha256) return;
   rmSync(path, { force: true });
-  throw failure(address, `its SHA-256 is ${found}, and ${sha256} was expected`);
+  throw failure(address, `its SHA-256 is ${found}, but ${sha256} was expected`);
 }
 
 function failure(address: string, reason: string): ToolingError {

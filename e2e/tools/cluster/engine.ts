@@ -1,7 +1,6 @@
-// The container engine: the one that answers is used as it is; where none does, a root process on
-// Debian installs docker.io and starts dockerd by hand, detached, with its data below the cache.
-// The engine outlives the command that started it; `stopOwnEngine` stops it by its recorded pid
-// and never touches an engine that somebody else started. Called by cluster.ts.
+// The container engine. A running engine is used as it is. Otherwise a root process on Debian installs
+// docker.io and starts a detached dockerd, with its data in the cache. That engine outlives the command.
+// `stopOwnEngine` stops it by its recorded pid, and never touches an engine that somebody else started.
 import { spawn } from "node:child_process";
 import { existsSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
@@ -9,7 +8,7 @@ import { ToolingError } from "../coded-error.ts";
 import type { Progress } from "../progress.ts";
 import { lastLines } from "../run-command.ts";
 import { cachePath, logPath } from "./cache.ts";
-import { askEngine, docker, type EngineInfo } from "./docker.ts";
+import { docker, type EngineInfo, engineInfo } from "./docker.ts";
 import { canInstallPackages, ensurePackages } from "./packages/apt-packages.ts";
 import { lacksSysResource } from "./packages/capability.ts";
 import { ensureRuntimeWrapper } from "./packages/runtime-wrapper.ts";
@@ -19,14 +18,14 @@ const startTimeoutMs = 90_000;
 const stopTimeoutMs = 90_000;
 const pollMs = 250;
 
-/** Where the record of the engine that this tooling started is kept. */
+/** Identifies the engine that this tooling started. */
 const recordPath = () => cachePath("engine", "started.json");
 const socketPath = "/var/run/docker.sock";
-/** Run-time state of an engine of ours; apart from that of a packaged one. */
+/** Runtime state of our engine, kept separate from that of a system engine. */
 const execRoot = "/var/run/timecoin-docker";
 const containerdPidPath = `${execRoot}/containerd/containerd.pid`;
 
-/** The settings of an engine of our own. Its configuration file replaces the machine's. */
+/** The configuration of our engine. It replaces the machine's daemon.json. */
 export function daemonConfig(
   dataRoot: string,
   pidFile: string,
@@ -49,40 +48,41 @@ export function daemonConfig(
   };
 }
 
-/** What Debian calls the engine: since 13 its command line is a package of its own. */
+/** The engine's Debian packages. Since Debian 13, the command line is a separate package. */
 export function enginePackages(osRelease: string): string[] {
   const release = Number(/^VERSION_ID="?(\d+)/m.exec(osRelease)?.[1] ?? 0);
   const isSplit = /^ID=debian$/m.test(osRelease) && release >= 13;
   return ["docker.io", "iptables", "runc", ...(isSplit ? ["docker-cli"] : [])];
 }
 
-/** An engine that answers. Errors: CLUSTER_ENGINE_MISSING, CLUSTER_ENGINE_START, CLUSTER_PACKAGES*. */
+/** Ensures a running engine. Errors: CLUSTER_ENGINE_MISSING, CLUSTER_ENGINE_START, CLUSTER_PACKAGES*. */
 export async function ensureEngine(progress: Progress, yes: boolean): Promise<EngineInfo> {
-  const answering = await askEngine();
-  if (answering !== undefined) {
-    const whose = ownEngine() === undefined ? "the one that answers" : "started here before";
-    progress.say("engine", `Docker ${answering.serverVersion}, ${whose}`);
-    return answering;
+  const running = await engineInfo();
+  if (running !== undefined) {
+    const origin = ownEngine() === undefined ? "already running" : "started by an earlier run";
+    progress.say("engine", `Docker ${running.serverVersion}, ${origin}`);
+    return running;
   }
   const host = process.env["DOCKER_HOST"];
   if (host !== undefined && host !== "" && host !== `unix://${socketPath}`) {
-    throw missing(`DOCKER_HOST is ${host}, and no engine answers there`);
+    throw missing(`DOCKER_HOST is ${host}, and no engine responds there`);
   }
-  if (!canInstallPackages()) throw missing("none answers, and this process is not root on Debian");
-  progress.say("engine", "none answers; this is root on Debian, so one is started here");
+  if (!canInstallPackages())
+    throw missing("none is running, and installing one requires root on Debian");
+  progress.say("engine", "none is running; starting one, as root on Debian");
   await ensurePackages(progress, {
     purpose: "for the container engine",
     packages: enginePackages(readFileSync("/etc/os-release", "utf8")),
     yes,
   });
-  const started = await askEngine();
+  const started = await engineInfo();
   if (started !== undefined) {
     progress.say("engine", `Docker ${started.serverVersion}, started by its package`);
     return started;
   }
   const runtime = lacksSysResource() ? await ensureRuntimeWrapper(progress) : undefined;
   if (runtime !== undefined) {
-    progress.say("engine", "CAP_SYS_RESOURCE is missing here; containers start without it");
+    progress.say("engine", "CAP_SYS_RESOURCE is unavailable; containers start without it");
   }
   return await progress.step("engine", "starting dockerd", async () => await startDaemon(runtime));
 }
@@ -97,17 +97,17 @@ async function startDaemon(runtime: string | undefined): Promise<EngineInfo> {
   const pid = previous?.pid ?? spawnDaemon(config);
   const deadlineMs = performance.now() + startTimeoutMs;
   while (performance.now() < deadlineMs) {
-    const info = await askEngine();
+    const info = await engineInfo();
     if (info !== undefined) return info;
-    if (!existsSync(`/proc/${pid}`)) throw startFailure("it ended before it answered");
+    if (!existsSync(`/proc/${pid}`)) throw startFailure("it exited before it was ready");
     await delay(pollMs);
   }
-  throw startFailure(`no answer after ${startTimeoutMs / 1000} s`);
+  throw startFailure(`no response after ${startTimeoutMs / 1000} s`);
 }
 
 /**
- * Pid files that outlived their processes: dockerd refuses to start beside its own, and waits in
- * vain for a containerd that is dead but not yet reaped. A containerd that lives is taken over.
+ * Removes pid files whose processes have exited. Otherwise dockerd refuses to start, or waits for a
+ * containerd that is dead but not yet reaped. A running containerd is reused.
  */
 function removeStalePids(pidFile: string): void {
   rmSync(pidFile, { force: true });
@@ -142,7 +142,7 @@ export function ownEngine(): ProcessIdentity | undefined {
 
 /**
  * Stops the engine that this tooling started. Returns whether there was one.
- * Errors: CLUSTER_ENGINE_BUSY where containers run on it: somebody else's work would be cut off.
+ * Errors: CLUSTER_ENGINE_BUSY if containers are running, since they may be somebody else's.
  */
 export async function stopOwnEngine(progress: Progress): Promise<boolean> {
   const engine = ownEngine();
@@ -162,7 +162,7 @@ export async function stopOwnEngine(progress: Progress): Promise<boolean> {
   return true;
 }
 
-/** Names of running containers, those of a build in progress among them. */
+/** Names of running containers, including those of builds in progress. */
 async function runningContainers(): Promise<string[]> {
   const result = await docker(["ps", "--format", "{{.Names}}"], { timeoutMs: 30_000 });
   return result.stdout.split("\n").filter((name) => name !== "");
@@ -173,7 +173,7 @@ function busy(running: readonly string[]): ToolingError {
     code: "CLUSTER_ENGINE_BUSY",
     thing: "the engine",
     place: socketPath,
-    reason: `${running.length} containers still run on it: ${running.slice(0, 5).join(", ")}`,
+    reason: `${running.length} containers are still running: ${running.slice(0, 5).join(", ")}`,
   });
 }
 
@@ -193,7 +193,7 @@ function startFailure(reason: string): ToolingError {
     thing: "dockerd",
     place: cachePath("engine"),
     reason,
-    action: `Read ${log}, remove what it names, then run the same command again.`,
+    action: `Read ${log}, fix the cause, then run the same command again.`,
     logTail: existsSync(log) ? lastLines(readFileSync(log, "utf8")) : [],
   });
 }

@@ -1,5 +1,4 @@
-// kubectl against one cluster: always with an explicit kubeconfig and context, never the user's
-// current one. Called by kind-cluster.ts and cluster.ts.
+// Runs kubectl with an explicit kubeconfig and context, never the user's current one.
 import { type RunOptions, type RunResult, run } from "../run-command.ts";
 
 export interface KubectlTarget {
@@ -8,7 +7,6 @@ export interface KubectlTarget {
   readonly context: string;
 }
 
-/** Runs kubectl with the target's flags before `args`. */
 export async function kubectl(
   target: KubectlTarget,
   args: readonly string[],

@@ -1,5 +1,5 @@
 // The command line for CI and engineers: `node e2e/tools/cluster/main.ts up|down|status|images|prove`.
-// `up` prints the cluster's facts as JSON on stdout; progress goes to stderr.
+// `up` prints the cluster's details as JSON on stdout; progress goes to stderr.
 import { formatFailure, ToolingError } from "../coded-error.ts";
 import { parseOptions, usageFailure } from "../command-line.ts";
 import { Progress } from "../progress.ts";
@@ -11,7 +11,7 @@ import {
   ensureImageBuilder,
   stopOwnEngine,
 } from "./cluster.ts";
-import { askEngine, docker } from "./docker.ts";
+import { docker, engineInfo } from "./docker.ts";
 import { ownEngine } from "./engine.ts";
 import { nodeContainers } from "./kind/kind-cluster.ts";
 import { proveCluster } from "./prove-cluster.ts";
@@ -25,7 +25,7 @@ interface Choice {
   readonly name: string;
   readonly workers: number;
   readonly yes: boolean;
-  /** Of down: stop the engine too, if it is ours and idle. */
+  /** For `down`: stop the engine too, if it is ours and idle. */
   readonly stopEngine: boolean;
 }
 
@@ -40,7 +40,7 @@ const commands: Readonly<Record<string, (choice: Choice) => Promise<void>>> = {
   },
   down: async ({ name, stopEngine }) => {
     const existed = await deleteCluster(name, progress);
-    progress.say("cluster", existed ? `${name} is deleted` : `no cluster ${name} of this cache`);
+    progress.say("cluster", existed ? `${name} is deleted` : `this cache has no cluster ${name}`);
     if (stopEngine) await stopIdleEngine();
   },
   prove: async (choice) => {
@@ -52,12 +52,12 @@ const commands: Readonly<Record<string, (choice: Choice) => Promise<void>>> = {
     console.log(JSON.stringify({ imageSource }));
   },
   status: async ({ name }) => {
-    const engine = await askEngine();
+    const engine = await engineInfo();
     const nodes = engine === undefined ? [] : await nodeContainers(name);
     const images = engine === undefined ? "" : await timecoinImages();
     const facts = {
       cache: cacheRoot(),
-      engine: engine ?? "none answers",
+      engine: engine ?? "not running",
       engineStartedHere: ownEngine() !== undefined,
       cluster: name,
       nodes,
@@ -68,10 +68,11 @@ const commands: Readonly<Record<string, (choice: Choice) => Promise<void>>> = {
   },
 };
 
-/** Stops the engine that was started here, unless something still runs on it. */
+/** Stops the engine that this tooling started, unless something still runs on it. */
 async function stopIdleEngine(): Promise<void> {
   try {
-    if (!(await stopOwnEngine(progress))) progress.say("engine", "not started here; left alone");
+    if (!(await stopOwnEngine(progress)))
+      progress.say("engine", "not started by this tooling; left as it is");
   } catch (error) {
     if (!(error instanceof ToolingError) || error.code !== "CLUSTER_ENGINE_BUSY") throw error;
     progress.say("engine", `left running: ${error.failure.reason}`);
@@ -101,7 +102,7 @@ async function main(): Promise<void> {
   );
   const command = commands[positionals[0] ?? ""];
   if (command === undefined || positionals.length !== 1)
-    throw usageFailure("one command is expected", usage);
+    throw usageFailure("expected exactly one command", usage);
   const workers = Number(values.workers);
   const stopEngine = values["stop-engine"];
   await command({ name: clusterName(values.name), workers, yes: values.yes, stopEngine });
@@ -111,6 +112,6 @@ try {
   await main();
 } catch (error) {
   progress.fail(formatFailure(error));
-  // What still runs beside the step that failed ends here, too.
+  // Also ends the steps that run in parallel with the failed one.
   process.exit(1);
 }

@@ -1,5 +1,4 @@
-// What the tooling reads of a cluster's nodes: name, address, pod subnet, readiness.
-// Pure; called by kind-cluster.ts and pod-network.ts.
+// Parses the name, address, pod subnet and readiness of a cluster's nodes.
 import { ToolingError } from "../coded-error.ts";
 
 export interface NodeFacts {
@@ -11,14 +10,14 @@ export interface NodeFacts {
   readonly isReady: boolean;
 }
 
-/** Thrown where a node's facts are not what a script may hold. */
+/** A node's address or subnet is not safe to put into a shell script. */
 export class InvalidNodeFacts extends ToolingError {
   constructor(node: string) {
     super({
       code: "CLUSTER_NODE_FACTS",
       thing: "the node's address or pod subnet",
       place: `node ${node}`,
-      reason: "it is no IP address or subnet",
+      reason: "it is not an IP address or subnet",
     });
     this.name = "InvalidNodeFacts";
   }

@@ -1,4 +1,4 @@
-// Telling a recorded process from a stranger with its pid.
+// Distinguishing a recorded process from another one with the same pid.
 import { describe, expect, it } from "vitest";
 import { isSameProcess, parseStat, processIdentity } from "./process-identity.ts";
 
@@ -13,7 +13,7 @@ describe("parseStat", () => {
 });
 
 describe("isSameProcess", () => {
-  it("knows this process again, and no other with its pid", () => {
+  it("recognizes this process, and no other with its pid", () => {
     const own = processIdentity(process.pid);
     if (own === undefined) throw new Error("this process runs");
     expect(isSameProcess(own)).toBe(true);

@@ -1,13 +1,12 @@
-// Which process is meant by a recorded pid: the pid together with its start time, because pids are
-// used again. Where there is no /proc (macOS), the pid alone must do. engine.ts and cache-lock.ts
-// use it so that they never take a stranger for a process of ours.
+// Identifies a process by its pid and start time, so that a reused pid is never mistaken for one of
+// our processes. Without /proc (macOS), only the pid is available.
 import { existsSync, readFileSync } from "node:fs";
 
 export interface ProcessIdentity {
   readonly pid: number;
   /** Field 22 of /proc/<pid>/stat, in clock ticks since boot; empty without /proc. */
   readonly startTicks: string;
-  /** Tells boots apart, since ticks start again with each; empty without /proc. */
+  /** Distinguishes boots, since ticks restart at each; empty without /proc. */
   readonly bootId: string;
 }
 
@@ -17,7 +16,7 @@ export function parseStat(stat: string): { readonly state: string; readonly star
   return { state: fields[0] ?? "", startTicks: fields[19] ?? "" };
 }
 
-/** The identity of a running process, or nothing. A zombie does not run. */
+/** Undefined if the process is not running, or is a zombie. */
 export function processIdentity(pid: number): ProcessIdentity | undefined {
   try {
     if (!existsSync("/proc/self/stat")) {

@@ -1,6 +1,6 @@
-// Proves that a cluster carries what a network needs: pods that are not root, each with a claim it
-// can write, spread over all nodes that take pods, every one reaching every other by its headless
-// DNS name and all through a service address. Called by `main.ts prove`; leaves nothing behind.
+// Checks that a cluster provides what a network needs. It runs non-root pods with writable claims on all
+// schedulable nodes. Each must reach every other by its headless DNS name, and through a Service.
+// It removes everything afterwards.
 import { ToolingError } from "../coded-error.ts";
 import type { Progress } from "../progress.ts";
 import type { Cluster } from "./cluster.ts";
@@ -13,19 +13,19 @@ const port = 8080;
 const replicas = 4;
 const options = { timeoutMs: 200_000 };
 
-/** What was seen: where each pod ran, and which calls were answered. */
+/** Where each pod ran, and which calls succeeded. */
 export interface ClusterProof {
   readonly nodes: readonly string[];
   readonly pods: Readonly<Record<string, string>>;
-  /** Calls between pods, by headless name, that were answered by the right pod. */
+  /** Calls between pods, by headless name, that reached the right pod. */
   readonly direct: number;
   /** Of these, between pods on different nodes. */
   readonly acrossNodes: number;
-  /** Calls through the service's address that were answered. */
+  /** Calls through the service's address that succeeded. */
   readonly throughService: number;
 }
 
-/** Answers with the pod's name, which it has written to its volume and read back. */
+/** Responds with the pod's name, which it has written to its volume and read back. */
 const server = `
 const { readFileSync, writeFileSync } = require("node:fs");
 writeFileSync("/data/name", process.env.HOSTNAME);
@@ -63,7 +63,7 @@ export function proofManifest(image: string): object {
     maxSkew: 1,
     topologyKey: "kubernetes.io/hostname",
     whenUnsatisfiable: "DoNotSchedule",
-    // Otherwise a control plane that takes no pods counts as an empty place that must be filled.
+    // Otherwise a tainted control plane counts as an empty domain that must be filled.
     nodeTaintsPolicy: "Honor",
     labelSelector: { matchLabels: labels },
   };
@@ -108,7 +108,7 @@ export function proofManifest(image: string): object {
   return { apiVersion: "v1", kind: "List", items };
 }
 
-/** Runs the proof and returns what was seen. Errors: CLUSTER_PROOF where a call went wrong. */
+/** Errors: CLUSTER_PROOF if a call fails. */
 export async function proveCluster(progress: Progress, cluster: Cluster): Promise<ClusterProof> {
   const node = baseImageNames.node;
   const image = cluster.imageSource === "registry" ? node : await cluster.loadImage(node);
@@ -145,13 +145,13 @@ async function observe(cluster: KubectlTarget): Promise<ClusterProof> {
   let throughService = 0;
   for (const [pod, node] of Object.entries(pods)) {
     const exec = ["-n", namespace, "exec", pod, "--", "node", "-e", caller];
-    const said = JSON.parse((await kubectl(cluster, exec, options)).stdout) as {
+    const seen = JSON.parse((await kubectl(cluster, exec, options)).stdout) as {
       readonly direct: readonly string[];
       readonly service: boolean;
     };
-    direct += said.direct.length;
-    acrossNodes += said.direct.filter((other) => pods[other] !== node).length;
-    throughService += said.service ? 1 : 0;
+    direct += seen.direct.length;
+    acrossNodes += seen.direct.filter((other) => pods[other] !== node).length;
+    throughService += seen.service ? 1 : 0;
   }
   const nodes = [...new Set(Object.values(pods))].sort();
   return { nodes, pods, direct, acrossNodes, throughService };
@@ -163,6 +163,6 @@ function proofFailure(cluster: Cluster, proof: ClusterProof): ToolingError {
     code: "CLUSTER_PROOF",
     thing: "calls between pods",
     place: `cluster ${cluster.name}`,
-    reason: `${direct} of ${replicas ** 2} by name and ${throughService} of ${replicas} through the service were answered`,
+    reason: `${direct} of ${replicas ** 2} by name and ${throughService} of ${replicas} through the service succeeded`,
   });
 }

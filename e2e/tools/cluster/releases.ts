@@ -1,5 +1,5 @@
 // The official release binaries of kind, kubectl and helm, with the SHA-256 that their makers publish, for
-// Linux and macOS. Change a version in versions.ts and its four sums here together. Called by tools.ts.
+// Linux and macOS. Change a version in versions.ts and its four sums here together.
 import type { Download } from "./download.ts";
 import { versions } from "./versions.ts";
 
@@ -7,7 +7,7 @@ export type ToolName = "kind" | "kubectl" | "helm";
 export type Platform = "linux-amd64" | "linux-arm64" | "darwin-amd64" | "darwin-arm64";
 
 export interface Release extends Download {
-  /** Where the program lies, if the download is an archive. */
+  /** The program's path, if the download is an archive. */
   readonly member?: string;
 }
 
@@ -32,7 +32,7 @@ export const checksums: Readonly<Record<ToolName, Readonly<Record<Platform, stri
   },
 };
 
-/** This machine's platform as releases name it, or nothing where there are none for it. */
+/** This machine's platform as releases name it, or undefined if it has no releases. */
 export function platformOf(system: string, processor: string): Platform | undefined {
   const name = `${system}-${processor === "x64" ? "amd64" : processor}`;
   return Object.keys(checksums.kind).find((platform): platform is Platform => platform === name);

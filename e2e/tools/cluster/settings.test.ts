@@ -62,7 +62,7 @@ describe("readers", () => {
     );
   });
 
-  it("takes an engine without a server version for none", () => {
+  it("treats a missing server version as no engine", () => {
     expect(parseEngineInfo('{"ServerVersion":"","ServerErrors":["x"]}')).toBeUndefined();
     const said =
       '{"ServerVersion":"20.10","Driver":"overlay2","DockerRootDir":"/d","OperatingSystem":"D"}';
@@ -74,14 +74,14 @@ describe("readers", () => {
     });
   });
 
-  it("installs the engine's command line where Debian split it off", () => {
+  it("installs docker-cli on Debian releases that package it separately", () => {
     const common = ["docker.io", "iptables", "runc"];
     expect(enginePackages('ID=debian\nVERSION_ID="12"\n')).toEqual(common);
     expect(enginePackages('ID=debian\nVERSION_ID="13"\n')).toEqual([...common, "docker-cli"]);
     expect(enginePackages('VERSION_ID="24.04"\nID=ubuntu\nID_LIKE=debian\n')).toEqual(common);
   });
 
-  it("names the wrapper to the engine only where there is one", () => {
+  it("configures the runtime wrapper only if there is one", () => {
     expect(daemonConfig("/d", "/p", undefined)).not.toHaveProperty("default-runtime");
     expect(daemonConfig("/d", "/p", "/w")).toMatchObject({
       "data-root": "/d",
@@ -90,7 +90,7 @@ describe("readers", () => {
     });
   });
 
-  it("takes nodes for alive only once all renewed their leases", () => {
+  it("considers nodes alive only once all have renewed their leases", () => {
     const since = new Date("2026-01-01T00:00:10Z");
     const late = "2026-01-01T00:00:10.000001Z 2026-01-01T00:00:12.500000Z";
     expect(areRenewed("2026-01-01T00:00:11.000000Z 2026-01-01T00:00:12.500000Z", since, 2)).toBe(

@@ -100,7 +100,7 @@ describe("unpack", () => {
 });
 
 describe("builds from source", () => {
-  it("are one build, but for a program that Go refuses beside the others", () => {
+  it("share one build, except for a program that Go cannot build with the others", () => {
     expect(buildGroups(["etcd", "local-path-provisioner", "kind"])).toEqual([
       ["etcd", "kind"],
       ["local-path-provisioner"],

@@ -1,5 +1,5 @@
-// kind, kubectl and helm, each by the first way that works: the one on PATH where its version fits, the
-// official release binary, a build with Go. Only the tools that are asked for. Called by cluster.ts.
+// Provides kind, kubectl and helm on demand, from the first source that works: PATH if the version is
+// supported, the official release binary, or a Go build.
 import { chmodSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { isDiskFull, ToolingError } from "../coded-error.ts";
@@ -12,8 +12,7 @@ import { fetchedProgram } from "./packages/conda-programs.ts";
 import { platformOf, type Release, releaseOf, type ToolName } from "./releases.ts";
 
 interface Range {
-  /** How the tool is asked for its version. */
-  readonly ask: readonly string[];
+  readonly versionArgs: readonly string[];
   readonly from: readonly [number, number];
   /** The first major version that was not tried. */
   readonly below: number;
@@ -22,24 +21,24 @@ interface Range {
 /** Distributions build some without the last number. */
 const VERSION = /v?(\d+)\.(\d+)(?:\.\d+)?/;
 
-/** What each tool must know is stated beside its first version. */
+/** Each comment gives the reason for the minimum version. */
 const ranges: Readonly<Record<ToolName, Range>> = {
   // makes clusters of Kubernetes 1.34
-  kind: { ask: ["version", "-q"], from: [0, 30], below: 1 },
+  kind: { versionArgs: ["version", "-q"], from: [0, 30], below: 1 },
   // validates strictly on the server
-  kubectl: { ask: ["version", "--client", "-o", "json"], from: [1, 28], below: 2 },
+  kubectl: { versionArgs: ["version", "--client", "-o", "json"], from: [1, 28], below: 2 },
   // reads our charts
-  helm: { ask: ["version", "--short"], from: [3, 12], below: 5 },
+  helm: { versionArgs: ["version", "--short"], from: [3, 12], below: 5 },
 };
 
-/** Does what a tool says of its version fit? */
-export function fits(tool: ToolName, said: string): boolean {
-  const [, major = -1, minor = -1] = (VERSION.exec(said) ?? []).map(Number);
+/** Whether the tool's version output names a supported version. */
+export function fits(tool: ToolName, output: string): boolean {
+  const [, major = -1, minor = -1] = (VERSION.exec(output) ?? []).map(Number);
   const { from, below } = ranges[tool];
   return major < below && (major > from[0] || (major === from[0] && minor >= from[1]));
 }
 
-/** How to call the tool, or why it is not to be had without a build. */
+/** The tool's path, or the reasons why it must be built. */
 export type FoundTool =
   | { readonly path: string }
   | { readonly path: undefined; readonly reasons: readonly string[] };
@@ -55,12 +54,12 @@ export async function findTool(progress: Progress, tool: ToolName): Promise<Foun
   } catch (error) {
     if (!(error instanceof ToolingError) || isDiskFull(error)) throw error;
     progress.say("tools", `${tool} is built from source: ${error.failure.reason}`);
-    const first = onPath === undefined ? "it is not on PATH" : `on PATH is ${onPath}`;
+    const first = onPath === undefined ? "it is not on PATH" : `PATH has ${onPath}`;
     return { path: undefined, reasons: [first, error.message] };
   }
 }
 
-/** How to call the tool, built where nothing else helps. Errors: CLUSTER_TOOL_MISSING, CLUSTER_GO_BUILD. */
+/** The tool's path. Builds it as a last resort. Errors: CLUSTER_TOOL_MISSING, CLUSTER_GO_BUILD. */
 export async function ensureTool(progress: Progress, tool: ToolName): Promise<string> {
   const found = await findTool(progress, tool);
   if (found.path !== undefined) return found.path;
@@ -74,8 +73,11 @@ export async function ensureTool(progress: Progress, tool: ToolName): Promise<st
 
 async function versionOnPath(tool: ToolName): Promise<string | undefined> {
   try {
-    const result = await run(tool, ranges[tool].ask, { timeoutMs: 20_000, allowFailure: true });
-    return VERSION.exec(result.stdout)?.[0] ?? "one that does not say its version";
+    const result = await run(tool, ranges[tool].versionArgs, {
+      timeoutMs: 20_000,
+      allowFailure: true,
+    });
+    return VERSION.exec(result.stdout)?.[0] ?? "an unknown version";
   } catch (error) {
     if (error instanceof ToolingError) return undefined;
     throw error;
@@ -96,7 +98,7 @@ async function fetchTool(progress: Progress, tool: ToolName): Promise<string> {
   return join(path, tool);
 }
 
-/** Fetches a release into a folder, so that its program lies there as `tool`. */
+/** Downloads a release, and stores its program in `folder` under the name `tool`. */
 export async function unpack(release: Release, folder: string, tool: ToolName): Promise<void> {
   const program = join(folder, tool);
   if (release.member === undefined) {

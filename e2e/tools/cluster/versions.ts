@@ -19,7 +19,7 @@ export const versions = {
   },
   /** The newest that is made of the same Kubernetes libraries, so that they are compiled once. */
   helm: "3.19.5",
-  /** The packages of conda-forge that are taken in place of a build. kubeadm must ask for the same etcd and CoreDNS. */
+  /** The packages of conda-forge that are used instead of a build. kubeadm must ask for the same etcd and CoreDNS. */
   conda: { kubernetes: "1.34.3", "kubernetes-kind": "0.31.0", "kubernetes-helm": "4.2.0" },
   /** The kstatus library. */
   cliUtils: "0.37.2",
@@ -27,7 +27,7 @@ export const versions = {
   debianSuite: "trixie",
   /** npm inside the Node base image, the major that ships with Node 24. */
   npm: "11.21.2",
-  /** kind 0.33.0 lists this image for 1.34 in its release notes; used where registries answer. */
+  /** kind 0.33.0 lists this image for 1.34 in its release notes; used if a registry is reachable. */
   kindNodeImage:
     "kindest/node:v1.34.11@sha256:44e222ee2132dab25ff87301682f89eb82c7880ea3a1bf543bfe9708fd08d67d",
   /** One release of each supported minor version that conda-forge has, the oldest first. */
@@ -44,7 +44,7 @@ export const versions = {
   goMinimum: "1.24",
 } as const;
 
-/** The names by which Dockerfiles know the bases, in both worlds. */
+/** The names of the base images, with or without a registry. */
 export const baseImageNames = {
   debian: "debian:trixie-slim",
   node: "node:24-trixie-slim",

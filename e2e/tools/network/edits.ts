@@ -1,5 +1,5 @@
-// What somebody with kubectl does to the parts of the network `demo`: edits, deletions, statuses that are not his.
-// And what of each part the operator decides, as text to compare. Used by the drift test and benchmark.
+// Drift for the network `demo`: edits, deletions and status writes that somebody could make with kubectl.
+// `partsOf` renders the fields that the operator owns as text, to compare before and after.
 
 import type { KubeAccess, KubeJson } from "./kube-access.ts";
 
@@ -10,7 +10,7 @@ const KINDS =
 
 const mine = { app: "mine" };
 const sleeping = { containers: [{ name: "timed", command: ["sleep", "1000"] }] };
-const strangers = { disruptions: [], quorum: { total: 0 } };
+const forgedStatus = { disruptions: [], quorum: { total: 0 } };
 const permit = {
   id: "mine",
   kind: "Rollout",
@@ -73,7 +73,7 @@ export const EDITS: readonly (readonly string[])[] = [
   label("pvc/demo-val-0-data", `${NETWORK_LABEL}-`),
   label("pvc/demo-val-1-data", "timecoin.dev/member=val-9"),
   patch("tcnode/demo-val-0", { spec: { role: "FullNode" } }),
-  patch("tcn/demo", { status: strangers }, "--subresource=status"),
+  patch("tcn/demo", { status: forgedStatus }, "--subresource=status"),
   patch("tcn/demo", { status: { disruptions: [permit] } }, "--subresource=status"),
   remove("sts/demo-val-3", "--cascade=orphan"),
   remove("sts/demo-val-1"),
@@ -115,7 +115,7 @@ function statusOf({ status }: KubeJson): string {
   return JSON.stringify([quorum.total, disruptions.some(({ id }) => id === permit.id)]);
 }
 
-/** What the operator decides of an object; the rest is the server's and other controllers'. */
+/** The fields that the operator owns. The rest belongs to the API server and other controllers. */
 function childOf(object: KubeJson): string {
   const { metadata, spec, status: _, ...rest } = object;
   const { labels, ownerReferences } = metadata as KubeJson["metadata"] & {

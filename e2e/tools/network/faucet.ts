@@ -1,5 +1,5 @@
-// A funded account of a test network: its key lives in a Secret beside the network, its coins come from
-// the genesis allocation. It sends through the network's RPC, like any wallet.
+// A funded account of a test network. Its key is in a Secret next to the network, and its coins come from
+// the genesis allocation. It pays through the network's RPC, like any wallet.
 
 import { randomBytes } from "node:crypto";
 import { parseTime } from "@timecoin/protocol/codec/amount";
@@ -16,8 +16,8 @@ import type { KubeAccess } from "./kube-access.ts";
 import type { NetworkHandle } from "./network-handle.ts";
 
 const KEY = "key.json";
-/** 1,000,000 TIME: no fee is above what a faucet has. */
-const PLAY_MONEY = 100_000_000_000_000n;
+/** 1,000,000 TIME, the faucet's whole balance: in effect no limit on the fee. */
+const MAX_FEE = 100_000_000_000_000n;
 const FINAL_MS = 20_000;
 const COINS = 24;
 
@@ -28,11 +28,10 @@ interface Unspent {
   readonly spentByPending: boolean;
 }
 
-/** A payment that is final. */
 export interface FinalPayment {
   readonly txid: string;
   readonly height: number;
-  /** From sending to the node's word that it is final. */
+  /** From sending until the node reports finality. */
   readonly finalAfterMs: number;
 }
 
@@ -45,7 +44,7 @@ export class Faucet {
     this.address = addressOf(keys.publicKey, "testnet");
   }
 
-  /** The faucet of a network: the one whose Secret is there, or a new one. */
+  /** Loads the network's faucet from its Secret, or creates one. */
   static async ensure(kube: KubeAccess, network: string): Promise<Faucet> {
     const name = `${network}-faucet`;
     const found = await kube.find("secret", name);
@@ -72,7 +71,7 @@ export class Faucet {
     return addressOf(generateKeyPair(randomBytes(32)).publicKey, "testnet");
   }
 
-  /** Genesis allocations for this faucet: several coins, as change costs its share of a fee. */
+  /** Genesis allocations. The fee also counts the change, so the amount is split into several coins. */
   allocations(amount: string): readonly object[] {
     return [{ address: this.address, amount, coins: COINS }];
   }
@@ -94,8 +93,8 @@ export class Faucet {
       changeTo: keyHashOf(this.#keys.publicKey),
       amount: value.value,
       leastFee: 0n,
-      // A network that an earlier version started has one coin, whose change costs its share: play money.
-      maxFee: PLAY_MONEY,
+      // A network from an earlier version has one large coin, and the fee on its change is high.
+      maxFee: MAX_FEE,
       rules: genesis.parameters,
     });
     if (!transfer.ok) throw faucetError(this.address, transfer.reason);
@@ -104,7 +103,7 @@ export class Faucet {
     const txid = await network.rpc<string>("sendrawtransaction", [toHex(encodeTransaction(tx))]);
     const wait = () =>
       network.rpc<{ finality: { height: number } }>("waitfortransaction", [txid, FINAL_MS]);
-    // A node that is told to stop ends the wait. The Service has others.
+    // A node that is shutting down aborts the wait. The Service routes the retry to another one.
     const final = await wait().catch((error: unknown) => {
       if (!reasonOf(error).includes("the node stops")) throw error;
       return wait();

@@ -1,5 +1,4 @@
-// What a page of docs/operations tells a person to do, run as it stands there: the tests of the guides, and the
-// benchmark that needs a way out of a drain.
+// Runs the command blocks of a guide in docs exactly as they are printed.
 
 import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,7 +23,7 @@ function blocksBelow(page: string, heading: string): readonly string[] {
   return found.map(([, commands = ""]) => commands);
 }
 
-/** For a test that runs the blocks one by one. It fails where the section has got another one. */
+/** For a test that runs the blocks one by one. Throws unless the section has exactly `count` blocks. */
 export function blocksOf(page: string, heading: string, count = 1): readonly string[] {
   const blocks = blocksBelow(page, heading);
   if (blocks.length !== count) throw new Error(`${blocks.length} blocks are below ${heading}`);
@@ -76,7 +75,7 @@ export async function followGuide(
     const { kubectlPath, kubeconfigPath, context } = cluster;
     const flags = `--kubeconfig '${kubeconfigPath}' --context '${context}' -n ${namespace}`;
     const script = join(folder, "kubectl");
-    // The kubectl behind it may be found by PATH: not by the one that leads here.
+    // The real kubectl may be looked up in PATH, so PATH must not include this wrapper's folder.
     const lines = [
       "#!/bin/sh",
       `export PATH='${fromRoot("operator/bin")}:${process.env["PATH"]}' KUBECTL='${kubectlPath}'`,

@@ -17,7 +17,7 @@ const VARIANTS = {
   // It gets a digest in its repository, as if it had been pulled.
   pulled: ";",
   crashing: "process.exit(1);",
-  // Each block that it leads takes 200 ms to build: too little for the others to pass it over.
+  // Each block that it leads takes 200 ms to build: not enough for the others to time out.
   slow: `process.getBuiltinModule("module").registerHooks({ load(url, context, next) {
     const loaded = next(url, context);
     if (loaded.format !== "module") return loaded;
@@ -26,7 +26,7 @@ const VARIANTS = {
   } });`,
 };
 
-/** Builds the variant and brings it to the cluster; its tag. */
+/** Builds the variant, loads it into the cluster, and returns its tag. */
 export async function loadVariant(
   cluster: Cluster,
   variant: keyof typeof VARIANTS,

@@ -1,5 +1,5 @@
-// A cluster as the start script and the cluster tests talk to it: apply, read, wait, and call a node's
-// HTTP ports through the API server's proxy (no port-forward, no address of a pod).
+// Access to one namespace through kubectl: apply, read, and call a node's HTTP ports through the
+// API server's proxy, which needs neither a port-forward nor a pod's address.
 
 import type { Cluster } from "../cluster/cluster.ts";
 import { type KubectlTarget, kubectl } from "../cluster/kubectl.ts";
@@ -8,7 +8,7 @@ import { ToolingError } from "../coded-error.ts";
 
 const CALL_MS = 30_000;
 
-/** A Kubernetes object as JSON, as far as callers look into it. */
+/** A Kubernetes object as JSON, as far as callers need it. */
 export interface KubeJson {
   readonly metadata: {
     readonly name: string;
@@ -51,14 +51,14 @@ export class KubeAccess {
     await this.run(["apply", "--server-side", "--validate=strict", "-f", "-"], { input });
   }
 
-  /** The namespace, where the API server's proxy may call the members of networks. */
+  /** Creates the namespace, with a policy that lets the API server's proxy reach the members. */
   async ensureNamespace(): Promise<void> {
     await this.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: this.namespace } });
     const nodes = parseNodes((await this.run(["get", "nodes", "-o", "json"])).stdout);
     await this.apply(proxyPolicy(nodes.map(({ address }) => address)));
   }
 
-  /** The object, or undefined where there is none. */
+  /** The object, or undefined if it does not exist. */
   async find(kind: string, name: string): Promise<KubeJson | undefined> {
     const { stdout } = await this.run(["get", kind, name, "--ignore-not-found", "-o", "json"]);
     return stdout.trim() === "" ? undefined : (JSON.parse(stdout) as KubeJson);
@@ -69,7 +69,7 @@ export class KubeAccess {
     return (JSON.parse(stdout) as { items: readonly KubeJson[] }).items;
   }
 
-  /** GET on a port of a pod or service through the API server; the body. */
+  /** GET on a port of a pod or service through the API server. Returns the body. */
   async proxyGet(
     target: `${"pods" | "services"}/${string}:${number}`,
     path: string,
@@ -91,22 +91,25 @@ export class KubeAccess {
       input,
       timeoutMs: 60_000,
     });
-    const answer = JSON.parse(stdout) as { result?: T; error?: { code: number; message: string } };
-    if (answer.error !== undefined) {
+    const response = JSON.parse(stdout) as {
+      result?: T;
+      error?: { code: number; message: string };
+    };
+    if (response.error !== undefined) {
       throw new ToolingError({
         code: "NETWORK_RPC",
         thing: method,
         place: `service ${this.namespace}/${network}-rpc`,
-        reason: answer.error.message,
+        reason: response.error.message,
       });
     }
-    return answer.result as T;
+    return response.result as T;
   }
 }
 
 /**
- * Lets the nodes call the members, beside those whom the operator's own policy lets in: the API server's proxy calls
- * from the control plane's address, which no policy trusts on another node.
+ * Allows traffic from the cluster's nodes, in addition to what the operator's policy allows. The API server's
+ * proxy connects from the control plane's address, which is otherwise denied on other nodes.
  */
 function proxyPolicy(addresses: readonly string[]): object {
   return {

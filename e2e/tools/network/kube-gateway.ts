@@ -1,5 +1,5 @@
-// One local address for many calls to the members of a network, where a kubectl for each would cost more than what is
-// measured. `kubectl proxy` lets any program of this machine use it, so it passes on nothing but RPC and /status.
+// One local address for many calls to a network's members, for benchmarks in which a kubectl process per call would
+// dominate the result. Any local program can use `kubectl proxy`, so it forwards only RPC and /status.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
@@ -10,10 +10,10 @@ import { waitFor } from "../wait-for.ts";
 import { type NetworkHandle, OPS_PORT, RPC_PORT } from "./network-handle.ts";
 
 const CALL_MS = 30_000;
-const ANSWER_MS = 180_000;
+const RETRY_FOR_MS = 180_000;
 
 export class KubeGateway {
-  /** JSON-RPC of the network's ready members, each call to another one. */
+  /** JSON-RPC, balanced over the network's ready members. */
   readonly rpcUrl: string;
   readonly #pods: string;
   readonly #child: ChildProcess;
@@ -27,10 +27,10 @@ export class KubeGateway {
 
   static async open(network: NetworkHandle): Promise<KubeGateway> {
     const { cluster, namespace } = network.kube;
-    const place = `^/api/v1/namespaces/${namespace}`;
+    const prefix = `^/api/v1/namespaces/${namespace}`;
     const paths = [
-      `${place}/services/${network.name}-rpc:${RPC_PORT}/proxy/$`,
-      `${place}/pods/${network.name}-[a-z0-9-]+:${OPS_PORT}/proxy/status$`,
+      `${prefix}/services/${network.name}-rpc:${RPC_PORT}/proxy/$`,
+      `${prefix}/pods/${network.name}-[a-z0-9-]+:${OPS_PORT}/proxy/status$`,
     ];
     const target = ["--kubeconfig", cluster.kubeconfigPath, "--context", cluster.context];
     const proxy = ["proxy", "--port=0", `--accept-paths=${paths.join(",")}`];
@@ -46,7 +46,7 @@ export class KubeGateway {
       code: "RUN_FAILED",
       thing: "kubectl proxy",
       place: cluster.context,
-      reason: "it ended before it said where it listens",
+      reason: "it exited before printing its address",
     });
   }
 
@@ -58,8 +58,8 @@ export class KubeGateway {
   /** Up to ten calls at once: each a method and its parameters. */
   async batch<T>(calls: readonly (readonly unknown[])[]): Promise<readonly T[]> {
     const body = calls.map(([method, ...params], id) => ({ jsonrpc: "2.0", id, method, params }));
-    const answers = (await this.#post(JSON.stringify(body))) as readonly Answer<T>[];
-    return answers.map(({ result, error }, i) => {
+    const responses = (await this.#post(JSON.stringify(body))) as readonly RpcResponse<T>[];
+    return responses.map(({ result, error }, i) => {
       if (error === undefined) return result as T;
       throw new ToolingError({
         code: "NETWORK_RPC",
@@ -73,7 +73,7 @@ export class KubeGateway {
   /** A member may be starved or just killed; the next try reaches another one. */
   async #post(body: string): Promise<unknown> {
     const headers = { "content-type": "application/json" };
-    return await waitFor("a member answers a call", ANSWER_MS, async () => {
+    return await waitFor("a response from a member", RETRY_FOR_MS, async () => {
       try {
         const signal = AbortSignal.timeout(CALL_MS);
         const response = await fetch(this.rpcUrl, { method: "POST", headers, body, signal });
@@ -84,7 +84,7 @@ export class KubeGateway {
     });
   }
 
-  /** What the node in a pod says of itself; undefined where it does not answer. */
+  /** The /status of the node in a pod, or undefined if it does not respond. */
   async status(pod: string): Promise<NodeStatus | undefined> {
     try {
       const url = `${this.#pods}/${pod}:${OPS_PORT}/proxy/status`;
@@ -100,7 +100,7 @@ export class KubeGateway {
   }
 }
 
-interface Answer<T> {
+interface RpcResponse<T> {
   readonly result?: T;
   readonly error?: { readonly message: string };
 }

@@ -1,5 +1,4 @@
-// One TimeCoinNetwork on a cluster, as the start script, the benchmarks and the cluster tests use it: apply
-// it, wait for conditions, read its pods and the status that each node gives of itself.
+// A handle on one TimeCoinNetwork: wait for conditions, and read its pods and each node's /status.
 
 import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { waitFor } from "../wait-for.ts";
@@ -39,26 +38,26 @@ export class NetworkHandle {
     return conditionIn(await this.object(), type);
   }
 
-  /** Waits until a condition has a status for the spec as it is now; what it says meanwhile is in the error. */
+  /** Waits until a condition has the wanted status for the current generation of the spec. */
   async waitForCondition(type: string, wanted: string, timeoutMs: number): Promise<Condition> {
     return await waitFor(`${this.name}: ${type}=${wanted}`, timeoutMs, async () => {
       const object = await this.object();
       const condition = conditionIn(object, type);
       if (condition === undefined) return { waiting: "no such condition" };
       if (condition.observedGeneration !== object?.metadata.generation)
-        return { waiting: "it is of an earlier spec" };
+        return { waiting: "the condition is for an earlier generation" };
       return condition.status === wanted
         ? { done: condition }
         : { waiting: `${condition.reason}: ${condition.message}` };
     });
   }
 
-  /** Why the operator does not act on the spec as it is now; undefined where it does, or has not looked yet. */
+  /** Why the operator refuses the current spec. Undefined if it accepts it, or has not seen it yet. */
   async refusal(): Promise<string | undefined> {
     const { generation } = ((await this.object())?.metadata ?? {}) as { generation?: number };
     const accepted = await this.condition("Accepted");
-    const isOfNow = accepted?.observedGeneration === generation;
-    return isOfNow && accepted?.status === "False" ? accepted.message : undefined;
+    const isCurrent = accepted?.observedGeneration === generation;
+    return isCurrent && accepted?.status === "False" ? accepted.message : undefined;
   }
 
   /** The members' pods. */
@@ -76,21 +75,21 @@ export class NetworkHandle {
     return Object.fromEntries(entries);
   }
 
-  /** Waits until the operator has done what it will do for the spec as it is now; the condition Progressing. */
+  /** Waits for Progressing=False on the current spec. */
   async waitForRest(timeoutMs: number): Promise<Condition> {
     const wait = ["wait", `tcn/${this.name}`, "--for=condition=Progressing=False"];
     await this.kube.run([...wait, `--timeout=${timeoutMs}ms`], { timeoutMs: 2 * timeoutMs });
     return await this.waitForCondition("Progressing", "False", timeoutMs);
   }
 
-  /** What the node in a pod says of itself. */
+  /** The /status of the node in a pod. */
   async nodeStatus(pod: string): Promise<NodeStatus> {
     return NodeStatusSchema.parse(
       JSON.parse(await this.kube.proxyGet(`pods/${pod}:${OPS_PORT}`, "/status")),
     );
   }
 
-  /** The status of every pod that answers. */
+  /** The status of every pod that responds. */
   async nodeStatuses(): Promise<ReadonlyMap<string, NodeStatus>> {
     const statuses = new Map<string, NodeStatus>();
     for (const pod of await this.pods()) {
@@ -100,16 +99,16 @@ export class NetworkHandle {
     return statuses;
   }
 
-  /** Waits until there are exactly so many pods, and each answers. A pod that is stopping still counts. */
+  /** Waits until there are exactly `count` pods, and each responds. A pod that is stopping still counts. */
   async waitForMembers(count: number, timeoutMs: number): Promise<readonly NodeStatus[]> {
-    return await waitFor(`${this.name}: ${count} members answer`, timeoutMs, async () => {
+    return await waitFor(`${this.name}: ${count} members respond`, timeoutMs, async () => {
       const names = (await this.pods()).map(({ metadata }) => metadata.name);
       if (names.length !== count) return { waiting: `the pods are ${names.join()}` };
       return { done: await Promise.all(names.map((name) => this.nodeStatus(name))) };
     });
   }
 
-  /** Waits until the node in a pod has signed a block that is not decided yet; its status then. */
+  /** Waits until the node in a pod signs above the current height, and returns its status. */
   async waitForSigning(pod: string, timeoutMs: number): Promise<NodeStatus> {
     const top = await this.waitForHeight(1, timeoutMs);
     return await waitFor(`${pod} signs above ${top}`, timeoutMs, async () => {
@@ -119,7 +118,7 @@ export class NetworkHandle {
     });
   }
 
-  /** Waits until some node has committed `height`; the highest height then. */
+  /** Waits until some node has committed `height`, and returns the highest height. */
   async waitForHeight(height: number, timeoutMs: number): Promise<number> {
     return await waitFor(`${this.name}: height ${height}`, timeoutMs, async () => {
       const top = Math.max(

@@ -1,4 +1,4 @@
-// Which of Helm's records says what runs.
+// Which of Helm's records identifies the running release.
 
 import { describe, expect, it } from "vitest";
 import { newestKey } from "./operator-release.ts";
@@ -12,7 +12,7 @@ describe("the key of a release", () => {
     expect(newestKey("one 1 old;one 2 ;", "one")).toBe("");
   });
 
-  it("is missing where nothing is installed", () => {
+  it("is missing if nothing is installed", () => {
     expect(newestKey("", "one")).toBeUndefined();
   });
 });

@@ -1,5 +1,5 @@
-// The operator on a cluster, by its own charts: the CRD chart first, then the operator, which waits
-// until it is ready. Installing again changes nothing unless an image or a chart changed.
+// Installs the operator with its own charts: first the CRDs, then the operator, and waits until it is
+// ready. Installing again changes nothing unless an image or a chart has changed.
 
 import { basename, join } from "node:path";
 import { logPath } from "../cluster/cache.ts";
@@ -19,7 +19,7 @@ export interface InstalledProduct {
   readonly tag: string;
 }
 
-/** Builds and loads both images, installs CRDs and operator; these two of another checkout, where one is named. */
+/** Builds and loads both images, and installs the CRDs and the operator, from `checkout` if given. */
 export async function installOperator(
   cluster: Cluster,
   progress: Progress,
@@ -41,7 +41,7 @@ export async function installOperator(
 }
 
 /**
- * As `installOperator`, but it skips Helm where this operator runs already. That saves 4 s of a second start.
+ * Like `installOperator`, but skips Helm if this operator is already running. That saves 4 s of a second start.
  * A hash of the charts and the image is kept on Helm's newest record of each release. Any later upgrade makes a
  * record without that hash, even an upgrade that fails.
  */
@@ -55,7 +55,7 @@ export async function ensureOperator(
     provide(cluster, nodeImage()),
   ]);
   if (runs) {
-    progress.say("helm", "the operator of this checkout runs");
+    progress.say("helm", "the operator of this checkout is already running");
     return product;
   }
   await installOperator(cluster, progress);
@@ -121,7 +121,7 @@ async function inOwnNamespace(cluster: Cluster, args: readonly string[]): Promis
   return (await kubectl(cluster, all, { timeoutMs: 30_000 })).stdout;
 }
 
-/** Builds the image and brings it to the cluster's nodes. */
+/** Builds the image and loads it into the cluster's nodes. */
 async function provide(cluster: Cluster, { spec }: ProductImage): Promise<InstalledProduct> {
   await cluster.buildImage(spec);
   return splitImage(await cluster.loadImage(spec.image));
@@ -165,8 +165,8 @@ async function installChart(
 }
 
 /**
- * A helm that was killed leaves a record that keeps every later one from its work. On a cluster of this cache nobody
- * else installs; on one of the user's somebody may be at it, and helm's own words tell.
+ * A killed helm leaves a pending record that blocks every later run. On our own kind cluster nobody else installs,
+ * so the record is deleted. On the user's cluster another install may be running, so helm's error is shown instead.
  */
 async function forgetKilled(cluster: Cluster, release: string): Promise<void> {
   if (!cluster.isKind) return;

@@ -1,5 +1,5 @@
-// Kills the processes of pods with SIGKILL from the machine's side, as a crash would: no signal handler
-// runs, no drain, no eviction. Works on kind, whose nodes are containers of the local engine.
+// Kills the processes of pods with SIGKILL from outside, as a crash would: no signal handler runs, and
+// there is no drain or eviction. Works on kind, whose nodes are containers of the local engine.
 
 import { docker } from "../cluster/docker.ts";
 import type { KubeAccess, KubeJson } from "./kube-access.ts";
@@ -18,11 +18,11 @@ echo $found | wc -w
 
 const nodeOf = ({ spec }: KubeJson): string => (spec as { nodeName: string }).nodeName;
 
-/** Kills all containers of a pod but its pause container; the number of processes killed. */
+/** Kills all containers of a pod except its pause container. Returns the number of processes killed. */
 export const killPodProcesses = (kube: KubeAccess, pod: KubeJson): Promise<number> =>
   killAllProcesses(kube, [pod]);
 
-/** The same for many pods in one moment on each node. */
+/** The same for many pods, all at once on each node. */
 export async function killAllProcesses(
   kube: KubeAccess,
   pods: readonly KubeJson[],

@@ -1,5 +1,5 @@
-// Volumes that are there before anybody claims them, as folders of kind's nodes. kind's provisioner starts a pod for
-// each claim, and fifty of those take longer than fifty validators. Volumes and folders go with `remove`.
+// Pre-created volumes, as folders on kind's nodes. kind's provisioner starts a pod for each claim, and fifty
+// of those take longer to start than fifty validators. `remove` deletes the volumes and folders.
 
 import { docker } from "../cluster/docker.ts";
 import type { KubeAccess, KubeJson } from "./kube-access.ts";
@@ -10,7 +10,7 @@ const FOLDER = "/var/prepared-volumes";
 const LABEL = "timecoin.dev/prepared-for";
 const SIZE = "1Gi";
 
-const isOpen = ({ spec }: KubeJson): boolean => {
+const isSchedulable = ({ spec }: KubeJson): boolean => {
   const { taints = [] } = (spec ?? {}) as { taints?: readonly { readonly effect: string }[] };
   return taints.every(({ effect }) => effect === "PreferNoSchedule");
 };
@@ -19,7 +19,7 @@ const onNode = async (node: string, script: string): Promise<void> => {
   await docker(["exec", node, "sh", "-c", script], { timeoutMs: 60_000 });
 };
 
-/** A volume as its node has it: the folder is there, and writable for pods that are not root. */
+/** A volume for a folder that exists on the node, and that non-root pods can write. */
 export function volumeOf(node: string, index: number, owner: string): object {
   return {
     apiVersion: "v1",
@@ -61,9 +61,11 @@ export class PreparedVolumes {
     this.#nodes = nodes;
   }
 
-  /** So many volumes on each node that takes pods, for the claims of the namespace of `kube`. */
+  /** Creates `count` volumes on each schedulable node, for the claims in the namespace of `kube`. */
   static async make(kube: KubeAccess, count: number): Promise<PreparedVolumes> {
-    const open = (await kube.list("nodes")).filter(isOpen).map(({ metadata }) => metadata.name);
+    const open = (await kube.list("nodes"))
+      .filter(isSchedulable)
+      .map(({ metadata }) => metadata.name);
     const volumes = new PreparedVolumes(kube, open);
     await volumes.remove();
     const folder = `${FOLDER}/${kube.namespace}`;
@@ -80,7 +82,7 @@ export class PreparedVolumes {
   /** Removes all networks of the namespace, their claims, and the volumes with all data in them. */
   async remove(): Promise<void> {
     const { namespace } = this.#kube;
-    // In this order: the claim of a network that is there may not be deleted.
+    // In this order: the claims of an existing network cannot be deleted.
     for (const kind of ["timecoinnetworks", "persistentvolumeclaims"]) {
       await this.#kube.run(["delete", kind, "--all"], { timeoutMs: 600_000 });
     }

@@ -1,6 +1,5 @@
-// The product's two images as the tooling builds them. The tag is a key over every file that goes in,
-// so a changed source gives a new tag, and an unchanged one is neither built nor rolled out again.
-// Called by start-network.ts, the image tests and the cluster tests.
+// The product's two images. The tag is a hash of all input files, so a changed source gives a new tag,
+// and an unchanged image is neither rebuilt nor rolled out again.
 
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -11,7 +10,7 @@ import { type ImageSpec, inputFiles } from "../cluster/images/build-image.ts";
 
 const ROOT = dirname(dirname(dirname(dirname(fileURLToPath(import.meta.url)))));
 
-/** Repository and tag apart, as charts and specs take them. */
+/** Repository and tag are separate, as charts and specs take them. */
 export interface ProductImage {
   readonly spec: ImageSpec;
   readonly repository: string;
@@ -65,8 +64,8 @@ function copiedBy(dockerfile: string): string[] {
 }
 
 /**
- * The commit that last changed one of the inputs, so that an image that need not change keeps its label;
- * with "-dirty" where they differ from it, and "unknown" outside a git checkout.
+ * The last commit that changed an input, so that an unchanged image keeps its label. It ends in "-dirty" if
+ * the inputs have uncommitted changes, and is "unknown" outside a git checkout.
  */
 function lastCommitOf(root: string, inputs: readonly string[]): string {
   const git = (...args: readonly string[]): string | undefined => {

@@ -1,8 +1,8 @@
-// The network of tests and benchmarks: four validators that leave room on a machine with two cores.
+// The network of tests and benchmarks: four validators with requests small enough for two cores.
 
 import type { InstalledProduct } from "./operator-release.ts";
 
-/** Its object; `changes` take the place of whole fields of the spec. */
+/** `changes` replace whole fields of the spec. */
 export function smallNetwork(
   name: string,
   product: InstalledProduct,

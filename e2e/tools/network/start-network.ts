@@ -1,5 +1,5 @@
-// What `npm start` does on a ready cluster: images, CRDs, operator, the quickstart network, one
-// transaction, and what to do next. Every step may be run again: what is there is kept.
+// What `npm start` does on a ready cluster: it installs the operator, applies the quickstart network,
+// sends one payment, and prints the next steps. Every step is idempotent.
 
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
@@ -44,7 +44,7 @@ export interface AppliedNetwork {
   readonly faucet: Faucet;
 }
 
-/** Installs the operator and applies the quickstart network, where they are not there already. */
+/** Installs the operator and applies the quickstart network, unless they are up to date. */
 export async function applyNetwork(cluster: Cluster, progress: Progress): Promise<AppliedNetwork> {
   const kube = new KubeAccess(cluster, QUICKSTART_NAMESPACE);
   const name = "quickstart";
@@ -55,7 +55,7 @@ export async function applyNetwork(cluster: Cluster, progress: Progress): Promis
   const network = new NetworkHandle(kube, name);
   await progress.step("network", `applying e2e/networks/quickstart.yaml`, async () => {
     const made = quickstart(product, faucet);
-    // A chain that has begun cannot be changed: a network that an earlier version started keeps its own.
+    // The chain of a running network is immutable, so keep the one that an earlier version created.
     const [genesis, found] = await Promise.all([
       kube.find("configmap", `${name}-genesis`),
       kube.find("tcn", name),
@@ -67,7 +67,7 @@ export async function applyNetwork(cluster: Cluster, progress: Progress): Promis
   return { network, faucet };
 }
 
-/** Waits for the network, shows that a payment becomes final, and says what to do next. */
+/** Waits for the network, shows that a payment becomes final, and prints the next steps. */
 export async function showNetwork(
   { network, faucet }: AppliedNetwork,
   progress: Progress,
@@ -92,7 +92,7 @@ export async function showNetwork(
   console.log(nextSteps(kube.cluster, name));
 }
 
-/** Waits until blocks are decided. What the operator has against the spec is told at once, in its words. */
+/** Waits until blocks are decided. Fails at once with the operator's message if it refuses the spec. */
 async function untilQuorate(network: NetworkHandle): Promise<void> {
   const refusal = await waitFor(`${network.name}: Quorate=True`, QUORATE_MS, async () => {
     const quorate = await network.condition("Quorate");
@@ -122,13 +122,16 @@ function nextSteps(cluster: Cluster, name: string): string {
     `  k patch tcn ${name} --type=merge -p '{"spec":{"fullNodes":[{"name":"rpc","replicas":2}]}}'`,
     "  k apply -f e2e/scenarios/leader-crash.yaml   an experiment; `k get tcx -w` shows its verdict",
     ...(cluster.isKind
-      ? ["  npm run down                                 removes all that npm start made"]
-      : waysOut(cluster, name)),
+      ? ["  npm run down                                 removes everything that npm start created"]
+      : removalSteps(cluster, name)),
   ].join("\n");
 }
 
-/** `npm run down` never touches a cluster of the user's. */
-function waysOut({ helmPath, kubeconfigPath, context }: Cluster, name: string): readonly string[] {
+/** `npm run down` never touches the user's own cluster. */
+function removalSteps(
+  { helmPath, kubeconfigPath, context }: Cluster,
+  name: string,
+): readonly string[] {
   const flags = `--kubeconfig ${kubeconfigPath} --kube-context ${context} -n ${OPERATOR_NAMESPACE}`;
   return [
     "To remove the network, its data and keys, and the operator, which serves all namespaces (its CRDs stay):",

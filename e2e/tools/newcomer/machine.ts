@@ -1,6 +1,5 @@
-// A newcomer's machine as a container: an engine of its own that pulls from a registry on its loopback, and a
-// checkout of what is committed. Nothing of it touches the engine around it but that one container.
-// Called by the benchmark start.paths.
+// A newcomer's machine as a container. It has its own engine, which pulls from a registry on its loopback, and a
+// checkout of the committed files. On the host's engine it creates only this one container.
 import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { scratchFolder } from "../cluster/cache.ts";
@@ -20,7 +19,7 @@ const limit = { timeoutMs: 600_000 };
 /** engine.sh serves it as the mirror of downloads. */
 const releaseFolder = "/srv";
 
-/** One text of the checkout that is changed. */
+/** A text to replace in a file of the checkout. */
 export interface Replacement {
   readonly file: string;
   readonly from: string;
@@ -37,9 +36,9 @@ export class NewcomerMachine {
     this.#name = name;
   }
 
-  /** A machine with an empty registry; `remove` it in the end. */
+  /** A machine with an empty registry; call `remove` when done. */
   static async start(progress: Progress, store: ImageStore): Promise<NewcomerMachine> {
-    await progress.step("newcomer", "making the machine", async () => {
+    await progress.step("newcomer", "building the machine", async () => {
       await dockerBuild(["--network", "host", "-t", image, import.meta.dirname], limit);
     });
     const name = `${image}-${process.pid}`;
@@ -51,7 +50,7 @@ export class NewcomerMachine {
     const machine = new NewcomerMachine(name);
     await waitFor("the newcomer's engine", 60_000, async () => {
       const { exitCode } = await machine.root("docker info", true);
-      return exitCode === 0 ? { done: undefined } : { waiting: "it does not answer" };
+      return exitCode === 0 ? { done: undefined } : { waiting: "it does not respond" };
     });
     return machine;
   }

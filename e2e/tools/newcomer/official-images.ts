@@ -1,5 +1,5 @@
 // The images that a newcomer's engine pulls, made from those of this machine: Node's as it is, and the node
-// image of kind with a pod network inside, as the official one has. Called by the benchmark start.paths.
+// image of kind with a pod network inside, as the official one has.
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
@@ -13,7 +13,7 @@ import { cniConflist } from "../cluster/packages/pod-network.ts";
 import { baseImageNames } from "../cluster/versions.ts";
 import type { Progress } from "../progress.ts";
 
-/** An image without our label is one that we did not make. */
+/** An image without our label is one that we did not build. */
 const unlabelled = `LABEL ${keyLabel}=`;
 /** Node's official image has no certificate store and knows nothing of this machine. */
 const plainNode = [
@@ -26,8 +26,8 @@ const plainNode = [
 const firstSubnet = "10.244.0.0/23";
 
 /**
- * As in the official image, a pod on the node writes the configuration of the pod network. Where it is there from the
- * start, DNS and storage start before kube-proxy, and lose 30 s with their first call.
+ * As in the official image, a pod writes the node's CNI configuration. If the file existed from the start,
+ * DNS and storage would start before kube-proxy, and lose 30 s on their first call.
  */
 function podNetworkManifest(): string {
   const name = "pod-network";

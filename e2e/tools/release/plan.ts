@@ -3,7 +3,7 @@
 import { accessSync, constants, mkdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parse } from "yaml";
-import { askEngine } from "../cluster/docker.ts";
+import { engineInfo } from "../cluster/docker.ts";
 import { findTool } from "../cluster/tools.ts";
 import { reasonOf, ToolingError } from "../coded-error.ts";
 import { fromRoot } from "../network/product-images.ts";
@@ -52,7 +52,7 @@ export async function planRelease(
   const version = releaseVersion();
   const registry = await reachRegistry(prefix);
   const key = options.key === undefined ? undefined : await openSigningKey(options.key, cwd);
-  if ((await askEngine()) === undefined) {
+  if ((await engineInfo()) === undefined) {
     throw new ToolingError({
       code: "CLUSTER_ENGINE_MISSING",
       thing: "docker",

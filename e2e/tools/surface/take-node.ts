@@ -170,9 +170,9 @@ async function takeAdmin(chain: Chain): Promise<void> {
   const [firstLinkAtMs] = await linkTimes();
   for (const [route, body] of requests) {
     const [method = "", path = ""] = route.replace(":id", follower).split(" ");
-    const answer = await exchange(new URL(path, node.urls.admin).href, method, body, token);
-    entries.push([`http admin ${route} status`, { type: String(answer.status) }]);
-    entries.push(...valueEntries(`http admin ${route} body`, JSON.parse(answer.body)));
+    const response = await exchange(new URL(path, node.urls.admin).href, method, body, token);
+    entries.push([`http admin ${route} status`, { type: String(response.status) }]);
+    entries.push(...valueEntries(`http admin ${route} body`, JSON.parse(response.body)));
   }
   await waitFor("a new link in place of the dropped one", LONGEST_RUN_MS, async () => {
     const isNew = (await linkTimes()).some((atMs) => atMs !== firstLinkAtMs);

@@ -1,7 +1,6 @@
-// Builds an image from a Dockerfile and a stated list of inputs. Only those inputs are sent to the
-// builder and only they make up the content key, so an unchanged image is never built again, and
-// a file that is not listed can neither slip in nor cause a build.
-// Called through cluster.ts for the product's images.
+// Builds an image from a Dockerfile and an explicit list of inputs. Only those inputs are sent to the
+// builder and hashed into the content key. So an unchanged image is never rebuilt, and an unlisted file
+// can neither end up in the image nor trigger a build.
 import {
   cpSync,
   existsSync,
@@ -31,7 +30,7 @@ export interface ImageSpec {
   readonly dockerfile: string;
   /** Files and folders that the build reads; node_modules and dist below them are left out. */
   readonly inputs: readonly string[];
-  /** A stage of the Dockerfile, where not its last. */
+  /** A stage of the Dockerfile; the last one by default. */
   readonly target?: string | undefined;
   /** Such as linux/arm64, if it is not the engine's own. It needs buildx. */
   readonly platform?: string | undefined;
@@ -65,7 +64,7 @@ export function inputFiles(root: string, inputs: readonly string[]): string[] {
   return [...new Set(found)].sort();
 }
 
-/** Builds the image, or finds that it is built already. Errors: CLUSTER_IMAGE_BUILD, _INPUT. */
+/** Builds the image, unless it is up to date. Errors: CLUSTER_IMAGE_BUILD, _INPUT. */
 export async function buildImage(progress: Progress, spec: ImageSpec): Promise<BuiltImage> {
   const files = inputFiles(spec.root, [spec.dockerfile, ...spec.inputs]);
   const [bases, existing, existingKey] = await Promise.all([
@@ -98,7 +97,6 @@ export async function buildImage(progress: Progress, spec: ImageSpec): Promise<B
   return { image: spec.image, id: (await imageId(spec.image)) ?? "", wasCached: false };
 }
 
-/** Builds several images one after the other. */
 export async function buildImages(progress: Progress, specs: readonly ImageSpec[]): Promise<void> {
   for (const spec of specs) await buildImage(progress, spec);
 }
@@ -112,7 +110,7 @@ async function baseIds(spec: ImageSpec): Promise<string[]> {
   return ids;
 }
 
-/** The names after FROM, but for stages of the same file. */
+/** The names after FROM, except stages of the same file. */
 export function baseNames(dockerfile: string): string[] {
   const stages = new Set<string>();
   const names: string[] = [];
@@ -141,7 +139,7 @@ async function build(spec: ImageSpec, context: string, key: string): Promise<voi
     env: host.env,
     failure: {
       code: "CLUSTER_IMAGE_BUILD",
-      action: `Read ${log}, mend ${spec.dockerfile} or its inputs, then run the same command again.`,
+      action: `Read ${log}, fix ${spec.dockerfile} or its inputs, then run the same command again.`,
     },
   });
 }

@@ -1,4 +1,4 @@
-// What is read of the machine: mirrors and added certificate authorities.
+// Reading the machine's mirrors and additional certificate authorities.
 import { describe, expect, it } from "vitest";
 import { certificatesOf, extraCertificates, mirrorsOf } from "./host-settings.ts";
 
@@ -27,7 +27,7 @@ describe("mirrorsOf", () => {
     expect(mirrorsOf([text]).debian).toBe("http://mirror.test/debian");
   });
 
-  it("takes the public mirrors where none is named, or one holds a credential", () => {
+  it("uses the public mirrors if none is configured, or one contains a credential", () => {
     expect(mirrorsOf([])).toEqual(publicMirrors);
     expect(mirrorsOf(["deb http://user:pw@mirror.test/debian x main"])).toEqual(publicMirrors);
     expect(mirrorsOf(["deb http://archive.ubuntu.test/ubuntu x main"])).toEqual(publicMirrors);
@@ -44,7 +44,7 @@ describe("extraCertificates", () => {
     expect(extraCertificates(pem("AAAA"), [pem("AAAA").replaceAll("\n", "\r\n")])).toEqual([]);
   });
 
-  it("reads a bundle whatever stands between", () => {
+  it("ignores text between the certificates of a bundle", () => {
     expect(certificatesOf(`# a comment\n${pem("AAAA")}\n\nmore\n${pem("BBBB")}`)).toHaveLength(2);
   });
 });

@@ -1,7 +1,5 @@
-// What this machine already knows and builds need as well: the Debian mirror, the certificate
-// authorities that it trusts beyond Debian's, npm's registry, the proxies. Read at run time and
-// handed to builds; nothing of it is ever written into the repository.
-// The parsing is pure; the readers below it are called by base-images.ts and build-image.ts.
+// Settings of this machine that image builds need: the Debian mirror, additional certificate
+// authorities, npm's registry and proxies. They are read at run time and never written to the repository.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { rootCertificates } from "node:tls";
@@ -14,7 +12,7 @@ const defaultNpmRegistry = "https://registry.npmjs.org/";
 const hostBundle = "/etc/ssl/certs/ca-certificates.crt";
 const shippedFolder = "/usr/share/ca-certificates";
 const maxCertificates = 1000;
-/** Linux takes 128 KiB for one argument or variable. */
+/** Linux allows 128 KiB for one argument or variable. */
 const maxArgumentSize = 120_000;
 
 export interface Mirrors {
@@ -22,7 +20,7 @@ export interface Mirrors {
   readonly security: string;
 }
 
-/** The Debian mirrors that apt source texts name (one-line and deb822 style), else the public ones. */
+/** The Debian mirrors in apt's sources (one-line or deb822 style), or the public ones. */
 export function mirrorsOf(sourceTexts: readonly string[]): Mirrors {
   const addresses = sourceTexts
     .flatMap((text) => text.split("\n"))
@@ -43,7 +41,7 @@ export function certificatesOf(bundle: string): string[] {
   return found.slice(0, maxCertificates).map((pem) => `${pem.replace(/\r/g, "")}\n`);
 }
 
-/** The certificates of `bundle` that no shipped one equals: the authorities added on this machine. */
+/** The certificates of `bundle` that the distribution does not ship: the authorities added on this machine. */
 export function extraCertificates(bundle: string, shipped: readonly string[]): string[] {
   const body = (pem: string) => pem.replace(/\s/g, "");
   const known = new Set(shipped.flatMap(certificatesOf).map(body));
@@ -74,13 +72,13 @@ function shippedCertificates(): string[] {
 }
 
 /**
- * Those, and the ones that NODE_EXTRA_CA_CERTS names, without what every Node trusts anyway.
- * Errors: CLUSTER_SETTING where they are more than fit into a build argument.
+ * The machine's additional authorities and those in NODE_EXTRA_CA_CERTS, except those that Node already trusts.
+ * Errors: CLUSTER_SETTING if they do not fit into a build argument.
  */
 function buildCertificates(): string {
   const named = process.env["NODE_EXTRA_CA_CERTS"] ?? "";
-  const told = existsSync(named) ? [readFileSync(named, "utf8")] : [];
-  const bundle = [...hostExtraCertificates(), ...told].join("");
+  const fromEnv = existsSync(named) ? [readFileSync(named, "utf8")] : [];
+  const bundle = [...hostExtraCertificates(), ...fromEnv].join("");
   const extra = extraCertificates(bundle, [...rootCertificates, ...shippedCertificates()]);
   const text = [...new Set(extra)].join("");
   if (text.length <= maxArgumentSize) return text;
@@ -88,12 +86,13 @@ function buildCertificates(): string {
     code: "CLUSTER_SETTING",
     thing: "NODE_EXTRA_CA_CERTS",
     place: named,
-    reason: `${extra.length} authorities that Node does not know are more than an image build can take`,
-    action: "Let it name a file with your own authorities only, then run the same command again.",
+    reason: `${extra.length} additional certificate authorities are too many for an image build`,
+    action:
+      "Point it at a file that has only your own authorities, then run the same command again.",
   });
 }
 
-/** npm's registry where it is not the public one; never one whose address holds a credential. */
+/** npm's registry, unless it is the public one or its URL contains a credential. */
 export async function hostNpmRegistry(): Promise<string | undefined> {
   const result = await run("npm", ["config", "get", "registry"], {
     timeoutMs: 30_000,
@@ -120,7 +119,7 @@ export interface BuildSettings {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Proxies, which every build knows, and what the Dockerfiles here declare: npm's registry and authorities. */
+/** Proxy variables, which every build accepts, and the arguments that our Dockerfiles declare. */
 export async function hostBuildSettings(): Promise<BuildSettings> {
   const registry = await hostNpmRegistry();
   const certificates = buildCertificates();

@@ -63,14 +63,14 @@ describe("inputFiles", () => {
 });
 
 describe("Dockerfiles", () => {
-  it("set npm's registry only where the machine has its own", () => {
+  it("set npm's registry only if the machine has its own", () => {
     expect(nodeBaseDockerfile(undefined)).not.toContain("REGISTRY");
     expect(nodeBaseDockerfile("https://r.test/")).toContain(
       "ENV NPM_CONFIG_REGISTRY=https://r.test/",
     );
   });
 
-  it("take the capability out of a node only where the machine lacks it", () => {
+  it("drop the capability from a node only if the machine lacks it", () => {
     expect(nodeDockerfile("1.34.4", false).join("\n")).not.toMatch(
       /CAP_SYS_RESOURCE|oom_score_adj/,
     );
@@ -119,7 +119,7 @@ describe("storageManifest", () => {
 });
 
 describe("policyManifest", () => {
-  it("runs the program in the network of every node, with rights to read only", () => {
+  it("runs the agent in every node's host network, with read-only permissions", () => {
     const documents = parseAllDocuments(policyManifest("p:1")).map((document) => document.toJS());
     const [, role] = documents;
     expect(JSON.stringify(role.rules)).not.toMatch(/create|update|patch|delete/);

@@ -1,5 +1,5 @@
-// Brings local images to the nodes of a kind cluster. Each node's containerd keeps the image's id
-// as a label, so a node that has it is skipped. Called through cluster.ts.
+// Loads local images into the nodes of a kind cluster. Each node's containerd keeps the image's id
+// as a label, so nodes that already have the image are skipped.
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { ToolingError } from "../../coded-error.ts";
@@ -10,7 +10,7 @@ import { docker, imageId } from "../docker.ts";
 const idLabel = "timecoin.dev/image-id";
 const options = { timeoutMs: 300_000, logFile: logPath("load-image") };
 
-/** The name under which containerd knows an image of docker: with registry and tag. */
+/** containerd's name for a docker image, with explicit registry and tag. */
 export function fullImageName(image: string): string {
   const [first = "", ...rest] = image.split("/");
   const isRegistry = rest.length > 0 && /[.:]|^localhost$/.test(first);
@@ -24,7 +24,7 @@ interface LocalImage {
 }
 
 /**
- * Loads the images into every node that lacks one of them. They travel in one archive, so a common base is copied
+ * Loads the images into every node that lacks one of them. They share one archive, so a common base is copied
  * once. Errors: CLUSTER_IMAGE_MISSING, RUN_*.
  */
 export async function loadIntoNodes(
@@ -45,7 +45,7 @@ export async function loadIntoNodes(
     const archive = join(scratch, "image.tar");
     try {
       await docker(["save", "-o", archive, ...names], options);
-      // Two at a time: unpacking is work for a core each.
+      // Two at a time: unpacking keeps one core busy.
       for (let index = 0; index < lacking.length; index += 2) {
         const pair = lacking.slice(index, index + 2);
         await Promise.all(pair.map(async (node) => await importInto(node, archive, images)));
@@ -88,6 +88,6 @@ function imageMissing(image: string): ToolingError {
     code: "CLUSTER_IMAGE_MISSING",
     thing: image,
     place: "the container engine",
-    reason: "there is no such local image to load",
+    reason: "no local image has this name",
   });
 }

@@ -1,19 +1,18 @@
-// Where images come from: a registry, or packages of this machine. The engine is asked, by a pull of what is
-// needed, because only it knows its proxies, mirrors and authorities. What was once made from packages stays
-// so, so that a cluster does not change under its user. TIMECOIN_IMAGES=registry|packages overrides.
-// Called by cluster.ts before anything is built, so that a build's bases are there when its key is made.
+// Chooses whether images come from a registry or are built from packages. The test is a real pull, because only
+// the engine knows its proxies, mirrors and authorities. A choice of packages is kept on later runs, so that the
+// user's cluster does not change. TIMECOIN_IMAGES=registry|packages overrides the choice.
+// Choose before building anything: the ids of base images are part of a build's content key.
 import { isDiskFull, ToolingError } from "../../coded-error.ts";
 import type { Progress } from "../../progress.ts";
 import { docker, imageId, imageKey } from "../docker.ts";
 import { canInstallPackages } from "../packages/apt-packages.ts";
 import { baseImageNames } from "../versions.ts";
 
-/** Where images come from. */
 export type ImageSource = "registry" | "packages";
 
 const pullTimeoutMs = 1_800_000;
 
-/** What the override says. Errors: CLUSTER_IMAGES_SETTING. */
+/** Parses TIMECOIN_IMAGES. Errors: CLUSTER_IMAGES_SETTING. */
 export function imageSourceSetting(setting: string | undefined): ImageSource | undefined {
   if (setting === undefined || setting === "") return undefined;
   if (setting === "registry" || setting === "packages") return setting;
@@ -26,9 +25,9 @@ export function imageSourceSetting(setting: string | undefined): ImageSource | u
 }
 
 /**
- * Chooses, and says why. After "registry" all of `needed` is on the engine.
- * `onPulled` hears of each image that was pulled, while others may still come or fail.
- * Errors: CLUSTER_IMAGE_PULL where a pull fails and packages are no way out.
+ * Chooses the source and reports why. If it returns "registry", the engine has all of `needed`.
+ * `onPulled` is called for each pulled image, while other pulls may still be running or fail.
+ * Errors: CLUSTER_IMAGE_PULL if a pull fails and packages cannot be used instead.
  */
 export async function chooseImageSource(
   progress: Progress,
@@ -37,13 +36,13 @@ export async function chooseImageSource(
 ): Promise<ImageSource> {
   const setting = imageSourceSetting(process.env["TIMECOIN_IMAGES"]);
   if (setting === "packages") {
-    progress.say("images", "made here from packages: TIMECOIN_IMAGES says so");
+    progress.say("images", "built from packages, because TIMECOIN_IMAGES=packages");
     return "packages";
   }
   if (setting === undefined && (await imageKey(baseImageNames.node)) !== undefined) {
     progress.say(
       "images",
-      "made here from packages, as before (TIMECOIN_IMAGES=registry changes to official ones)",
+      "built from packages, as before (TIMECOIN_IMAGES=registry switches to official images)",
     );
     return "packages";
   }
@@ -57,15 +56,15 @@ export async function chooseImageSource(
     if (setting === "registry" || !canInstallPackages()) throw pullFailure(image, reason);
     progress.say(
       "images",
-      `made here from packages, because the engine cannot pull ${image}: ${reason} (TIMECOIN_IMAGES=registry insists on it)`,
+      `built from packages, because the engine cannot pull ${image}: ${reason} (TIMECOIN_IMAGES=registry disables this fallback)`,
     );
     return "packages";
   }
-  progress.say("images", "official ones, from the engine's registry");
+  progress.say("images", "official images, from the engine's registry");
   return "registry";
 }
 
-/** Pulls an image that is not there. Returns why that failed, in the engine's words, or nothing. */
+/** Pulls the image if it is missing. Returns the engine's error message if that fails. */
 async function pullReason(
   progress: Progress,
   image: string,
@@ -93,7 +92,7 @@ function pullFailure(image: string, reason: string): ToolingError {
     place: "the container engine",
     reason,
     action: isPossible
-      ? `Make \`docker pull ${image}\` work, or unset TIMECOIN_IMAGES to have the images made from packages.`
+      ? `Make \`docker pull ${image}\` work, or unset TIMECOIN_IMAGES to build the images from packages.`
       : `Make \`docker pull ${image}\` work (the engine has its own proxy and mirror settings), then run the same command again. Without a registry: TIMECOIN_IMAGES=packages, as root on Debian with Go.`,
   });
 }

@@ -1,10 +1,9 @@
-// A kind cluster with a kubeconfig of its own: made where there is none, started again where only its
-// containers stopped, and made anew where its recipe has changed and no keys are in it. A cluster of that
-// name which this cache did not make is refused, never deleted.
-// Called by cluster.ts under the cache's lock.
+// A kind cluster with its own kubeconfig. It is created if missing, restarted if its containers have
+// stopped, and recreated if its recipe has changed and it holds no keys. A cluster of the same name that
+// this cache did not create is refused, never deleted. The caller must hold the cache's lock.
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
-import { ToolingError } from "../../coded-error.ts";
+import { reasonOf, ToolingError } from "../../coded-error.ts";
 import type { Progress } from "../../progress.ts";
 import { lastLines, run } from "../../run-command.ts";
 import { cachePath, logPath } from "../cache.ts";
@@ -15,7 +14,6 @@ import { type NodeFacts, parseNodes } from "../node-facts.ts";
 import { applyPodNetwork } from "../packages/pod-network.ts";
 import { kindConfig } from "./kind-config.ts";
 import { haveHeartbeats } from "./node-heartbeats.ts";
-import { portTaken, takenAddress } from "./port-clash.ts";
 
 const createTimeoutMs = 600_000;
 const restartTimeoutMs = 90_000;
@@ -27,11 +25,11 @@ export interface KindRequest {
   readonly workers: number;
   readonly isIpv6: boolean;
   readonly nodeImage: string;
-  /** True where the pod network is ours (pod-network.ts) because kind's own needs an image. */
+  /** Use the pod network of pod-network.ts, because kind's own needs an image from a registry. */
   readonly ownPodNetwork: boolean;
   /** How to call kind and kubectl. */
   readonly tools: { readonly kind: string; readonly kubectl: string };
-  /** Puts images and more into a new cluster. It runs while DNS and storage come up. */
+  /** Loads images and installs software on a new cluster, while DNS and storage are starting. */
   readonly prepare: (cluster: KindCluster) => Promise<void>;
 }
 
@@ -44,7 +42,7 @@ export interface KindCluster {
 
 const folderOf = (name: string) => cachePath("clusters", name);
 const recordOf = (name: string) => cachePath("clusters", name, "content-key");
-/** Its time of change is when the cluster was last found or made ready. */
+/** This file's modification time is when the cluster was last seen ready. */
 const settledOf = (name: string) => cachePath("clusters", name, "settled");
 
 /**
@@ -70,14 +68,14 @@ export async function ensureKindCluster(
   if (containers.length > 0 && !wasMadeHere(request.name)) throw nameTaken(request.name);
   const wasReady = containers.length > 0 && existsSync(settledOf(request.name));
   if (wasReady) {
-    // It may hold keys that are nowhere else: only `npm run down` removes a cluster that somebody has used.
+    // The cluster may hold the only copy of some keys, so only `npm run down` may remove it then.
     const wasRestarted = await revive(progress, request.name, containers, target);
     const isCurrent = readFileSync(recordOf(request.name), "utf8") === key;
     if (isCurrent || (await holdsKeys(target))) {
       if (!isCurrent) {
         progress.say(
           "cluster",
-          `${request.name} was made by another version of this tooling. It is kept, because keys of networks are in it. \`npm run down\` removes the cluster and the keys`,
+          `${request.name} was created by another version of this tooling. It is kept, because it holds keys of networks. \`npm run down\` removes the cluster and the keys`,
         );
       }
       const shape = { ...request, workers: containers.length - 1 };
@@ -87,7 +85,7 @@ export async function ensureKindCluster(
   }
   if (containers.length > 0) await deleteKindCluster(progress, request.name);
   mkdirSync(folderOf(request.name), { recursive: true });
-  // Recorded before it is made: what an interrupted run leaves behind is known as ours.
+  // Record first, so that the remains of an interrupted run are recognized as ours.
   writeFileSync(recordOf(request.name), key);
   await create(progress, request, { config, target });
   const nodes = (await nodeContainers(request.name)).map(({ name }) => name);
@@ -96,11 +94,11 @@ export async function ensureKindCluster(
   return cluster;
 }
 
-/** Whether this cache made the cluster and has not deleted it since. */
+/** Whether this cache created the cluster and has not deleted it since. */
 export const wasMadeHere = (name: string): boolean => existsSync(recordOf(name));
 
 /**
- * Deletes a cluster that this cache made. The engine is enough for that: a kind cluster is its node
+ * Deletes a cluster that this cache created. This needs only the engine: a kind cluster is its node
  * containers with their volumes, and the kubeconfig is our own.
  */
 export async function deleteKindCluster(progress: Progress, name: string): Promise<void> {
@@ -113,8 +111,8 @@ export async function deleteKindCluster(progress: Progress, name: string): Promi
 }
 
 /**
- * Whether keys of a network are there: they outlive the network. Throws where the cluster does not say.
- * It asks by the type of the Secret, which nobody can change. Labels can be removed.
+ * Whether the cluster holds keys of a network, which outlive the network. Throws if the cluster does not respond.
+ * Selects Secrets by type, which is immutable, whereas labels can be removed.
  */
 export async function holdsKeys(target: KubectlTarget): Promise<boolean> {
   const ofKeys = "--field-selector=type=timecoin.dev/keys";
@@ -142,9 +140,9 @@ export async function nodeContainers(cluster: string): Promise<NodeContainer[]> 
 }
 
 /**
- * Starts stopped containers and waits for the API server. Returns whether a container was started since the cluster
- * was last ready; then it waits for every kubelet, too. An engine that restarts brings nodes back by itself, so
- * running says little. Errors: CLUSTER_PORT_TAKEN, CLUSTER_UNREACHABLE.
+ * Starts stopped containers and waits for the API server. Returns whether a container has started since the cluster
+ * was last ready, and if so also waits for every kubelet. A restarted engine restarts the nodes by itself, so a
+ * running container may still have restarted. Errors: CLUSTER_PORT_TAKEN, CLUSTER_UNREACHABLE.
  */
 async function revive(
   progress: Progress,
@@ -154,14 +152,14 @@ async function revive(
 ): Promise<boolean> {
   const stopped = containers.filter(({ isRunning }) => !isRunning).map(({ name }) => name);
   const awake = async (): Promise<boolean> => {
-    if (!(await answers(target, restartTimeoutMs))) throw unanswered(cluster, target);
+    if (!(await isApiReady(target, restartTimeoutMs))) throw unreachable(cluster, target);
     const started = await latestStart(containers);
     if (started.getTime() <= statSync(settledOf(cluster)).mtimeMs) return false;
     if (await haveHeartbeats(target, started, containers.length)) return true;
-    throw unanswered(cluster, target);
+    throw unreachable(cluster, target);
   };
   if (stopped.length === 0) return await awake();
-  return await progress.step("cluster", "starting the nodes again", async () => {
+  return await progress.step("cluster", "restarting the nodes", async () => {
     const options = { timeoutMs: 60_000, allowFailure: true };
     const { stderr } = await docker(["start", ...stopped], options);
     const taken = takenAddress(stderr);
@@ -180,12 +178,12 @@ async function latestStart(containers: readonly NodeContainer[]): Promise<Date> 
   return new Date(Math.max(0, ...times));
 }
 
-async function answers(target: KubectlTarget, limitMs: number): Promise<boolean> {
+async function isApiReady(target: KubectlTarget, limitMs: number): Promise<boolean> {
   const deadlineMs = performance.now() + limitMs;
   const ask = async () =>
     await kubectl(target, ["get", "--raw", "/readyz"], { timeoutMs: 15_000, allowFailure: true });
   while (performance.now() < deadlineMs) {
-    // No answer in time is one of those that are asked for again.
+    // A timeout is retried like any other failure.
     const result = await ask().catch((error: unknown) => {
       if (error instanceof ToolingError && error.code === "RUN_TIMEOUT") return undefined;
       throw error;
@@ -206,7 +204,8 @@ async function create(
   request: KindRequest,
   { config, target }: Creation,
 ): Promise<void> {
-  const shape = request.workers === 0 ? "1 node" : `control plane and ${request.workers} more`;
+  const shape =
+    request.workers === 0 ? "1 node" : `control plane and ${request.workers} more nodes`;
   const args = ["create", "cluster", "--name", request.name, "--image", request.nodeImage];
   await progress.step("cluster", `creating ${request.name} (${shape})`, async () => {
     await run(
@@ -216,7 +215,7 @@ async function create(
         timeoutMs: createTimeoutMs,
         input: config,
         logFile: logPath("kind"),
-        // The engine that was asked for all else; kind could be set to another one.
+        // All other steps use docker, but kind may be configured for another provider.
         env: { KIND_EXPERIMENTAL_PROVIDER: "docker" },
         failure: {
           code: "CLUSTER_CREATE" as const,
@@ -228,9 +227,9 @@ async function create(
 }
 
 /**
- * Applies the pod network and waits until nodes, DNS and storage are ready. After a restart DNS
- * and provisioner came up before the pod network and are in a back-off, while their old status
- * still says ready: they are replaced.
+ * Applies the pod network and waits until nodes, DNS and storage are ready. After a restart, DNS and
+ * the provisioner start before the pod network and go into back-off, while their stale status still
+ * shows ready. So their pods are replaced.
  */
 async function settle(
   progress: Progress,
@@ -266,7 +265,7 @@ async function settle(
   });
 }
 
-/** The nodes, once every one has its address and its part of the pod network. */
+/** Waits until every node has its address and pod subnet. */
 async function nodesWithSubnets(request: KindRequest, target: KubectlTarget): Promise<NodeFacts[]> {
   const deadlineMs = performance.now() + readyTimeoutMs;
   while (performance.now() < deadlineMs) {
@@ -287,14 +286,14 @@ async function nodesWithSubnets(request: KindRequest, target: KubectlTarget): Pr
   });
 }
 
-const unanswered = (name: string, { kubeconfigPath }: KubectlTarget): ToolingError =>
+const unreachable = (name: string, { kubeconfigPath }: KubectlTarget): ToolingError =>
   new ToolingError({
     code: "CLUSTER_UNREACHABLE",
     thing: `the kind cluster ${name}`,
     place: kubeconfigPath,
-    reason: "it was ready before, and does not answer now",
+    reason: "it was ready earlier, but does not respond now",
     action:
-      "Run the same command again when the machine has less to do. `npm run down` removes the cluster with all that is in it.",
+      "Run the same command again when the machine is less busy. `npm run down` removes the cluster and everything in it.",
   });
 
 function nameTaken(name: string): ToolingError {
@@ -302,7 +301,52 @@ function nameTaken(name: string): ToolingError {
     code: "CLUSTER_NAME_TAKEN",
     thing: `the kind cluster ${name}`,
     place: "the container engine",
-    reason: "it exists, and it was not made from this cache",
+    reason: "it exists, but this cache did not create it",
     action: `Choose another name with --name, or remove it yourself: kind delete cluster --name ${name}`,
   });
+}
+
+/**
+ * The host address that the engine failed to bind, if that is what `stderr` reports. A stopped cluster keeps the
+ * port number of its API server, so it cannot restart if another program has taken that port meanwhile.
+ */
+export function takenAddress(stderr: string): string | undefined {
+  if (!/already in use|already allocated/.test(stderr)) return undefined;
+  return /\b((?:\d{1,3}\.){3}\d{1,3}:\d{1,5})\b/.exec(stderr)?.[1];
+}
+
+export function portTaken(cluster: string, address: string): ToolingError {
+  const port = address.slice(address.lastIndexOf(":") + 1);
+  return new ToolingError({
+    code: "CLUSTER_PORT_TAKEN",
+    thing: `port ${address}`,
+    place: `the kind cluster ${cluster}`,
+    reason: "the cluster's API server needs this port, but another program is using it",
+    action: `Stop that program (\`ss -ltnp 'sport = :${port}'\` names it), then run the same command again. Or remove the cluster and everything in it with \`npm run down\`; a new cluster gets another port.`,
+  });
+}
+
+const watchLimits: Readonly<Record<string, number>> = {
+  "/proc/sys/fs/inotify/max_user_instances": 1024,
+  "/proc/sys/fs/inotify/max_user_watches": 1_048_576,
+};
+
+/**
+ * Raises the machine's inotify limits until the next boot, or reports that it may not. All kind nodes share them,
+ * and the usual 128 instances run out at a few nodes. systemd, kubelet and containerd then fail in obscure ways.
+ */
+export function raiseWatchLimits(progress: Progress): void {
+  for (const [path, limit] of Object.entries(watchLimits)) {
+    if (!existsSync(path) || Number(readFileSync(path, "utf8")) >= limit) continue;
+    const name = path.slice("/proc/sys/".length).replaceAll("/", ".");
+    try {
+      writeFileSync(path, String(limit));
+      progress.say("cluster", `${name} raised to ${limit} until the next boot`);
+    } catch (error) {
+      progress.say(
+        "cluster",
+        `${name} is below ${limit} (${reasonOf(error)}); for many nodes: sudo sysctl ${name}=${limit}`,
+      );
+    }
+  }
 }

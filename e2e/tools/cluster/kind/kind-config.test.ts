@@ -1,4 +1,4 @@
-// kind's configuration, whole.
+// Snapshots of kind's configuration.
 import { describe, expect, it } from "vitest";
 import { kindConfig } from "./kind-config.ts";
 
@@ -27,7 +27,7 @@ nodes:
 `);
   });
 
-  it("describes one node that does all", () => {
+  it("describes a single node", () => {
     expect(kindConfig({ workers: 0 }).match(/role: /g)).toHaveLength(1);
   });
 });

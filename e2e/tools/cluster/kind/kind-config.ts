@@ -1,4 +1,4 @@
-// The configuration that kind gets. Pure; called by kind-cluster.ts.
+// Builds kind's cluster configuration.
 import { stringify } from "yaml";
 
 export interface KindShape {
@@ -13,7 +13,7 @@ export interface KindShape {
   readonly usesCgroupfs?: boolean;
 }
 
-/** The pod network of all nodes together: kind's default. */
+/** The pod network of the whole cluster: kind's default. */
 export const podSubnet = "10.244.0.0/16";
 /** Global addresses, as clouds give them to pods. This range is reserved for documentation. */
 export const ipv6PodSubnet = "2001:db8:244::/56";
@@ -22,8 +22,8 @@ const maxPods = 300;
 const nodeMaskBits = 23;
 
 /**
- * Each controller may send 20 requests a second by default, so fifty StatefulSets wait for their pods where the
- * machine would not make them wait.
+ * By default each controller may send 20 requests a second. That limit, rather than the machine, would
+ * delay the pods of fifty StatefulSets.
  */
 const controllerRate = { "kube-api-qps": "100", "kube-api-burst": "200" };
 

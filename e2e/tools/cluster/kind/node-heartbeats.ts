@@ -1,7 +1,6 @@
-// After a restart of its container a node still counts as ready for up to 40 seconds, also where it
-// is dead, and scheduler and controllers wait until the lease of their former process ends. Leases
-// show the truth: a kubelet renews its own every ten seconds, a leader every two.
-// Called by kind-cluster.ts after it started nodes again.
+// After a node's container restarts, the node still shows Ready for up to 40 seconds even if it is dead, and the
+// scheduler and controllers wait for the leases of their previous processes to expire. Lease renewals show
+// what is really running: a kubelet renews its lease every ten seconds, and a leader every two.
 import { setTimeout as delay } from "node:timers/promises";
 import { type KubectlTarget, kubectl } from "../kubectl.ts";
 
@@ -14,15 +13,15 @@ export function areRenewed(text: string, since: Date, count: number): boolean {
   return times.length >= count && times.every((time) => Date.parse(time) > since.getTime());
 }
 
-/** What must beat: the leases, and how many of them. */
-interface Heart {
+/** kubectl arguments that select leases, and how many are expected. */
+interface LeaseQuery {
   readonly args: readonly string[];
   readonly count: number;
 }
 
 /**
  * Waits until every node, the scheduler and the controllers have renewed their leases after
- * `since`; false where not all do in time.
+ * `since`; returns false on timeout.
  */
 export async function haveHeartbeats(
   target: KubectlTarget,
@@ -30,13 +29,13 @@ export async function haveHeartbeats(
   nodes: number,
 ): Promise<boolean> {
   const leaders = ["kube-scheduler", "kube-controller-manager"];
-  const hearts: readonly Heart[] = [
+  const queries: readonly LeaseQuery[] = [
     { args: ["-n", "kube-node-lease", "get", "leases"], count: nodes },
     { args: ["-n", "kube-system", "get", "leases", ...leaders], count: leaders.length },
   ];
   const deadlineMs = performance.now() + limitMs;
-  for (const heart of hearts) {
-    while (!(await beats(target, since, heart))) {
+  for (const query of queries) {
+    while (!(await isRenewed(target, since, query))) {
       if (performance.now() > deadlineMs) return false;
       await delay(pollMs);
     }
@@ -44,11 +43,11 @@ export async function haveHeartbeats(
   return true;
 }
 
-async function beats(target: KubectlTarget, since: Date, heart: Heart): Promise<boolean> {
+async function isRenewed(target: KubectlTarget, since: Date, query: LeaseQuery): Promise<boolean> {
   const times = "jsonpath={.items[*].spec.renewTime}";
-  const result = await kubectl(target, [...heart.args, "-o", times], {
+  const result = await kubectl(target, [...query.args, "-o", times], {
     timeoutMs: 20_000,
     allowFailure: true,
   });
-  return result.exitCode === 0 && areRenewed(result.stdout, since, heart.count);
+  return result.exitCode === 0 && areRenewed(result.stdout, since, query.count);
 }

@@ -1,6 +1,5 @@
-// Debian packages that the tooling needs on this machine (the engine, debootstrap). Only what is
-// missing is installed, only as root, and on a terminal only after a yes.
-// Called by engine.ts and base-images.ts.
+// Installs the Debian packages that the tooling needs (the engine, debootstrap). Only missing packages
+// are installed, only as root, and on a terminal only after confirmation.
 import { existsSync } from "node:fs";
 import { createInterface } from "node:readline/promises";
 import { ToolingError } from "../../coded-error.ts";
@@ -9,7 +8,7 @@ import { run } from "../../run-command.ts";
 import { logPath } from "../cache.ts";
 
 export interface PackageRequest {
-  /** Why they are needed, for the question and the error. */
+  /** Why they are needed, for the prompt and the error. */
   readonly purpose: string;
   readonly packages: readonly string[];
   /** Install without asking. */
@@ -21,7 +20,7 @@ export function canInstallPackages(): boolean {
   return process.getuid?.() === 0 && existsSync("/etc/debian_version");
 }
 
-/** Installs what is missing of the request. Errors: CLUSTER_PACKAGES_REFUSED, CLUSTER_PACKAGES. */
+/** Installs the missing packages. Errors: CLUSTER_PACKAGES_REFUSED, CLUSTER_PACKAGES. */
 export async function ensurePackages(progress: Progress, request: PackageRequest): Promise<void> {
   const missing: string[] = [];
   for (const name of request.packages) {
@@ -33,7 +32,7 @@ export async function ensurePackages(progress: Progress, request: PackageRequest
     throw refusal(request, `${list} missing, and this process may not install packages`);
   }
   if (!request.yes && !(await agreed(`Install ${list} with apt, ${request.purpose}?`))) {
-    throw refusal(request, `${list} missing, and the answer was no`);
+    throw refusal(request, `${list} missing, and installation was declined`);
   }
   const options = {
     timeoutMs: 300_000,
@@ -59,13 +58,13 @@ async function isInstalled(name: string): Promise<boolean> {
   return result.exitCode === 0 && result.stdout.includes("ok installed");
 }
 
-/** Asks on a terminal; where there is none, silence is consent. */
-async function agreed(question: string): Promise<boolean> {
+/** Asks for confirmation on a terminal. Without a terminal, it proceeds. */
+async function agreed(prompt: string): Promise<boolean> {
   if (!process.stdin.isTTY || !process.stderr.isTTY) return true;
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
-    const answer = await terminal.question(`${question} [Y/n] `);
-    return answer.trim() === "" || /^y(es)?$/i.test(answer.trim());
+    const reply = (await terminal.question(`${prompt} [Y/n] `)).trim();
+    return reply === "" || /^y(es)?$/i.test(reply);
   } finally {
     terminal.close();
   }

@@ -1,8 +1,7 @@
-// The base images where no registry answers: `debian:trixie-slim` by debootstrap from the
-// machine's Debian mirror, and `node:24-trixie-slim` = that base + the Node 24 binary of the npm
-// package that this repository depends on + npm. They carry the names that ordinary Dockerfiles
-// use, so one Dockerfile builds in both worlds. An image whose content-key label fits is kept.
-// Called by cluster.ts and from-packages.ts before anything is built on them.
+// Builds the base images if no registry is reachable. `debian:trixie-slim` comes from debootstrap and the
+// machine's Debian mirror. `node:24-trixie-slim` adds npm and the Node binary from this repository's
+// dependencies. They have the official names, so the same Dockerfiles work with and without a registry.
+// An image whose content-key label matches is kept.
 import { chmodSync, cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
@@ -35,7 +34,7 @@ const removed = [
   "etc/hostname",
 ];
 
-/** Makes both base images where they are missing or out of date. */
+/** Builds both base images if they are missing or out of date. */
 export async function ensureBaseImages(progress: Progress, yes: boolean): Promise<void> {
   const debianKey = await ensureDebianImage(progress, yes);
   await ensureNodeImage(progress, debianKey);
@@ -69,8 +68,8 @@ async function ensureDebianImage(progress: Progress, yes: boolean): Promise<stri
   });
   const what =
     certificates.length === 0
-      ? `making ${baseImageNames.debian} by debootstrap`
-      : `making ${baseImageNames.debian} by debootstrap, with ${certificates.length} authorities of this machine`;
+      ? `building ${baseImageNames.debian} with debootstrap`
+      : `building ${baseImageNames.debian} with debootstrap and ${certificates.length} certificate authorities of this machine`;
   await progress.step("images", what, async () => {
     const scratch = scratchFolder("debian");
     try {
@@ -100,7 +99,7 @@ async function makeDebianImage(scratch: string, key: string, host: HostOptions):
   };
   const suite = versions.debianSuite;
   const flags = ["--variant=minbase", "--include=ca-certificates"];
-  // What it mounts below the root is gone with it, also where it is stopped half way.
+  // In a private mount namespace, debootstrap's mounts disappear with it, even if it is interrupted.
   const bootstrap = ["--mount", "debootstrap", ...flags, suite, root, host.mirrors.debian];
   await run("unshare", bootstrap, options);
   for (const [index, pem] of host.certificates.entries()) {
@@ -121,7 +120,7 @@ async function makeDebianImage(scratch: string, key: string, host: HostOptions):
   await docker(["import", ...changeFlags, tar, baseImageNames.debian], options);
 }
 
-/** The Node 24 binary that the repository's own dependencies bring for this machine. */
+/** The Node 24 binary that the repository's own dependencies install for this machine. */
 function nodeBinary(): string {
   const name = `node-linux-${process.arch}`;
   try {
@@ -135,11 +134,11 @@ function nodeBinary(): string {
     code: "CLUSTER_NODE_BINARY",
     thing: `the npm package ${name}`,
     place: "node_modules",
-    reason: "it is not installed, and the Node base image is made from its binary",
+    reason: "it is not installed, and the Node base image is built from its binary",
   });
 }
 
-/** npm, unpacked from its own package: it brings its dependencies along. */
+/** npm, unpacked from its own package, which bundles its dependencies. */
 async function npmFolder(): Promise<string> {
   const { path } = await cachedFolder("npm", `npm-${versions.npm}`, async (directory) => {
     const options = {
@@ -184,7 +183,7 @@ async function ensureNodeImage(progress: Progress, debianKey: string): Promise<v
   const node = keyOfFiles({ manifest: join(dirname(binary), "../package.json") });
   const key = contentKey({ recipe: "1", debianKey, node, npm: versions.npm, dockerfile });
   if ((await imageKey(baseImageNames.node)) === key) return;
-  await progress.step("images", `making ${baseImageNames.node}`, async () => {
+  await progress.step("images", `building ${baseImageNames.node}`, async () => {
     const npm = await npmFolder();
     const scratch = scratchFolder("node-base");
     try {

@@ -13,7 +13,7 @@ describe("boundingSetHasSysResource", () => {
     expect(boundingSetHasSysResource(status)).toBe(has);
   });
 
-  it("takes a status without a bounding set for a machine that takes nothing away", () => {
+  it("assumes the capability if the status has no bounding set", () => {
     expect(boundingSetHasSysResource("Name:\tx\n")).toBe(true);
   });
 });

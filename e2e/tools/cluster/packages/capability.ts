@@ -1,6 +1,5 @@
-// Does this machine's bounding set hold CAP_SYS_RESOURCE? Some sandboxes take it away, and then a
-// privileged container cannot start unless the runtime leaves that capability out.
-// Pure but for the reading of /proc. Called by engine.ts and node-image.ts.
+// Detects whether CAP_SYS_RESOURCE is missing from the bounding set. Some sandboxes remove it, and
+// a privileged container then starts only if the runtime omits that capability.
 import { existsSync, readFileSync } from "node:fs";
 
 /** Its number in linux/capability.h. */
@@ -13,7 +12,7 @@ export function boundingSetHasSysResource(procStatus: string): boolean {
   return ((BigInt(`0x${match[1]}`) >> capSysResource) & 1n) === 1n;
 }
 
-/** True where the runtime wrapper is needed: Linux, and the capability is missing. */
+/** Whether the runtime wrapper is needed: Linux, and the capability is missing. */
 export function lacksSysResource(): boolean {
   if (!existsSync("/proc/self/status")) return false;
   return !boundingSetHasSysResource(readFileSync("/proc/self/status", "utf8"));

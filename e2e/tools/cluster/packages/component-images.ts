@@ -1,6 +1,5 @@
-// The images of the cluster's own programs, under the names that kubeadm and containerd ask for.
-// They are made only where no registry answers, and only to be stored inside the node image.
-// Called by node-image.ts.
+// The images of the cluster's components, under the names that kubeadm and containerd expect.
+// They are built only if no registry is reachable, and are stored inside the node image.
 import { linkSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { logPath } from "../cache.ts";
@@ -38,7 +37,7 @@ interface ImageTags {
   readonly pauseTags: readonly string[];
 }
 
-/** Programs that are an image each. */
+/** The programs that get their own image. */
 const programImages = ({
   kubernetesTag,
   etcdTag,
@@ -54,7 +53,7 @@ const programImages = ({
   ["kube-network-policies", policyImageName],
 ];
 
-/** Makes every image out of the programs, and returns their names. `scratch` is an empty folder of the caller. */
+/** Builds all images and returns their names. `scratch` must be an empty folder. */
 export async function makeComponentImages(
   programs: NodePrograms,
   scratch: string,

@@ -1,7 +1,6 @@
-// The programs of the cluster as Go builds from the module proxy. What is missing is built together and kept
-// below the cache, in a folder named by the recipe. The server programs are only needed where no image
-// registry answers. What conda-programs.ts, PATH or a release brings is not built.
-// Called by tools.ts and from-packages.ts.
+// Builds the cluster's programs from the Go module proxy. Missing programs are built together, and cached in a
+// folder named by the recipe's hash. Programs that come from conda-forge, PATH or a release are not built.
+// The server programs are needed only if no image registry is reachable.
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Progress } from "../../progress.ts";
@@ -44,11 +43,11 @@ export interface NodePrograms {
   readonly isOldest?: boolean;
 }
 
-/** Tells a hang, never a machine that has other work: ten minutes become an hour there. */
+/** Detects only a hang. On a busy machine, a ten-minute build can take an hour. */
 const buildTimeoutMs = 14_400_000;
 const log = "programs";
 
-/** Kubernetes' programs learn their version from the linker. */
+/** Kubernetes' programs get their version from the linker. */
 function ldflagsOf(kubernetes: string): string {
   const [major = "", minor = ""] = kubernetes.split(".");
   const values = { gitVersion: `v${kubernetes}`, gitMajor: major, gitMinor: minor };
@@ -74,13 +73,13 @@ function programFolder(): string {
   return cachePath(join("programs", key));
 }
 
-/** The path of a program that was built before, or nothing. */
+/** The path of a program that was built before, if any. */
 export function builtProgram(name: Program): string | undefined {
   const path = join(programFolder(), name);
   return existsSync(path) ? path : undefined;
 }
 
-/** The folder with the programs; what is missing is built. Errors: CLUSTER_GO_*. */
+/** Builds the missing programs and returns their folder. Errors: CLUSTER_GO_*. */
 export async function ensurePrograms(
   progress: Progress,
   names: readonly Program[],
@@ -122,8 +121,8 @@ async function buildAll(
 }
 
 /**
- * One build for all, so that both cores are busy to the end. The provisioner is built for itself: it imports
- * a library by an old spelling of its name, which Go refuses beside the new one.
+ * One build for all programs keeps every core busy to the end. The provisioner is built separately: it imports
+ * a library under an old spelling of its name, and Go refuses to mix the two spellings.
  */
 export function buildGroups(names: readonly Program[]): Program[][] {
   const isApart = (name: Program) => name === "local-path-provisioner";
@@ -131,7 +130,7 @@ export function buildGroups(names: readonly Program[]): Program[][] {
   return groups.filter((group) => group.length > 0);
 }
 
-/** Fetches every module that the programs need; how many packages there are to compile. */
+/** Fetches every module that the programs need. Returns the number of packages to compile. */
 async function countPackages(source: string, names: readonly Program[]): Promise<number> {
   const paths = names.map((name) => packages[name]);
   const args = ["list", "-mod=mod", "-deps", "-f", "{{.ImportPath}}", ...paths];
@@ -151,13 +150,13 @@ async function build(source: string, names: readonly Program[]): Promise<void> {
   }
 }
 
-/** What Go calls the program of a package: the last part of its path that is no version. */
+/** The name that Go gives a package's binary: the last part of its path that is not a version. */
 export function outputName(path: string): string {
   const parts = path.split("/").filter((part) => !/^v\d+$/.test(part));
   return parts.at(-1) ?? "";
 }
 
-/** Counts the lines that a file grows by: Go names each package that it compiles. */
+/** Counts the lines appended to a log. Go prints one for each package that it compiles. */
 function lineCounter(path: string): () => number {
   const before = existsSync(path) ? statSync(path).size : 0;
   return () => {
@@ -180,7 +179,7 @@ export async function buildApiServer(progress: Progress, kubernetes: string): Pr
   return join(path, name);
 }
 
-/** The files that kind's own node image is made of, out of kind's module. */
+/** Copies the files of kind's own node image out of kind's Go module. */
 export async function ensureKindFiles(progress: Progress): Promise<string> {
   const { path } = await cachedFolder("programs", `kind-files-${versions.kind}`, async (to) => {
     await progress.step(

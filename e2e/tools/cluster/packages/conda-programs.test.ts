@@ -1,4 +1,4 @@
-// What happens around micromamba. The real one is used by every cluster from packages on a machine that has it.
+// Fallbacks around micromamba. Clusters built from packages exercise the real program.
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,12 +7,12 @@ import { Progress } from "../../progress.ts";
 import { fetchCondaPrograms, fetchedProgram } from "./conda-programs.ts";
 
 let folder = "";
-let said = "";
-const progress = new Progress({ write: (text) => (said += text), nowMs: () => 0 });
+let output = "";
+const progress = new Progress({ write: (text) => (output += text), nowMs: () => 0 });
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "conda-"));
-  said = "";
+  output = "";
   vi.stubEnv("TIMECOIN_CACHE", join(folder, "cache"));
   vi.stubEnv("PATH", folder);
 });
@@ -22,16 +22,16 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-it("says that Kubernetes is built where micromamba is missing", async () => {
+it("reports that Kubernetes is built from source if micromamba is missing", async () => {
   expect(await fetchCondaPrograms(progress)).toBe(false);
-  expect(said).toContain("built from source: micromamba is not on PATH");
+  expect(output).toContain("built from source: micromamba is not on PATH");
 });
 
-it("keeps nothing where the channel does not answer, and names the log", async () => {
+it("keeps nothing if the channel is unreachable, and names the log", async () => {
   const failing = '#!/bin/sh\n[ "$1" = --version ]\n';
   writeFileSync(join(folder, "micromamba"), failing, { mode: 0o755 });
   expect(await fetchCondaPrograms(progress)).toBe(false);
-  expect(said).toMatch(/micromamba did not get it \(log: .*conda\.log\)/);
+  expect(output).toMatch(/micromamba failed \(log: .*conda\.log\)/);
   expect(fetchedProgram("kubeadm")).toBeUndefined();
   expect(readdirSync(join(folder, "cache/tmp"))).toEqual([]);
 });

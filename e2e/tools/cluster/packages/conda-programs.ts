@@ -1,6 +1,5 @@
-// Kubernetes, kind and helm as conda-forge has built them. They take seconds to fetch, and minutes to compile.
-// micromamba is used where it is on PATH, and never installed. It compares each package with the channel's checksum.
-// Called by from-packages.ts; tools.ts takes what was fetched.
+// Fetches Kubernetes, kind and helm from conda-forge, which takes seconds instead of minutes of compiling.
+// micromamba is used if it is on PATH, and never installed. It verifies each package against the channel's checksum.
 import { copyFileSync, existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { isDiskFull, ToolingError } from "../../coded-error.ts";
@@ -11,7 +10,7 @@ import { contentKey } from "../content-key.ts";
 import { versions } from "../versions.ts";
 import type { Program } from "./components.ts";
 
-/** What the packages bring. None of them needs a library of conda-forge. */
+/** The programs in the packages. None of them needs a library of conda-forge. */
 export const condaPrograms: readonly Program[] = [
   "kube-apiserver",
   "kube-controller-manager",
@@ -24,7 +23,7 @@ export const condaPrograms: readonly Program[] = [
   "helm",
 ];
 
-/** Programs, and the packages with their versions that bring them. */
+/** Programs, and the packages and versions that contain them. */
 export interface CondaRequest {
   readonly packages: Readonly<Record<string, string>>;
   readonly programs: readonly string[];
@@ -44,7 +43,7 @@ const specsOf = ({ packages }: CondaRequest): string[] =>
 const folderOf = (request: CondaRequest): string =>
   `conda-${contentKey({ specs: specsOf(request), condaPrograms: request.programs, platform: process.arch })}`;
 
-/** The path of a program that was fetched before, or nothing. */
+/** The path of a program that was fetched before, if any. */
 export function fetchedProgram(name: Program, request = ofCluster): string | undefined {
   const path = join(cachePath("programs"), folderOf(request), name);
   return existsSync(path) ? path : undefined;
@@ -57,13 +56,13 @@ export async function ensureCondaPrograms(
 ): Promise<string> {
   const { path } = await cachedFolder("programs", folderOf(request), async (folder) => {
     await run("micromamba", ["--version"], { timeoutMs: 20_000 });
-    const what = `taking ${request.what} from conda-forge`;
+    const what = `fetching ${request.what} from conda-forge`;
     await progress.step("programs", what, async () => await install(request, folder));
   });
   return path;
 }
 
-/** Fetches all of them once. False where they are not to be had: it says why, and leaves nothing behind. */
+/** Like `ensureCondaPrograms`, but on failure it reports why, leaves nothing behind and returns false. */
 export async function fetchCondaPrograms(
   progress: Progress,
   request = ofCluster,
@@ -75,8 +74,8 @@ export async function fetchCondaPrograms(
     if (!(error instanceof ToolingError) || isDiskFull(error)) throw error;
     const reason =
       error.code === "RUN_NOT_FOUND"
-        ? "micromamba is not on PATH; with it, a first start is minutes shorter"
-        : `micromamba did not get it (log: ${logPath("conda")})`;
+        ? "micromamba is not on PATH; with it, a first start is several minutes faster"
+        : `micromamba failed (log: ${logPath("conda")})`;
     progress.say("programs", `Kubernetes is built from source: ${reason}`);
     return false;
   }

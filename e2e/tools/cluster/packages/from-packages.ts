@@ -1,6 +1,5 @@
-// Everything for a cluster where no registry answers, made at once. Programs come from conda-forge where they can,
-// and Go builds the rest. Beside that the images are made, which wait for network and disk most of the time.
-// Called by cluster.ts.
+// Builds everything that a cluster needs if no registry is reachable. Programs come from conda-forge if possible,
+// and Go builds the rest. Images are built in parallel, since they mostly wait for network and disk.
 import { join } from "node:path";
 import type { Progress } from "../../progress.ts";
 import { buildImages, type ImageSpec } from "../images/build-image.ts";
@@ -16,11 +15,11 @@ import {
 } from "./conda-programs.ts";
 import { ensureNodeImage } from "./node-image.ts";
 
-/** Steps with their seconds on two idle cores; what is beside them takes no time of its own. */
+/** Typical seconds of each step on two idle cores. Steps that run in parallel with these are left out. */
 const firstStart = (buildSeconds: number) => ({
   "programs: fetching the sources": 25,
   "programs: building": buildSeconds,
-  "images: making the kind node image": 30,
+  "images: building the kind node image": 30,
   "cluster: creating": 15,
   "cluster: waiting": 25,
   "network: waiting until it is Quorate": 45,
@@ -32,11 +31,11 @@ export interface PackagesRequest {
   readonly yes: boolean;
   /** Images that will be loaded into the cluster. */
   readonly images: readonly ImageSpec[];
-  /** The oldest supported Kubernetes, which only conda-forge brings. */
+  /** The oldest supported Kubernetes, which only conda-forge provides. */
   readonly isOldest?: boolean;
 }
 
-/** The name of the node image; base images, tools and the request's images are there as well. */
+/** Builds the base images, tools, requested images and node image. Returns the node image's name. */
 export async function makeFromPackages(
   progress: Progress,
   request: PackagesRequest,
@@ -65,7 +64,7 @@ async function withOldestKubernetes(
 }
 
 async function getPrograms(progress: Progress): Promise<NodePrograms> {
-  // A Kubernetes that was built stays in use: another one would mean another cluster.
+  // Keep using a Kubernetes that was already built, because switching would recreate the cluster.
   const isFetched = builtProgram("kubeadm") === undefined && (await fetchCondaPrograms(progress));
   const toBuild = nodePrograms.filter((name) => !(isFetched && condaPrograms.includes(name)));
   if (toBuild.some((name) => builtProgram(name) === undefined)) {

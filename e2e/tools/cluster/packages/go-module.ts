@@ -1,6 +1,6 @@
-// The Go module that all programs of the cluster are built in. One module means one version of each library
-// that they share, so it is fetched and compiled once. Its go.mod is written from versions.ts; what that
-// leaves open follows from the modules themselves, and Go checks every sum. Called by components.ts.
+// The Go module in which all programs of the cluster are built. With one module, each shared library has one
+// version, and is fetched and compiled once. Its go.mod is written from versions.ts. Go resolves the
+// remaining versions and verifies every checksum.
 import { appendFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { versions } from "../versions.ts";
@@ -19,10 +19,10 @@ const requirements = {
 };
 
 /**
- * Modules of which a changed copy is built, because their own text does not fit the libraries that all share:
- * in `file`, what matches `dropped` is left out.
- * CoreDNS sets a setting that newer libraries have lost, to its default value.
- * The policy agent requires other versions than the rest has; with ours it compiles as well.
+ * Modules that are built from a patched copy, because they do not work with the shared library versions.
+ * The patch removes what matches `dropped` from `file`.
+ * CoreDNS sets an option to its default value, and newer libraries have removed that option.
+ * The policy agent requires other library versions, but also compiles with ours.
  */
 const CHANGED = [
   {
@@ -41,7 +41,7 @@ const CHANGED = [
   },
 ] as const;
 
-/** The main package of our own. */
+/** Our main package for CoreDNS. */
 export const corednsSource = join(import.meta.dirname, "coredns/main.go");
 
 /** The modules that a go.mod requires at v0.0.0: parts of Kubernetes, which are released as v0.MINOR.PATCH. */
@@ -56,7 +56,7 @@ const replacements = (parts: readonly string[], kubernetes: string): string[] =>
 
 /** Kubernetes' own parts in this version. It leaves an empty module in the folder. */
 async function partsOf(folder: string, kubernetes: string): Promise<string[]> {
-  // Go answers only inside a module, and ours needs the answer.
+  // `go list` works only inside a module, and we need its output to write ours.
   writeFileSync(join(folder, "go.mod"), "module timecoin.dev/empty\n\ngo 1.24.0\n");
   const args = ["list", "-m", "-f", "{{.GoMod}}", `${kubernetesModule}@v${kubernetes}`];
   const known = await runGo({ cwd: folder, timeoutMs: 300_000, log: "programs", args });

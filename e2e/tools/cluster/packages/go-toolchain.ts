@@ -1,6 +1,5 @@
-// The Go toolchain: found, never installed. Builds run with module and build caches below the
-// project's own cache, so that `down --cache` removes everything.
-// Called by engine.ts (the runtime wrapper) and components.ts.
+// Finds the Go toolchain, and never installs one. Go's module and build caches are kept inside the
+// project's cache, so that `down --cache` removes everything.
 import { existsSync } from "node:fs";
 import { ToolingError } from "../../coded-error.ts";
 import { type RunResult, run } from "../../run-command.ts";
@@ -67,7 +66,7 @@ export async function runGo(command: GoCommand): Promise<RunResult> {
     },
     failure: {
       code: "CLUSTER_GO_BUILD",
-      action: `Check that the Go module proxy answers (log: ${log}), then run the same command again.`,
+      action: `Check that the Go module proxy is reachable (log: ${log}), then run the same command again.`,
     },
   });
 }

@@ -1,8 +1,7 @@
-// The kind node image from packages: Debian with systemd, containerd and the CNI plugins, kind's
-// own node files, the programs of Kubernetes, and every image of the cluster stored inside, so
-// that a node starts without any registry. Named by its content key, so it is made once.
-// It carries no CNI configuration: that differs by node and is written after creation.
-// Called by from-packages.ts.
+// Builds the kind node image from packages: Debian with systemd, containerd, the CNI plugins, kind's node
+// files and the Kubernetes programs. All of the cluster's images are stored inside, so a node starts
+// without a registry. The image is tagged with its content key, so it is built once. It has no CNI
+// configuration, which differs by node and is written after the cluster is created.
 import { cpSync, linkSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -74,7 +73,7 @@ export function nodeDockerfile(kubernetesVersion: string, withoutSysResource: bo
 }
 
 /**
- * The name of the node image, made of the programs where it is missing.
+ * Builds the node image if it is missing, and returns its name.
  * Errors: CLUSTER_GO_*, RUN_*.
  */
 export async function ensureNodeImage(progress: Progress, programs: NodePrograms): Promise<string> {
@@ -96,11 +95,11 @@ export async function ensureNodeImage(progress: Progress, programs: NodePrograms
     dockerfile,
     manifests: JSON.stringify(manifests),
   });
-  // A repository of its own, so that neither image is taken for an outdated one of the other.
+  // A separate repository, so that neither image is removed as an outdated version of the other.
   const name = programs.isOldest === true ? `${repository}-oldest` : repository;
   const image = `${name}:${key}`;
   if ((await imageId(image)) !== undefined) return image;
-  await progress.step("images", "making the kind node image", async () => {
+  await progress.step("images", "building the kind node image", async () => {
     const scratch = scratchFolder("node-image");
     try {
       await buildNode({ scratch, kindFiles, programs, dockerfile, manifests, image });
@@ -112,7 +111,7 @@ export async function ensureNodeImage(progress: Progress, programs: NodePrograms
   return image;
 }
 
-/** Node images of earlier keys; one that a cluster still uses refuses to go. */
+/** Removes node images of earlier keys. The engine keeps any that a cluster still uses. */
 async function removeOutdated(name: string, current: string): Promise<void> {
   const format = ["--format", "{{.Repository}}:{{.Tag}}"];
   const listed = await docker(["images", name, ...format], options);
@@ -165,8 +164,8 @@ async function storeImages(from: string, archive: string, to: string): Promise<v
   try {
     const deadlineMs = performance.now() + importTimeoutMs;
     while (performance.now() < deadlineMs) {
-      const answer = await docker([...exec, "version"], { ...options, allowFailure: true });
-      if (answer.exitCode === 0) break;
+      const version = await docker([...exec, "version"], { ...options, allowFailure: true });
+      if (version.exitCode === 0) break;
       await delay(200);
     }
     await docker([...exec, "images", "import", "--no-unpack", "-"], {

@@ -1,4 +1,4 @@
-// The script that a node runs: whole, as a reviewer reads it.
+// Snapshots of the script that configures a node.
 import { describe, expect, it } from "vitest";
 import { InvalidNodeFacts, type NodeFacts } from "../node-facts.ts";
 import { cniConflist, nodeNetworkScript } from "./pod-network.ts";
@@ -11,7 +11,7 @@ const node = (name: string, last: number): NodeFacts => ({
 });
 
 describe("nodeNetworkScript", () => {
-  it("routes to the other nodes, masquerades once, asks for policies, and writes the node's own subnet", () => {
+  it("routes to the other nodes, masquerades once, queues to the policy agent, and writes the node's subnet", () => {
     const [a, b, c] = [node("a", 2), node("b", 4), node("c", 6)];
     expect(nodeNetworkScript(b, [a, b, c]).split("\n").slice(0, 5)).toEqual([
       "set -eu",

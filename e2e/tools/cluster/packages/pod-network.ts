@@ -1,9 +1,8 @@
-// The pod network where kind's own cannot be had: on each node a point-to-point link per pod out
-// of that node's own subnet, a route to every other node's subnet, and one masquerade rule for
-// traffic that leaves the pods. NetworkPolicies are enforced by a program on each node, which the kernel asks about
-// new connections of pods. Routes and rules end with the node's container, so this is
-// applied again whenever a cluster is reused; applying it twice changes nothing.
-// The texts are pure; `applyPodNetwork` is called by kind-cluster.ts.
+// The pod network that replaces kind's own if no registry is reachable. Each node has a point-to-point link per
+// pod, a route to every other node's subnet, and one masquerade rule for traffic that leaves the pod network.
+// The kernel queues new connections to an agent on each node, which enforces NetworkPolicies.
+// Routes and rules are lost when a node's container stops, so this is reapplied whenever a cluster is reused.
+// It is idempotent.
 
 import { docker } from "../docker.ts";
 import { ipv6PodSubnet, podSubnet } from "../kind/kind-config.ts";
@@ -42,14 +41,14 @@ export function cniConflist(subnet: string): string {
 }
 
 /**
- * The kernel asks the policy program about each connection that the node forwards. What a node itself sends to its
- * pods is not forwarded and passes, as Kubernetes promises for probes. The program makes such rules with nftables;
- * a kernel that cannot ask by nftables can by iptables.
+ * Queues each new forwarded connection to the policy agent. Traffic from a node to its own pods is not forwarded
+ * and so is allowed, as Kubernetes guarantees for probes. The agent creates this rule itself with nftables. If
+ * the kernel has no nftables queues, this adds it with iptables.
  */
 function policyRule(iptables: string): string {
   const byNftables = `nft -c 'table inet probe { chain probe { queue num ${policyQueue}; }; }'`;
-  const ask = `NFQUEUE --queue-num ${policyQueue} --queue-bypass`;
-  const rule = `FORWARD -m conntrack --ctstate NEW -j ${ask}`;
+  const queue = `NFQUEUE --queue-num ${policyQueue} --queue-bypass`;
+  const rule = `FORWARD -m conntrack --ctstate NEW -j ${queue}`;
   return `${byNftables} 2>/dev/null || ${once(iptables, "mangle", rule)}`;
 }
 
@@ -58,10 +57,10 @@ function once(iptables: string, table: string, rule: string): string {
   return `${iptables} -w -t ${table} -C ${rule} 2>/dev/null || ${iptables} -w -t ${table} -A ${rule}`;
 }
 
-/** The script that brings one node into step with all. Errors: InvalidNodeFacts. */
+/** The script that configures one node's routes, rules and CNI. Errors: InvalidNodeFacts. */
 export function nodeNetworkScript(node: NodeFacts, all: readonly NodeFacts[]): string {
   for (const { name, address, podCidr } of all) {
-    // These values come from the cluster and go into a script: nothing but addresses may pass.
+    // These values come from the cluster and go into a script, so only addresses are allowed.
     if (!addressForm.test(address) || !subnetForm.test(podCidr)) throw new InvalidNodeFacts(name);
   }
   const others = all.filter((other) => other.name !== node.name);

@@ -1,12 +1,11 @@
-// The manifest of the program that enforces NetworkPolicies, one pod per node. The kernel asks it about the first
-// packet of each connection (pod-network.ts has the rule). kind applies this when the cluster is created, from the
-// place where its own node image keeps the pod network, which enforces them with the same code.
-// Pure; called by node-image.ts.
+// The manifest of the agent that enforces NetworkPolicies, one pod per node. The kernel queues the first packet
+// of each connection to it (see pod-network.ts). kind applies the manifest when it creates the cluster, in
+// place of its own pod network, which enforces policies with the same code.
 import { stringify } from "yaml";
 
 const name = "kube-network-policies";
 const namespace = "kube-system";
-/** The number under which the kernel's questions reach the program. */
+/** The number of the agent's netfilter queue. */
 export const policyQueue = 100;
 
 /** The whole manifest as YAML documents. */
@@ -44,7 +43,7 @@ function daemonSet(image: string): object {
       "--hostname-override=$(NODE_NAME)",
       `--nfqueue-id=${policyQueue}`,
       "--metrics-bind-address=127.0.0.1:9080",
-      // As kind's own: where the program does not keep up, connections pass.
+      // As in kind: if the agent falls behind, connections are allowed.
       "--fail-open",
     ],
     env: [{ name: "NODE_NAME", valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } }],

@@ -1,6 +1,5 @@
-// Builds the OCI runtime wrapper (packages/runc-wrapper/main.go), after its own tests passed. Cached by
-// the content of its sources and the path of the real runtime. Called by engine.ts only where
-// CAP_SYS_RESOURCE is missing.
+// Tests and builds the OCI runtime wrapper (packages/runc-wrapper/main.go), which is needed only if
+// CAP_SYS_RESOURCE is missing. The cache key covers its sources and the path of the real runtime.
 import { cpSync, existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { ToolingError } from "../../coded-error.ts";

@@ -1,8 +1,6 @@
-// The manifest of the default storage class `standard`: local-path-provisioner, which makes a
-// folder on the node that runs the pod. kind applies it when the cluster is created, from the
-// place where its own node image keeps one. Folders are 0777, because pods that are not root must
-// write into them; the class binds late, so that a claim follows its pod's node.
-// Pure; called by node-image.ts.
+// The manifest of the default storage class `standard`: local-path-provisioner, which creates a folder on the
+// pod's node. kind applies it when it creates the cluster. Folders have mode 0777, because non-root pods must
+// write to them. The class binds late, so that a claim is placed on its pod's node.
 import { stringify } from "yaml";
 
 const namespace = "local-path-storage";

@@ -1,6 +1,6 @@
-// What engines of several ages say where a port is taken.
+// The messages of several Docker versions for a port that is in use.
 import { expect, it } from "vitest";
-import { takenAddress } from "./port-clash.ts";
+import { takenAddress } from "./kind-cluster.ts";
 
 it.each([
   [
@@ -16,6 +16,6 @@ it.each([
     "127.0.0.1:40001",
   ],
   ["Error response from daemon: No such container: timecoin-control-plane", undefined],
-])("of %s: %s", (words, address) => {
-  expect(takenAddress(words)).toBe(address);
+])("takenAddress(%s) is %s", (stderr, address) => {
+  expect(takenAddress(stderr)).toBe(address);
 });
