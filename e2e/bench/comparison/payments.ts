@@ -2,7 +2,7 @@
 // final where there are always more.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { quantile } from "@timecoin/chaos/verdict/timeline";
+import { quantile } from "@timecoin/runtime/pure/quantile";
 import type { Chain, Transactions } from "./chain.ts";
 import { OfferedLoad } from "./offered-load.ts";
 import type { Trial, TrialRun } from "./trial.ts";
@@ -57,8 +57,7 @@ async function measureFinality(run: TrialRun): Promise<Readonly<Record<string, n
     // One that never became final counts as the slowest.
     const waits = load.dueMs
       .map((dueMs, place) => (finalMs.get(place) ?? Number.POSITIVE_INFINITY) - dueMs)
-      .slice(uncounted)
-      .sort((a, b) => a - b);
+      .slice(uncounted);
     if (load.dueMs.length < count || !Number.isFinite(quantile(waits, 0.99))) {
       throw new Error(
         `of ${count - uncounted} transactions ${waits.filter(Number.isFinite).length} became final; ${load.dueMs.length} of ${count} were sent, ${load.refused} refused`,

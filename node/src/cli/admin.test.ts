@@ -96,7 +96,7 @@ it("sends the token to no other node, and to no other machine without a node id"
   expect(other.code).toBe(4);
   expect(other.err).toContain(`error ADMIN_IDENTITY: ${listener.url} shows node id ${NODE_ID}`);
   const far = await run("reload", { TIME_ADMIN_URL: "https://node.example:24104" });
-  expect([far.code, far.err.includes("--node-id is needed")]).toEqual([2, true]);
+  expect([far.code, far.err.includes("--node-id is required")]).toEqual([2, true]);
   expect((await run("reload", { TIME_ADMIN_URL: "http://127.0.0.1:1" })).code).toBe(2);
   expect(seen).toEqual([]);
 });
@@ -110,7 +110,7 @@ it("passes on the node's refusal, and shows the token nowhere", async () => {
 
 it("gives up on a node that switches protocols", async () => {
   respond = (response) => response.writeHead(101, { Connection: "Upgrade", Upgrade: "x" }).end();
-  expect((await run("reload")).err).toMatch(/ADMIN_UNREACHABLE.*closed without an answer/);
+  expect((await run("reload")).err).toMatch(/ADMIN_UNREACHABLE.*closed without a response/);
 });
 
 it("gives up on an answer that drips for ever", async () => {

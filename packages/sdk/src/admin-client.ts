@@ -1,5 +1,5 @@
-// A client of a node's admin API. The node shows the certificate of its node key, so its node id says whom one talks
-// to. The token is sent only when that is the id that was asked for; on this machine it may be left out.
+// A client of a node's admin API. The node presents a certificate for its node key, so its node id identifies it. The
+// token is sent only if that id is the expected one. For a node on this machine, the id is optional.
 
 import { connect, type TLSSocket } from "node:tls";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
@@ -7,6 +7,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { readText } from "@timecoin/runtime/local-files";
 import { request } from "@timecoin/runtime/node-http";
 import * as z from "zod";
+import { boundedText, parseJson, responseTo } from "./http.ts";
 import { refuseCredentials } from "./refuse-credentials.ts";
 import { RemoteError } from "./rpc-client.ts";
 
@@ -22,36 +23,42 @@ export interface AdminCall {
 }
 
 const TIMEOUT_MS = 10_000;
-const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 const KEY_BYTES = 32;
 
 const Failure = z.object({
   error: z.object({ code: z.string(), message: z.string(), action: z.string() }),
 });
 
-function placeOf({ url, nodeId }: AdminTarget): { readonly host: string; readonly port: number } {
+function endpointOf({ url, nodeId }: AdminTarget): {
+  readonly host: string;
+  readonly port: number;
+} {
   refuseCredentials(url, "--admin-url");
   const parsed = URL.canParse(url) ? new URL(url) : undefined;
   if (parsed?.protocol !== "https:" || parsed.port === "") {
     throw new CodedError("CLI_USAGE", `${url} is not https://host:port`);
   }
   const host = parsed.hostname.replace(/^\[|\]$/g, "");
-  const isHere = host === "localhost" || host === "::1" || host.startsWith("127.");
-  if (!isHere && nodeId === undefined) {
-    throw new CodedError("CLI_USAGE", `--node-id is needed for ${url}: it is not on this machine`);
+  const isLocal = host === "localhost" || host === "::1" || host.startsWith("127.");
+  if (!isLocal && nodeId === undefined) {
+    throw new CodedError(
+      "CLI_USAGE",
+      `--node-id is required for ${url}: it is not on this machine`,
+    );
   }
   return { host, port: Number(parsed.port) };
 }
 
-/** The node id that the certificate shows; "" where it shows no Ed25519 key. */
-function shownId(socket: TLSSocket): string {
+/** The node id in the peer's certificate; "" if it has no Ed25519 key. */
+function presentedId(socket: TLSSocket): string {
   const key = socket.getPeerX509Certificate()?.publicKey;
   if (key?.asymmetricKeyType !== "ed25519") return "";
   const bytes = Buffer.from(key.export({ format: "jwk" }).x ?? "", "base64url");
   return bytes.length === KEY_BYTES ? nodeIdOf(Uint8Array.from(bytes)) : "";
 }
 
-/** What is known of it without OpenSSL's own words, which name places in its source. */
+/** Replaces OpenSSL's messages, which point into its source code. */
 function unreachable(url: string, cause: Error): CodedError {
   const { code = "" } = cause as NodeJS.ErrnoException;
   const isTls = code.startsWith("ERR_SSL") || code === "EPROTO";
@@ -59,19 +66,19 @@ function unreachable(url: string, cause: Error): CodedError {
   return new CodedError("ADMIN_UNREACHABLE", `${url}: ${reason}`, { cause });
 }
 
-/** An open TLS link to the node that was asked for. */
-function linkTo(target: AdminTarget): Promise<TLSSocket> {
+/** Opens a TLS connection and checks the node's identity. */
+function connectTo(target: AdminTarget): Promise<TLSSocket> {
   const { url, nodeId } = target;
-  const { host, port } = placeOf(target);
+  const { host, port } = endpointOf(target);
   return new Promise((resolve, reject) => {
-    // No authority vouches for a node: its id does.
+    // The certificate is self-signed: the node id is checked instead.
     const socket = connect({ host, port, minVersion: "TLSv1.3", rejectUnauthorized: false });
-    // For the whole call: a node that sends a byte now and then is never idle.
-    const timer = setTimeout(() => socket.destroy(new Error("no answer in time")), TIMEOUT_MS);
+    // Bounds the whole call. An idle timeout would never fire for a node that trickles bytes.
+    const timer = setTimeout(() => socket.destroy(new Error("no response in time")), TIMEOUT_MS);
     socket.once("close", () => clearTimeout(timer));
     socket.once("error", (error) => reject(unreachable(url, error)));
     socket.once("secureConnect", () => {
-      const shown = shownId(socket);
+      const shown = presentedId(socket);
       if (nodeId === undefined || shown === nodeId) return resolve(socket);
       socket.destroy();
       const what = shown === "" ? "no node key" : `node id ${shown}`;
@@ -83,46 +90,32 @@ function linkTo(target: AdminTarget): Promise<TLSSocket> {
 async function exchange(socket: TLSSocket, call: AdminCall, token: string): Promise<string> {
   const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
   const { method, path, body } = call;
-  const answer = await new Promise<AsyncIterable<Buffer>>((resolve, reject) => {
-    const options = { method, path, headers, host: "127.0.0.1", createConnection: () => socket };
-    request(options, resolve)
-      .once("error", reject)
-      // After `101 Switching Protocols` Node emits nothing else.
-      .once("close", () => reject(new Error("closed without an answer")))
-      .end(body === undefined ? undefined : JSON.stringify(body));
-  });
-  const chunks: Buffer[] = [];
-  let sizeBytes = 0;
-  for await (const chunk of answer) {
-    sizeBytes += chunk.length;
-    if (sizeBytes > MAX_ANSWER_BYTES) throw new Error("the answer is too large");
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString("utf8");
+  const options = { method, path, headers, host: "127.0.0.1", createConnection: () => socket };
+  const json = body === undefined ? undefined : JSON.stringify(body);
+  const response = await responseTo(request(options), json);
+  return await boundedText({ body: response }, "the response", MAX_RESPONSE_BYTES);
 }
 
 /**
- * Asks the admin API.
  * @throws RemoteError with the node's code; CodedError CLI_FILE, CLI_USAGE, ADMIN_IDENTITY,
  * ADMIN_UNREACHABLE or RPC_BAD_ANSWER.
  */
 export async function callAdmin(target: AdminTarget, call: AdminCall): Promise<unknown> {
   const token = "token" in target ? target.token : readText(target.tokenFile).trim();
-  const socket = await linkTo(target);
-  let answer: unknown;
+  const socket = await connectTo(target);
+  let text: string;
   try {
-    const text = await exchange(socket, call, token).catch((error: Error) => {
-      throw unreachable(target.url, error);
-    });
-    answer = JSON.parse(text);
+    text = await exchange(socket, call, token);
   } catch (cause) {
-    if (cause instanceof CodedError) throw cause;
-    throw new CodedError("RPC_BAD_ANSWER", `${target.url}: the answer is not JSON`);
+    throw unreachable(target.url, cause as Error);
   } finally {
     socket.destroy();
   }
-  const failure = Failure.safeParse(answer);
-  if (!failure.success) return answer;
+  const response = parseJson(text);
+  if (response === undefined)
+    throw new CodedError("RPC_BAD_ANSWER", `${target.url}: the response is not JSON`);
+  const failure = Failure.safeParse(response);
+  if (!failure.success) return response;
   const { code, message, action } = failure.data.error;
   throw new RemoteError(code, message, action);
 }

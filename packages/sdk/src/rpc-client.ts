@@ -1,12 +1,15 @@
-// A JSON-RPC client of one URL. An error of the node keeps its code and next step, also where this
-// version does not know the code; everything else is RPC_UNREACHABLE or RPC_BAD_ANSWER.
+// The JSON-RPC client, for single calls and batches. An error from the node keeps its code and next step, even if this
+// version does not know the code. Any other failure is RPC_UNREACHABLE or RPC_BAD_ANSWER.
 
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
+import { type HttpOptions, parseJson, send } from "./http.ts";
 
-/** An error that the node answered with. */
+export { boundedText, type Fetch } from "./http.ts";
+
+/** An error that the node returned. */
 export class RemoteError extends Error {
-  /** A code of the node's catalogue, or `RPC <number>` where it sent none. */
+  /** A code of the node's catalogue, or `RPC <number>` if it sent none. */
   readonly code: string;
   readonly action: string;
 
@@ -18,16 +21,19 @@ export class RemoteError extends Error {
   }
 }
 
+/** Parameters by name or by position. */
+type Params = Readonly<Record<string, unknown>> | readonly unknown[];
+
 export interface RpcClient {
   readonly url: string;
   /** @throws RemoteError, or CodedError RPC_UNREACHABLE or RPC_BAD_ANSWER. */
-  call(method: string, params: Readonly<Record<string, unknown>>): Promise<unknown>;
+  call(method: string, params: Params): Promise<unknown>;
 }
 
 const ID = 1;
 
-/** What JSON-RPC 2.0 answers to request ID: a result, or an error (with id null where it was not read). */
-const Answer = z.union([
+/** A result or an error. The id is null if the node could not read the request. */
+const RpcResponse = z.union([
   z.object({
     jsonrpc: z.literal("2.0"),
     id: z.literal(ID),
@@ -46,106 +52,39 @@ const Answer = z.union([
   }),
 ]);
 
-const MAX_ANSWER_BYTES = 64 * 1024 * 1024;
-
-/** What a failed fetch says of the network, without its stack of wrappers. */
-function networkReason(cause: unknown): string {
-  const inner = cause instanceof Error && cause.cause instanceof Error ? cause.cause : cause;
-  if (!(inner instanceof Error)) return String(inner);
-  const { code } = inner as NodeJS.ErrnoException;
-  return inner.message === "" ? (code ?? inner.name) : inner.message;
-}
-
-function readAnswer(text: string, url: string): unknown {
+function resultOf(text: string, url: string): unknown {
   const bad = (reason: string) => new CodedError("RPC_BAD_ANSWER", `${url}: ${reason}`);
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch {
-    throw bad(`the answer is not JSON: ${JSON.stringify(text.slice(0, 80))}`);
-  }
-  const parsed = Answer.safeParse(json);
-  if (!parsed.success) throw bad("the answer is not JSON-RPC 2.0");
+  const json = parseJson(text);
+  if (json === undefined)
+    throw bad(`the response is not JSON: ${JSON.stringify(text.slice(0, 80))}`);
+  const parsed = RpcResponse.safeParse(json);
+  if (!parsed.success) throw bad("the response is not JSON-RPC 2.0");
   const { error, result } = parsed.data;
   if (error === undefined) return result;
   const { code = `RPC ${error.code}`, action = "" } = error.data ?? {};
   throw new RemoteError(code, error.message, action);
 }
 
-interface Fetched {
-  readonly body: AsyncIterable<Uint8Array> | null;
-}
+export type RpcClientOptions = HttpOptions;
 
-/** What a client needs of the global `fetch`. */
-export type Fetch = (
-  url: string,
-  request: {
-    readonly method: string;
-    readonly headers: Record<string, string>;
-    readonly body: string;
-    readonly signal: AbortSignal;
-  },
-) => Promise<Fetched>;
+/** How long the call asks the node to wait before it responds. This time is added to the client's timeout. */
+const waitOf = (params: Params): number =>
+  "timeoutMs" in params && typeof params["timeoutMs"] === "number" ? params["timeoutMs"] : 0;
 
-export interface RpcClientOptions {
-  readonly fetch: Fetch;
-  /** Longest wait for one answer, above what the call itself asks the node to wait. */
-  readonly timeoutMs: number;
-  /** A longer answer is RPC_BAD_ANSWER. 64 MiB if absent. */
-  readonly maxAnswerBytes?: number;
-}
-
-/** How long the call asks the node to wait before it answers. */
-const waitOf = ({ timeoutMs }: Readonly<Record<string, unknown>>): number =>
-  typeof timeoutMs === "number" ? timeoutMs : 0;
-
-/**
- * The body, read no further than the limit.
- * @throws CodedError RPC_BAD_ANSWER.
- */
-export async function boundedText(
-  response: Fetched,
-  url: string,
-  maxBytes = MAX_ANSWER_BYTES,
-): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let sizeBytes = 0;
-  for await (const chunk of response.body ?? []) {
-    sizeBytes += chunk.length;
-    if (sizeBytes > maxBytes) {
-      throw new CodedError("RPC_BAD_ANSWER", `${url}: more than ${maxBytes} bytes`);
-    }
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString("utf8");
-}
-
-/** A client of `url`. */
 export function createRpcClient(url: string, options: RpcClientOptions): RpcClient {
   return {
     url,
     async call(method, params) {
-      let text: string;
-      try {
-        const response = await options.fetch(url, {
-          method: "POST",
-          headers: { "content-type": "application/json" },
-          body: JSON.stringify({ jsonrpc: "2.0", id: ID, method, params }),
-          signal: AbortSignal.timeout(options.timeoutMs + waitOf(params)),
-        });
-        text = await boundedText(response, url, options.maxAnswerBytes);
-      } catch (cause) {
-        if (cause instanceof CodedError) throw cause;
-        throw new CodedError("RPC_UNREACHABLE", `${url}: ${networkReason(cause)}`, { cause });
-      }
-      return readAnswer(text, url);
+      const json = JSON.stringify({ jsonrpc: "2.0", id: ID, method, params });
+      const timeoutMs = options.timeoutMs + waitOf(params);
+      return resultOf((await send(url, { ...options, timeoutMs }, json)).text, url);
     },
   };
 }
 
 /**
- * A list in an answer. Its length is checked first. With `z.array().max()` each of a million wrong items would become an
- * issue, which takes a hundred times the memory of the answer.
+ * A list in a response, whose length is checked before its items. With `z.array().max()`, each of a million invalid
+ * items would become an issue, which takes a hundred times the memory of the response.
  */
 export const boundedArray = <T extends z.ZodType>(item: T, maxItems: number) =>
   z
@@ -155,9 +94,12 @@ export const boundedArray = <T extends z.ZodType>(item: T, maxItems: number) =>
     )
     .pipe(z.array(item));
 
+/** No list from an honest node is longer: the transactions of a block, signers, validators, coins. */
+export const listOf = <T extends z.ZodType>(item: T) => boundedArray(item, 65_536);
+
 /**
- * Calls a method and reads its answer.
- * @throws as call() does, and CodedError RPC_BAD_ANSWER where the answer is not of that form.
+ * Calls a method and validates its result.
+ * @throws as call() does, and CodedError RPC_BAD_ANSWER if the result does not match the schema.
  */
 export async function ask<T>(
   client: RpcClient,
@@ -168,4 +110,71 @@ export async function ask<T>(
   const parsed = schema.safeParse(await client.call(method, { ...params }));
   if (parsed.success) return parsed.data;
   throw new CodedError("RPC_BAD_ANSWER", `${client.url}: ${method}: ${faultsOf(parsed.error)}`);
+}
+
+export interface RpcCall {
+  readonly method: string;
+  readonly params: readonly unknown[];
+}
+
+export const rpcCall = (method: string, ...params: readonly unknown[]): RpcCall => ({
+  method,
+  params,
+});
+
+/** Nodes of every version accept a batch of this size by default. */
+export const MAX_BATCH = 10;
+const BATCH_TIMEOUT_MS = 30_000;
+/** A node limits the results of one request to 8 MiB. The rest is for their envelopes. */
+const MAX_BATCH_BYTES = 9 * 1024 * 1024;
+
+const Numbered = z.looseObject({ id: z.int(), result: z.unknown().optional() });
+
+function badBatch(url: string, calls: readonly RpcCall[], text: string): CodedError {
+  const methods = [...new Set(calls.map(({ method }) => method))].join(", ");
+  return new CodedError("RPC_BAD_ANSWER", `${url}: ${methods}: ${text.slice(0, 200)}`);
+}
+
+/**
+ * Sends one batch. Returns its responses in the order of the calls, each with a result or an error.
+ * @throws CodedError RPC_UNREACHABLE or RPC_BAD_ANSWER.
+ */
+export async function callBatch(
+  url: string,
+  calls: readonly RpcCall[],
+  timeoutMs = BATCH_TIMEOUT_MS,
+): Promise<readonly z.output<typeof Numbered>[]> {
+  const json = JSON.stringify(calls.map((call, id) => ({ jsonrpc: "2.0", id, ...call })));
+  const { text } = await send(url, { timeoutMs, maxAnswerBytes: MAX_BATCH_BYTES }, json);
+  const responses = boundedArray(Numbered, calls.length).safeParse(parseJson(text)).data;
+  if (responses?.length !== calls.length) throw badBatch(url, calls, text);
+  return responses.toSorted((a, b) => a.id - b.id);
+}
+
+function* batchesOf(calls: Iterable<RpcCall>): Generator<readonly RpcCall[]> {
+  const batch: RpcCall[] = [];
+  for (const call of calls) if (batch.push(call) === MAX_BATCH) yield batch.splice(0);
+  if (batch.length > 0) yield batch;
+}
+
+/**
+ * Makes any number of calls in batches, and validates each result. One failed call fails them all, because a gap could
+ * hide what the caller is looking for.
+ * @throws CodedError RPC_UNREACHABLE or RPC_BAD_ANSWER.
+ */
+export async function askAll<T>(
+  url: string,
+  calls: Iterable<RpcCall>,
+  schema: z.ZodType<T>,
+  timeoutMs?: number,
+): Promise<readonly T[]> {
+  const results: T[] = [];
+  for (const batch of batchesOf(calls)) {
+    for (const response of await callBatch(url, batch, timeoutMs)) {
+      const result = schema.safeParse(response.result);
+      if (!result.success) throw badBatch(url, batch, JSON.stringify(response));
+      results.push(result.data);
+    }
+  }
+  return results;
 }

@@ -10,9 +10,9 @@ import { BURNED_PART } from "@timecoin/protocol/ledger/block-members";
 import { PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { bondOfTier, tierOfBond } from "@timecoin/protocol/types/tiers";
+import { askAll, listOf, type RpcCall, rpcCall } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
 import type { Member } from "../plan/member.ts";
-import { askAll, listOf, type Question } from "../rpc-batch.ts";
 import type {
   BlockContent,
   BlockFact,
@@ -73,8 +73,8 @@ export interface MemberUrl {
 }
 
 /** One request per height. Generated lazily, because a member may claim any height. */
-function* heights(method: string, from: number, to: number): Generator<Question> {
-  for (let height = from; height <= to; height++) yield { method, params: [height] };
+function* heights(method: string, from: number, to: number): Generator<RpcCall> {
+  for (let height = from; height <= to; height++) yield rpcCall(method, height);
 }
 
 const contentOf = ({ height, stateroot, tx, evidence }: Block): BlockContent => ({
@@ -207,11 +207,8 @@ export class ChainReader {
   /** Both responses must describe the same height; retries if a block was committed between them. */
   async #state(url: string): Promise<State> {
     for (let tries = 0; tries < STATE_TRIES; tries++) {
-      const questions = ["getblockchaininfo", "getvalidators"].map((method) => ({
-        method,
-        params: [],
-      }));
-      const results = await askAll(url, questions, z.unknown());
+      const calls = [rpcCall("getblockchaininfo"), rpcCall("getvalidators")];
+      const results = await askAll(url, calls, z.unknown());
       const [info, validators] = [Info.parse(results[0]), Validators.parse(results[1])];
       if (info.blocks !== validators.height) continue;
       const locked = validators.members.reduce((sum, { bond }) => sum + bond.satoshi, 0n);

@@ -2,8 +2,10 @@
 // the nodes' status, RPC and admin ports.
 
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
-import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
-import { boundedText } from "@timecoin/sdk/rpc-client";
+import { quantile } from "@timecoin/runtime/pure/quantile";
+import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
+import { readStatus } from "@timecoin/sdk/ops-client";
+import { askAll, rpcCall } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
 import { allOf } from "../all-of.ts";
 import type {
@@ -23,11 +25,9 @@ import { type Member, powerOf } from "../plan/member.ts";
 import { nodeFaultsOf } from "../plan/node-fault.ts";
 import { cutOff, downBy, type Hit } from "../plan/prediction.ts";
 import { FAULT_PREFIX, isOfExperiment } from "../plan/runner-protocol.ts";
-import { askAll } from "../rpc-batch.ts";
 import { SYSTEM_CLOCK } from "../system-clock.ts";
 import type { ChainFacts } from "../verdict/observations.ts";
 import type { Reading, RoundTrip } from "../verdict/reading.ts";
-import { quantile } from "../verdict/timeline.ts";
 import type { ChainReader, MemberUrl } from "./chain-reader.ts";
 import {
   type HostedChange,
@@ -39,8 +39,6 @@ import {
 import type { NodeFaults } from "./node-faults.ts";
 
 const STATUS_TIMEOUT_MS = 1_000;
-/** The same limit as the operator's. */
-const MAX_STATUS_BYTES = 256 * 1024;
 /** A frozen member, or the address of a deleted pod, never responds. The payment then goes to the next member. */
 const LOAD_TIMEOUT_MS = 2_000;
 /** Many members on one machine respond slowly. Timing out saves them no work, and costs a new connection. */
@@ -112,9 +110,9 @@ export class LiveNetwork implements ChaosNetwork {
   }
 
   async leader(): Promise<string | undefined> {
-    const question = [{ method: "getconsensusinfo", params: [] }];
+    const calls = [rpcCall("getconsensusinfo")];
     for (const { url } of this.#rpcUrls()) {
-      const results = await askAll(url, question, Consensus).catch(() => undefined);
+      const results = await askAll(url, calls, Consensus).catch(() => undefined);
       if (results?.[0] !== undefined) return results[0].leader;
     }
     return undefined;
@@ -330,17 +328,9 @@ export class LiveNetwork implements ChaosNetwork {
   ): Promise<NodeStatus | undefined> {
     const url = this.#urlOf(member.name, "ops");
     if (url === undefined) return undefined;
-    try {
-      const signal = AbortSignal.timeout(timeoutMs);
-      const response = await fetch(`${url}/status`, { signal, redirect: "error" });
-      const text = await boundedText(response, url, MAX_STATUS_BYTES);
-      const status = NodeStatusSchema.parse(JSON.parse(text));
-      // Another pod may have taken over the address.
-      return status.self.nodeId === member.nodeId ? status : undefined;
-    } catch {
-      // To the caller, a missing response is an observation, not an error.
-      return undefined;
-    }
+    const status = await readStatus(url, timeoutMs);
+    // Another pod may have taken over the address.
+    return status?.self.nodeId === member.nodeId ? status : undefined;
   }
 
   /** The RPC URLs of the members that currently have an address. */

@@ -1,10 +1,10 @@
 // A member's answer must not exhaust the memory of whoever asks.
 
 import { sampleGenesis } from "@timecoin/protocol/test/ledger-fixtures";
+import { askAll } from "@timecoin/sdk/rpc-client";
 import { fakeStatus } from "@timecoin/sdk/test/fake-status";
 import { afterEach, expect, it, vi } from "vitest";
 import * as z from "zod";
-import { askAll } from "../rpc-batch.ts";
 import { ChainReader } from "./chain-reader.ts";
 import { LiveNetwork, type LiveOptions } from "./live-network.ts";
 

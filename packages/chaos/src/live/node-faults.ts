@@ -2,11 +2,11 @@
 
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { type AdminCall, callAdmin } from "@timecoin/sdk/admin-client";
+import { listOf } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
 import { DiskState, EnteredRounds, type Fault as NodeFault } from "../plan/fault-spec.ts";
 import type { Member } from "../plan/member.ts";
 import { isOfExperiment } from "../plan/runner-protocol.ts";
-import { listOf } from "../rpc-batch.ts";
 import type { UrlOf } from "./member-host.ts";
 
 const Links = z.object({

@@ -4,8 +4,8 @@
 import { fromHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { askAll, listOf, type RpcCall, rpcCall } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
-import { askAll, listOf, type Question } from "../rpc-batch.ts";
 import type { FeeRules } from "./accounts.ts";
 import type { Coin } from "./signed-payment.ts";
 
@@ -32,11 +32,6 @@ const Unspent = listOf(
   z.object({ txid: hash, vout: z.int(), satoshi, spentByPending: z.boolean() }),
 );
 
-export const question = (method: string, ...params: readonly unknown[]): Question => ({
-  method,
-  params,
-});
-
 export interface ChainRules {
   readonly genesisHash: Uint8Array;
   readonly height: number;
@@ -45,15 +40,15 @@ export interface ChainRules {
   readonly rules: FeeRules;
 }
 
-export async function askOne<T>(url: string, asked: Question, schema: z.ZodType<T>): Promise<T> {
-  const [answer] = await askAll(url, [asked], schema);
-  if (answer === undefined) throw new RangeError("a question without an answer");
-  return answer;
+async function askOne<T>(url: string, call: RpcCall, schema: z.ZodType<T>): Promise<T> {
+  const [result] = await askAll(url, [call], schema);
+  if (result === undefined) throw new RangeError("a call without a result");
+  return result;
 }
 
 export async function chainRules(url: string): Promise<ChainRules> {
-  const info = await askOne(url, question("getblockchaininfo"), Chain);
-  const pool = await askOne(url, question("getmempoolinfo"), Pool);
+  const info = await askOne(url, rpcCall("getblockchaininfo"), Chain);
+  const pool = await askOne(url, rpcCall("getmempoolinfo"), Pool);
   return {
     genesisHash: info.genesisHash,
     height: info.blocks,
@@ -73,7 +68,7 @@ export interface ListedCoin extends Coin {
 
 /** Sorted by value, largest first. */
 export async function coinsAt(url: string, address: string): Promise<readonly ListedCoin[]> {
-  const unspent = await askOne(url, question("listunspent", address, MAX_UNSPENT), Unspent);
+  const unspent = await askOne(url, rpcCall("listunspent", address, MAX_UNSPENT), Unspent);
   return unspent.map(({ txid, vout, satoshi: value, spentByPending }) => ({
     value,
     outPoint: { txid, index: vout },
@@ -82,9 +77,9 @@ export async function coinsAt(url: string, address: string): Promise<readonly Li
 }
 
 export const submit = (url: string, hex: string): Promise<string> =>
-  askOne(url, question("sendrawtransaction", hex), z.string());
+  askOne(url, rpcCall("sendrawtransaction", hex), z.string());
 
 export async function awaitFinal(url: string, txid: string, waitMs: number): Promise<void> {
   const Final = z.object({ txid: z.literal(txid) });
-  await askOne(url, question("waitfortransaction", txid, waitMs), Final);
+  await askOne(url, rpcCall("waitfortransaction", txid, waitMs), Final);
 }

@@ -4,18 +4,11 @@
 import { minimumFee } from "@timecoin/protocol/ledger/params";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { askAll, callBatch, rpcCall } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
 import type { RunClock } from "../chaos-network.ts";
-import { askAll, postBatch } from "../rpc-batch.ts";
 import type { Accounts, OwnedCoin } from "./accounts.ts";
-import {
-  addressOn,
-  type ChainRules,
-  chainRules,
-  coinsAt,
-  question,
-  submit,
-} from "./chain-calls.ts";
+import { addressOn, type ChainRules, chainRules, coinsAt, submit } from "./chain-calls.ts";
 
 /** Inputs per payment, which is limited to 64 KiB. */
 const MAX_INPUTS = 450;
@@ -80,8 +73,8 @@ class CoinReturn {
   async #scan(url: string): Promise<boolean> {
     if (!(await chainRules(url)).isCaughtUp)
       throw new CodedError("NODE_BEHIND", `${url} has not caught up`);
-    const questions = this.#addresses.map((address) => question("getbalance", address));
-    const balances = await askAll(url, questions, Balance);
+    const calls = this.#addresses.map((address) => rpcCall("getbalance", address));
+    const balances = await askAll(url, calls, Balance);
     const free: OwnedCoin[] = [];
     let isLeft = false;
     for (const [owner, address] of this.#addresses.entries()) {
@@ -110,8 +103,8 @@ class CoinReturn {
 
   async #countFinal(url: string): Promise<void> {
     for (const [txid, value] of this.#sent) {
-      const [answer] = await postBatch(url, [question("gettransaction", txid)]);
-      if (Final.safeParse(answer).success) this.#returned += value;
+      const [response] = await callBatch(url, [rpcCall("gettransaction", txid)]);
+      if (Final.safeParse(response).success) this.#returned += value;
       this.#sent.delete(txid);
     }
   }

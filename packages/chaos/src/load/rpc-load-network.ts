@@ -1,8 +1,8 @@
 // LoadNetwork over the members' JSON-RPC, with keep-alive connections.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { askAll, callBatch, listOf, rpcCall } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
-import { askAll, listOf, postBatch } from "../rpc-batch.ts";
 import type { FinalSince, LoadNetwork, Submission } from "./load-network.ts";
 
 const MAX_BLOCKS_PER_READ = 50;
@@ -40,9 +40,9 @@ export class RpcLoadNetwork implements LoadNetwork {
   }
 
   async submit(member: number, transactions: readonly string[]): Promise<readonly Submission[]> {
-    const questions = transactions.map((hex) => ({ method: "sendrawtransaction", params: [hex] }));
+    const calls = transactions.map((hex) => rpcCall("sendrawtransaction", hex));
     try {
-      return (await postBatch(this.#url(member), questions, this.#timeoutMs)).map(submissionOf);
+      return (await callBatch(this.#url(member), calls, this.#timeoutMs)).map(submissionOf);
     } catch (error) {
       if (error instanceof CodedError) return [];
       throw error;
@@ -52,16 +52,14 @@ export class RpcLoadNetwork implements LoadNetwork {
   async finalSince(height: number): Promise<FinalSince> {
     try {
       const url = this.#url(this.#reader);
-      const count = [{ method: "getblockcount", params: [] }];
-      const [head = 0] = await askAll(url, count, z.int(), this.#timeoutMs);
+      const [head = 0] = await askAll(url, [rpcCall("getblockcount")], z.int(), this.#timeoutMs);
       this.#idleReads = head > height ? 0 : this.#idleReads + 1;
       if (this.#idleReads > 0 && this.#idleReads % MAX_IDLE_READS === 0) this.#reader++;
       const to = Math.min(head, height + MAX_BLOCKS_PER_READ);
-      const questions = Array.from({ length: Math.max(0, to - height) }, (_, n) => ({
-        method: "getblock",
-        params: [height + 1 + n],
-      }));
-      const blocks = await askAll(url, questions, Block, this.#timeoutMs);
+      const calls = Array.from({ length: Math.max(0, to - height) }, (_, n) =>
+        rpcCall("getblock", height + 1 + n),
+      );
+      const blocks = await askAll(url, calls, Block, this.#timeoutMs);
       return { height: Math.max(height, to), txids: blocks.flatMap(({ tx }) => tx) };
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;

@@ -1,6 +1,7 @@
 // Proves delay and loss by pings between members (docs/adr/0068). A busy machine only lengthens a round trip, so the
 // fastest ping counts. Pure.
 
+import { quantile } from "@timecoin/runtime/pure/quantile";
 import { SENT_AGAIN_MS } from "../plan/fault-spec.ts";
 import type { Member } from "../plan/member.ts";
 import type { Hit } from "../plan/prediction.ts";
@@ -13,7 +14,6 @@ import {
   type RoundTrip,
   SURE_COUNT,
 } from "./reading.ts";
-import { quantile } from "./timeline.ts";
 
 /** This share of the configured effect must be measured. */
 const MIN_SHARE = 0.8;

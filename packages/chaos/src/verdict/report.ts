@@ -1,10 +1,11 @@
 // The machine-readable report: everything that the verdict is based on. Pure.
 
+import { quantile } from "@timecoin/runtime/pure/quantile";
 import type { ExperimentSpec } from "../plan/experiment.ts";
 import type { Verdict } from "./judge.ts";
 import type { LoadFacts, Observations } from "./observations.ts";
 import { type BlocksSeen, fateOf } from "./payments.ts";
-import { blockTimes, quantile } from "./timeline.ts";
+import { blockTimes } from "./timeline.ts";
 
 /** Identifies a run, and how to repeat it. */
 export interface RunName {

@@ -47,9 +47,3 @@ export const lengthOutside = ({ fromMs, toMs }: Span, others: readonly Span[]): 
     const commonMs = Math.min(toMs, other.toMs) - Math.max(fromMs, other.fromMs);
     return rest - Math.max(0, commonMs);
   }, toMs - fromMs);
-
-/** The value that this share of the samples does not exceed; NaN where there are none. */
-export function quantile(samples: readonly number[], share: number): number {
-  const sorted = samples.toSorted((a, b) => a - b);
-  return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN;
-}
