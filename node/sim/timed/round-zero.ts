@@ -2,7 +2,7 @@
 
 import type { Costs } from "./costs.ts";
 import { runTimed } from "./run.ts";
-import { quantile, TABLE_RUN } from "./view-change.ts";
+import { TABLE_RUN, tableMs } from "./view-change.ts";
 
 export const ROUND_ZERO_SIZES = [3, 4, 7, 10, 15, 22, 31] as const;
 export const ROUND_ZERO_DELAYS_MS = [1, 2, 5, 10, 50, 100, 250, 500] as const;
@@ -32,14 +32,13 @@ export function roundZeroCell(options: RoundZeroOptions): RoundZeroCell {
   const { delayMs, nodes, heights } = options;
   const report = runTimed({ ...TABLE_RUN, ...options });
   const inRoundZero = report.heights.filter(({ decidedRound }) => decidedRound === 0).length;
-  const took = report.heights.map(({ tookMs }) => tookMs).sort((a, b) => a - b);
   return {
     nodes,
     delayMs,
     heights,
     inRoundZero,
     share: inRoundZero / heights,
-    p50Ms: quantile(took, 0.5),
-    maxMs: quantile(took, 1),
+    p50Ms: tableMs(report.heights, 0.5),
+    maxMs: tableMs(report.heights, 1),
   };
 }

@@ -12,7 +12,7 @@ import { type RoundZeroCell, roundZeroCell } from "./round-zero.ts";
 import { type RunOptions, runTimed } from "./run.ts";
 import { scalingMarkdown, scalingRow } from "./scaling.ts";
 import { roundZeroMarkdown, viewChangeMarkdown } from "./tables.ts";
-import { quantile, TABLE_RUN, viewChangeCell } from "./view-change.ts";
+import { TABLE_RUN, viewChangeCell } from "./view-change.ts";
 import { ViewChangeClock } from "./view-change-clock.ts";
 
 /** Everything takes no time: links and protocol alone. */
@@ -170,12 +170,6 @@ describe("the view-change clock", () => {
 });
 
 describe("the tables", () => {
-  it("take quantiles from above", () => {
-    expect(quantile([1, 2, 3, 4], 0.5)).toBe(2);
-    expect(quantile([1, 2, 3, 4], 0.99)).toBe(4);
-    expect(quantile([], 0.5)).toBe(0);
-  });
-
   it("show the view changes of four nodes", () => {
     const cells = (["silent", "equivocating"] as const).map((adversary) =>
       viewChangeCell({

@@ -1,6 +1,7 @@
 // The view-change table: f = 1, 3, 7 faulty validators, one-way delays from 2 to 500 ms, silent and equivocating
 // leaders, on production nodes with production's timeouts. Deterministic by the seeds.
 
+import { quantile } from "@timecoin/runtime/pure/quantile";
 import type { Costs } from "./costs.ts";
 import {
   type Adversary,
@@ -67,8 +68,8 @@ export function viewChangeCell(options: CellOptions): Cell {
     changes.push(...report.viewChanges);
     timed.push(...report.heights);
   }
-  const durations = sortedMs(changes.filter(({ ledByCulprit }) => ledByCulprit));
-  const honestLed = sortedMs(changes.filter(({ ledByCulprit }) => !ledByCulprit));
+  const byCulprit = changes.filter(({ ledByCulprit }) => ledByCulprit);
+  const honestLed = changes.filter(({ ledByCulprit }) => !ledByCulprit);
   return {
     nodes,
     faulty: Math.floor((nodes - 1) / 3),
@@ -76,22 +77,22 @@ export function viewChangeCell(options: CellOptions): Cell {
     placement,
     delayMs,
     heights: timed.length,
-    viewChanges: durations.length,
-    p50Ms: quantile(durations, 0.5),
-    p99Ms: quantile(durations, 0.99),
-    maxMs: quantile(durations, 1),
+    viewChanges: byCulprit.length,
+    p50Ms: tableMs(byCulprit, 0.5),
+    p99Ms: tableMs(byCulprit, 0.99),
+    maxMs: tableMs(byCulprit, 1),
     honestLedViewChanges: honestLed.length,
-    honestLedMaxMs: quantile(honestLed, 1),
+    honestLedMaxMs: tableMs(honestLed, 1),
     worstRounds: Math.max(...timed.map(({ lastRound }) => lastRound)) + 1,
     worstHeightMs: Math.round(Math.max(...timed.map(({ tookMs }) => tookMs))),
   };
 }
 
-const sortedMs = (changes: readonly LedViewChange[]): readonly number[] =>
-  changes.map(({ tookMs }) => tookMs).sort((a, b) => a - b);
-
-/** The smallest value that the given share of the sorted values does not exceed; 0 for none. */
-export function quantile(sorted: readonly number[], share: number): number {
-  const place = Math.max(0, Math.ceil(share * sorted.length) - 1);
-  return Math.round(sorted[place] ?? 0);
-}
+/** A quantile of durations as the tables show it: in whole ms, and 0 if there are none. */
+export const tableMs = (timed: readonly { readonly tookMs: number }[], share: number): number =>
+  Math.round(
+    quantile(
+      timed.map(({ tookMs }) => tookMs),
+      share,
+    ) || 0,
+  );
