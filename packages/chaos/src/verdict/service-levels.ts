@@ -2,18 +2,12 @@
 // cleared, and must resume soon after. Pure.
 
 import { formatDuration } from "@timecoin/runtime/pure/duration";
+import { quantile } from "@timecoin/runtime/pure/quantile";
 import type { ExperimentSpec } from "../plan/experiment.ts";
 import type { Check } from "./check.ts";
 import type { Observations, StepFacts } from "./observations.ts";
 import { fateOf } from "./payments.ts";
-import {
-  allowedHalts,
-  blockTimes,
-  lengthOutside,
-  quantile,
-  resumedAtMs,
-  type Span,
-} from "./timeline.ts";
+import { allowedHalts, blockTimes, lengthOutside, resumedAtMs, type Span } from "./timeline.ts";
 
 /** Compares a time with its limit. */
 function within(name: string, observedMs: number, limitMs: number, samples: number): Check {
