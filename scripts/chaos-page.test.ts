@@ -26,7 +26,7 @@ const calls = blocks.flatMap(({ text }) =>
   ),
 );
 
-/** It reads a command line, and does nothing. */
+/** Makes the command parse its arguments without running. */
 function idle(command: Command): Command {
   if (command.commands.length === 0) command.action(() => undefined);
   for (const inner of command.commands) idle(inner);

@@ -1,7 +1,6 @@
-// Adds to package-lock.json the platform packages (optional dependencies for another system or CPU) that
-// the registry at hand did not have when the lock was written. Without them `npm ci` refuses the lock
-// everywhere; with them it installs on every platform what that platform needs. Run after `npm install`
-// has changed the lock: `npm run lock`. Plain JavaScript: it must run before anything is installed.
+// Adds to package-lock.json the platform packages (optional dependencies for another OS or CPU) that the
+// registry lacked when the lock was written. Without them, `npm ci` refuses the lock on every platform.
+// `npm run lock` runs this. It is plain JavaScript, because it must run before anything is installed.
 import { readFileSync, writeFileSync } from "node:fs";
 
 const path = new URL("../package-lock.json", import.meta.url);
@@ -35,10 +34,10 @@ const cpus = [
 const partOf = (name, words) => words.find((word) => name.split(/[-/]/).includes(word));
 
 let added = 0;
-for (const [place, entry] of Object.entries(lock.packages)) {
+for (const [folder, entry] of Object.entries(lock.packages)) {
   for (const [name, version] of Object.entries(entry.optionalDependencies ?? {})) {
     const own = `node_modules/${name}`;
-    if (lock.packages[own] !== undefined || lock.packages[`${place}/${own}`] !== undefined)
+    if (lock.packages[own] !== undefined || lock.packages[`${folder}/${own}`] !== undefined)
       continue;
     const os = partOf(name, systems);
     const cpu = partOf(name, cpus);

@@ -1,18 +1,15 @@
-// Writes every generated file of the repository, or with --check says which of them are stale. One
-// row of the table is one file: its path and what renders it. The code that owns a list owns its
-// page; a file is never edited by hand. The test beside it fails where a checked-in file is stale.
+// Writes every generated file of the repository, or with --check lists the stale ones. Each page is
+// generated from the code that owns its list, and is never edited by hand.
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { operatorFiles } from "../operator/generate.ts";
-import { cliReference } from "./generators/cli-reference.ts";
+import { cliReference, pluginReference } from "./generators/cli-reference.ts";
 import { configReference } from "./generators/config-reference.ts";
 import { errorsReference } from "./generators/errors-reference.ts";
-import { metricsReference } from "./generators/metrics-reference.ts";
-import { pluginReference } from "./generators/plugin-reference.ts";
+import { metricsReference, statusReference } from "./generators/ops-reference.ts";
 import { rpcReference } from "./generators/rpc-reference.ts";
-import { statusReference } from "./generators/status-reference.ts";
 
 export interface GeneratedFile {
   /** From the repository's root. */

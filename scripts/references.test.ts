@@ -1,5 +1,5 @@
-// A reference leads somewhere: links and anchors of documents, files named in comments and documents,
-// and sections. `§` stands beside an RFC, or beside a document of this repository that has the section.
+// Checks that references resolve: links and anchors in documents, file names in comments and documents,
+// and sections. `§` must follow an RFC, or a document of this repository that has the section.
 
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
@@ -17,7 +17,7 @@ const files = execFileSync("git", ["ls-files", "--cached", "--others", "--exclud
   .filter((path) => path !== "" && existsSync(join(ROOT, path)));
 
 const known = new Set(files);
-/** Every path from each of its folders on: the folder "node/src" may be left out. */
+/** Every suffix of every path, since a mention may omit leading folders such as "node/src". */
 const tails = new Set(
   files.flatMap((path) => path.split("/").map((_, i, parts) => parts.slice(i).join("/"))),
 );
@@ -33,7 +33,7 @@ interface Line {
   readonly text: string;
 }
 
-/** What people read: all of a document, the comments of a source. */
+/** The prose of a file: all of a document, the comments of a source. */
 function proseOf(path: string): Line[] {
   return read(path)
     .split("\n")
@@ -49,7 +49,7 @@ function commentOf(line: string): string {
 
 const prose = files.filter((path) => /\.(ts|mjs|md)$/.test(path)).flatMap(proseOf);
 
-/** The anchors of a document's headings, as they are made on the web. */
+/** The anchors of a document's headings, as GitHub generates them. */
 function anchorsOf(path: string): Set<string> {
   const headings = [...read(path).matchAll(/^#+ (.*)$/gm)].map((match) => match[1] ?? "");
   const named = [...read(path).matchAll(/<a (?:id|name)="([^"]+)"/g)].map(
@@ -64,7 +64,7 @@ function anchorsOf(path: string): Set<string> {
   return new Set([...slugs, ...named]);
 }
 
-/** Where a mention leads: from the root, from its own folder, or as the end of a path. */
+/** Resolves a mention from the root, from its own folder, or as the end of a path. */
 function target(line: Line, mention: string): string | undefined {
   const near = join(dirname(line.path), mention);
   if (known.has(mention)) return mention;
@@ -90,7 +90,7 @@ function brokenLinks(line: Line): string[] {
   });
 }
 
-/** Files of code and documents by their ending, and anything under docs/; links are looked at above. */
+/** Checks names of source files and documents, and any path under docs/. Links are checked above. */
 function brokenMentions(line: Line): string[] {
   const text = line.text.replaceAll(/\]\([^)]*\)/g, "]").replaceAll(/https?:\S+/g, "");
   const paths = [
@@ -111,7 +111,7 @@ function brokenMentions(line: Line): string[] {
   return [...broken, ...lost.map((path) => where(line, path))];
 }
 
-/** A section is of an RFC, or of a document here whose heading begins with it. */
+/** A section must belong to an RFC, or to a document here whose heading begins with it. */
 function brokenSections(line: Line): string[] {
   const text = line.text.replaceAll(/RFC \d+(,? §[\d.]+)+/g, "");
   return [...text.matchAll(/(?:([\w./-]+\.md) )?§ ?(\w+(?:\.\w+)*)/g)].flatMap(
@@ -126,11 +126,11 @@ function brokenSections(line: Line): string[] {
 describe("references", () => {
   const faults = prose.flatMap(faultsOf);
 
-  it("are found at all", () => {
+  it("are found", () => {
     expect(prose.filter(({ text }) => /\.md\b/.test(text)).length).toBeGreaterThan(50);
   });
 
-  it("lead somewhere", () => {
+  it("all resolve", () => {
     expect(faults).toEqual([]);
   });
 });

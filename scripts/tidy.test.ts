@@ -41,7 +41,7 @@ describe("tidy", () => {
   });
 
   it("has no mark of unfinished work and no skipped test", () => {
-    // Written backwards, so that this list is no mark itself.
+    // Written backwards, so that this list does not match itself.
     const words = ["ODOT", "EMXIF", "KCAH"].map((word) => word.split("").reverse().join(""));
     const marks = new RegExp(words.map((word) => `\\b${word}\\b`).join("|"));
     expect(linesMatching(sources, marks)).toEqual([]);

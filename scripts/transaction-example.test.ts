@@ -1,5 +1,5 @@
-// The worked example of docs/reference/rpc.md, made again with nothing of the node's code: bytes by hand, and
-// hashes and signatures by node:crypto. A user who follows the page gets what the node takes.
+// Reproduces the example of docs/reference/rpc.md without the node's code, from raw bytes and node:crypto.
+// So a user who follows the page builds a transaction that the node accepts.
 
 import { createHash, createPrivateKey, createPublicKey, sign } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -38,7 +38,7 @@ const key = createPrivateKey({
 });
 const publicKey = createPublicKey(key).export({ format: "der", type: "spki" }).subarray(-32);
 
-it("comes out byte by byte as the page says", () => {
+it("reproduces the page's example byte for byte", () => {
   expect(publicKey.toString("hex")).toBe(part("public key of the owner"));
   expect(sha256(publicKey).subarray(0, 20).toString("hex")).toBe(part("20 bytes of the owner"));
   const input = Buffer.concat([hexPart("coin: txid"), uint(Number(part("coin: index")), 4)]);
@@ -62,7 +62,7 @@ it("comes out byte by byte as the page says", () => {
   expect(transaction.toString("hex")).toBe(part("transaction"));
 });
 
-it("pays the least fee for both outputs", () => {
+it("pays the minimum fee for both outputs", () => {
   const outputs = BigInt(part("paid, in satoshi")) + BigInt(part("change, in satoshi"));
   const fee = 200_000_000n - outputs;
   expect(fee).toBeGreaterThanOrEqual((outputs + 999n) / 1000n);

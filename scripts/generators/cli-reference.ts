@@ -1,8 +1,10 @@
-// docs/reference/cli.md: the commands of time-cli and of timed, from their own command trees.
+// docs/reference/cli.md and kubectl-timecoin.md: the commands of each program, from its command tree.
 
 import { addDevnetCommand } from "@timecoin/node/devnet/devnet-command";
 import { createProgram, DEFAULT_RPC_URL } from "@timecoin/node/internal/cli/program";
 import { addRunCommands } from "@timecoin/node/internal/daemon/run-command";
+import { kubectlOf } from "@timecoin/operator/internal/plugin/kubectl";
+import { createPlugin } from "@timecoin/operator/internal/plugin/program";
 import { EXIT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
 import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
 import { Command } from "commander";
@@ -10,14 +12,11 @@ import { code, pageHead, table } from "./markdown.ts";
 
 const GENESIS = `## Typed values
 
-An option or argument in seconds or milliseconds also takes a [duration](config.md#durations), such as \`1m30s\`. Space around
-an address or a hash is ignored, and a hash may be in upper case or start with \`0x\`. A list that is cut at its limit
-comes with a note on standard error.
+An option or argument in seconds or milliseconds also takes a [duration](config.md#durations), such as \`1m30s\`. Whitespace around an address or a hash is ignored, and a hash may be in upper case or start with \`0x\`. If a list is truncated at its limit, a note is printed on standard error.
 
 ## Making a network by hand
 
-Each member makes its keys and its entry, and hands in the entry; the person that creates the network
-needs no private key. A proof in an entry is good for this chain id only.
+Each member creates its keys and its entry, and sends only the entry, so whoever creates the network needs no private key. The proofs in an entry are valid only for this chain id.
 
 \`\`\`sh
 time-cli keys generate validator-key.json
@@ -28,7 +27,7 @@ time-cli genesis create --from genesis.yaml --out genesis.json
 \`\`\`
 
 \`\`\`yaml
-# genesis.yaml; paths of members start here
+# genesis.yaml; member paths are relative to this file
 chainId: demo-1
 profile: Testnet
 members: [eu-1.json, eu-2.json, us-1.json, us-2.json]
@@ -47,24 +46,15 @@ timed init --config node.yaml   # once, when key and data directory are new
 timed run --config node.yaml    # from then on, at every start
 \`\`\`
 
-\`timed init\` writes the sign state of a key that has signed nothing under this genesis. From then on the
-node keeps it, and it is what stands between the key and a double signature. So a validator that finds no
-sign state takes it for lost: it follows the chain, and signs \`consensus.doubleSignCheckHeight\` blocks
-(10) after it has caught up. \`self.signState\` of its [status](status.md) says \`lost\` then.
+\`timed init\` writes the sign state of a key that has signed nothing under this genesis. The node then maintains it, and it prevents double signing. A validator that finds no sign state assumes that it was lost, and [waits before it signs](signing.md). \`self.signState\` in its [status](status.md) is then \`lost\`.
 
-- Never put \`timed init\` into a script that runs at each start: it would call every lost sign state a
-  new one. Ask for it in the step that makes the key.
-- A new network in which more than f validators were started without it never decides its first block.
-  Stop each of them, run \`timed init --signed-up-to 0\`, and start it.
-- A network in which more than f validators have lost their sign states stands still. Put the sign states
-  back if they are the newest of these very nodes. Otherwise stop each of them and run
-  \`timed init --signed-up-to H\`, where the key has certainly signed nothing above height H. A vote
-  counts also where its block was never decided: with a wrong H the key signs twice, which is punished.
-- A full node signs nothing and needs no \`timed init\`. \`timed devnet\` does it for its own nodes, and so
-  does the operator.
+- Never put \`timed init\` into a script that runs at each start: it would treat a lost sign state as a new one. Run it in the step that creates the key.
+- If more than f validators of a new network were started without it, the first block is never decided. Stop each of them, run \`timed init --signed-up-to 0\`, and start it again.
+- If more than f validators have lost their sign states, the chain halts. Restore the sign states only if they are the latest of these same nodes. Otherwise stop each validator and run \`timed init --signed-up-to H\`, where the key has certainly signed nothing above height H. Votes for undecided blocks count too: if H is too low, the key signs twice and is penalized.
+- A full node signs nothing and needs no \`timed init\`. \`timed devnet\` and the operator run it for their own nodes.
 `;
 
-/** A world in which nothing is done: the tree is only read. */
+/** I/O that does nothing, since the command tree is only read. */
 const NO_IO = {
   env: {},
   out: () => undefined,
@@ -78,13 +68,9 @@ const NO_IO = {
   timedEntry: "",
 };
 
-const INTRO = `\`time-cli\` makes keys and genesis files, pays, and asks a node. Keys stay with it: they are
-read from files that it writes with mode 0600, and never leave the process. A node's answers about
-the worth of coins are checked before they are spent; \`send --genesis FILE\` also pins the network.
+const INTRO = `\`time-cli\` creates keys and genesis files, sends payments, and queries a node. Private keys never leave the process, and key files are written with mode 0600. The coin values that a node reports are verified before the coins are spent. \`send --genesis FILE\` also pins the network.
 
-The node is named by \`-r, --rpc-url\`, else by \`TIME_RPC_URL\`, else it is ${DEFAULT_RPC_URL}. With
-\`--json\`, results are one line of JSON on standard output and errors
-\`{"error": {"code", "message", "action"}}\` on standard error.
+The node's URL is \`-r, --rpc-url\`, or \`TIME_RPC_URL\`, or ${DEFAULT_RPC_URL}. With \`--json\`, a result is one line of JSON on standard output, and an error is \`{"error": {"code", "message", "action"}}\` on standard error.
 `;
 
 function usageOf(command: Command, parents: string): string {
@@ -94,7 +80,7 @@ function usageOf(command: Command, parents: string): string {
   return [parents, command.name(), ...args].join(" ");
 }
 
-export function sections(
+function sections(
   command: Command,
   parents: string,
   isShown: (long: string | undefined) => boolean = () => true,
@@ -153,5 +139,18 @@ export function cliReference(): string {
     BY_HAND,
     `## Exit codes\n\n${table(["code", "meaning"], rowsOf(EXIT_CODES))}\n`,
     `## Exit codes of timed\n\n${table(["code", "meaning"], rowsOf(DAEMON_EXITS))}\n`,
+  ].join("\n");
+}
+
+const PLUGIN_INTRO = `[The guide](../operations/plugin.md) explains how to install it. The exit code is 0 for success, 1 for an [error](errors.md#plugin), and 2 for an invalid command line. \`chaos run\` has [its own](../chaos/faults.md#what-the-verdict-means).`;
+
+export function pluginReference(): string {
+  const program = createPlugin({ connect: kubectlOf, out: () => undefined, err: () => undefined });
+  const options = program.options.map(({ flags, description }) => [code(flags), description]);
+  return [
+    pageHead(program.name(), "operator/src/plugin/program.ts", PLUGIN_INTRO),
+    `${table(["option of all commands", "meaning"], options)}\n`,
+    "## Commands\n",
+    ...program.commands.flatMap((command) => sections(command, program.name())),
   ].join("\n");
 }

@@ -10,18 +10,14 @@ function fallbackOf({ fallback, required, path }: ConfigLeaf): string {
   return path.endsWith(".port") ? "by profile" : "";
 }
 
-const INTRO = `\`timed\` takes its configuration from four layers, each over the one before:
+const INTRO = `\`timed\` reads its configuration from four layers. Later ones override earlier ones:
 
 1. the defaults below,
 2. the YAML file named by \`--config\` or \`TIMECOIN_CONFIG\`,
 3. environment variables,
 4. flags.
 
-An unknown key or a bad value is refused with its place, the reason and the likely key
-(\`CONFIG_INVALID\`). Lists are comma-separated in variables and flags. Relative paths start at the
-directory of the file that names them, else at the working directory. \`timed config\` prints the
-effective configuration and where each value comes from. Variables that Kubernetes sets for Services
-(\`TIMECOIN_…_SERVICE_HOST\` and the like) are left alone.
+An unknown key or an invalid value is refused with \`CONFIG_INVALID\`, which gives its location, the reason and the most similar key. Lists are comma-separated in variables and flags. A relative path in the file is relative to the file's directory, and any other to the working directory. \`timed config\` prints the effective configuration and the source of each value. Variables that Kubernetes sets for Services, such as \`TIMECOIN_…_SERVICE_HOST\`, are ignored.
 `;
 
 const VALUES = `## Values
@@ -33,7 +29,7 @@ const VALUES = `## Values
 | a key that ends in \`Ms\` | milliseconds, or a [duration](#durations) |
 | host | an IP address such as \`0.0.0.0\` or \`::\`, or a name; no scheme, port or brackets |
 
-Space around a value is ignored, except in paths. An empty variable counts as not set, except for a list.
+Whitespace around a value is ignored, except in paths. An empty variable counts as not set, except for a list.
 
 ### Durations
 
@@ -50,12 +46,9 @@ Secret or ConfigMap must be UTF-8. YAML may nest 64 levels deep, with 1,000 keys
 
 const FIXED = `## Fixed limits
 
-What no key sets stands where it belongs: of RPC, operations and admin listeners in
-[rpc.md](rpc.md#limits), of blocks, transactions and frames in [protocol.md](protocol.md), of what waits in a node in
-[the driver's README](../../node/src/driver/README.md). This file has at most 1 MiB, and genesis.json 8 MiB.
+The limits that no key sets are in [rpc.md](rpc.md#limits) for the HTTP listeners, [protocol.md](protocol.md) for blocks and transactions, [peer-limits.md](peer-limits.md) for peers, and [the driver's README](../../node/src/driver/README.md) for a node's buffers. The configuration file may have at most 1 MiB, and genesis.json 8 MiB.
 
-SIGHUP reads the configuration again: \`log.level\` and the admin token take effect, other changes wait for
-the next start and are named in the log.
+SIGHUP reloads the configuration. \`log.level\` and the admin token take effect at once. Other changes are logged, and take effect at the next start.
 `;
 
 export function configReference(): string {

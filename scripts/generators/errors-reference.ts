@@ -9,13 +9,13 @@ import { TOOLING_ERRORS } from "../../e2e/tools/tooling-errors.ts";
 import { code, pageHead, table } from "./markdown.ts";
 
 const INTRO =
-  "Every failure has a code, and every code says what it means and what to do next. A code keeps its " +
-  "meaning for ever. `time-cli` passes on the code that a node answered with.\n";
+  "Every failure has a code with a meaning and a next step. A code never changes its meaning. " +
+  "`time-cli` passes on the code that a node returned.\n";
 
 const SECTIONS: readonly (readonly [string, string, Readonly<Record<string, ErrorEntry>>])[] = [
   [
     "Node",
-    "`timed` and `time-cli`: in the log, in RPC answers (`error.data.code`) and in what they print.",
+    "`timed` and `time-cli`: in the log, in RPC responses (`error.data.code`) and in their output.",
     ERRORS,
   ],
   [
@@ -25,13 +25,13 @@ const SECTIONS: readonly (readonly [string, string, Readonly<Record<string, Erro
   ],
   [
     "Plugin",
-    "`kubectl timecoin`. For its files, `chaos run` gives the codes of the node.",
+    "`kubectl timecoin`. `chaos run` reports errors in experiment files with the node's codes.",
     PLUGIN_ERRORS,
   ],
   ["Client", "`@timecoin/client`.", CLIENT_ERRORS],
   [
     "Tooling",
-    "`npm start`, `npm run down` and the cluster behind them. A failure may name the next step more exactly.",
+    "`npm start`, `npm run down` and the cluster behind them. A failure may give a more specific next step.",
     TOOLING_ERRORS,
   ],
 ];

@@ -1,5 +1,5 @@
-// A zod schema as rows of a table: one for each field, nested ones by their dotted path, elements of
-// lists by []. What is shown is what a reader needs: type, bounds, default, meaning.
+// Turns a zod schema into table rows with type, bounds, default and meaning. Nested fields have
+// dotted paths, and list elements are written as [].
 
 import { z } from "zod";
 
@@ -38,7 +38,7 @@ function typeOf(node: SchemaNode): string {
   return `${[node.type ?? "any"].flat().join(" or ")}${range}`;
 }
 
-/** What lies inside a node: of a list its elements, of alternatives the structured ones. */
+/** The object inside a node: a list's element, or the first structured alternative. */
 function inner(
   node: SchemaNode,
 ): { readonly node: SchemaNode; readonly suffix: string } | undefined {
@@ -73,7 +73,7 @@ export interface SchemaTable {
   readonly rows: readonly FieldRow[];
 }
 
-/** `io` says which side of defaults and transforms is shown. */
+/** `io` selects which side of defaults and transforms is shown. */
 export function schemaTable(schema: z.ZodType, io: "input" | "output"): SchemaTable {
   const node = z.toJSONSchema(schema, { io, unrepresentable: "any" }) as SchemaNode;
   const nested = inner(node);

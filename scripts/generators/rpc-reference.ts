@@ -14,15 +14,9 @@ const { maxConnections, maxPerAddress, maxHeaders, maxHeaderBytes } = HTTP_LIMIT
 const SECOND_MS = 1000;
 const MIB = 1024 * 1024;
 
-const INTRO = `JSON-RPC 2.0 by HTTP POST to \`/\` on the RPC port (24001, testnets 24101), single
-requests and batches, parameters by position or by name. There is no authentication on this port. Methods that
-spend coins answer only at \`/rpc\` of the admin API, with its token. Hashes are 64 lowercase hex digits. Amounts are text: \`amount\` in
-TIME, \`satoshi\` in 10^-8 TIME. Every committed block is final. Changes of a running node are made by the
-[admin API](admin.md).
+const INTRO = `JSON-RPC 2.0 by HTTP POST to \`/\` on the RPC port (24001, testnets 24101), with single requests or batches, and parameters by position or by name. This port has no authentication. Methods that spend coins are served only at \`/rpc\` of the [admin API](admin.md), which requires a token and also changes a running node. Hashes are 64 lowercase hex digits. Amounts are strings: \`amount\` in TIME, \`satoshi\` in 10^-8 TIME. Every committed block is final.
 
-A request without \`jsonrpc\`, or with 1.0 or 1.1 there, is answered as JSON-RPC 1.x: with both \`result\` and
-\`error\`, one of them null. An id goes back digit by digit as it came, however large. Batches of python-bitcoinrpc
-(User-Agent \`AuthServiceProxy/\`) are answered as 1.x too, because that library reads nothing else.
+A request whose \`jsonrpc\` is missing, 1.0 or 1.1 gets a JSON-RPC 1.x response, with both \`result\` and \`error\` and one of them null. So do batches from python-bitcoinrpc (User-Agent \`AuthServiceProxy/\`), which reads no other form. An id is returned digit for digit, however large.
 
 \`\`\`sh
 curl -s http://127.0.0.1:24101 -d '{"jsonrpc":"2.0","id":1,"method":"getblockcount"}'
@@ -39,38 +33,35 @@ A node that joins by snapshot opens the RPC port only afterwards.
 
 | status | when |
 | --- | --- |
-| 200 | every answer of JSON-RPC, errors included |
+| 200 | every JSON-RPC response, including errors |
 | 204 | the request holds only notifications |
-| 400 | the body is compressed, or no UTF-8 |
-| 403 | the Host header has a name that this listener does not answer to (\`rpc.hostNames\`) |
+| 400 | the body is compressed, or is not UTF-8 |
+| 403 | the Host header is not an allowed name (\`rpc.hostNames\`) |
 | 404, 405 | an unknown path, or a method that the path does not take |
-| 413 | the body is larger than \`rpc.maxBodyBytes\`; said before the body is read |
+| 413 | the body is larger than \`rpc.maxBodyBytes\`; sent before the body is read |
 | 500 | the node failed; its log has the cause |
 | 503 | the health route of a node that is not ready |
 `;
 
 const LIMITS = `## Limits
 
-Those of bodies, batches, connections and idle time are keys of the [configuration](config.md); the others are fixed.
+Limits that name a key can be [configured](config.md). The others are fixed.
 
 | what | limit |
 | --- | --- |
 | body, requests in a batch | \`rpc.maxBodyBytes\`, \`rpc.maxBatch\` |
-| values in a body, those inside of others counted too | ${MAX_BODY_VALUES} |
-| requests of one connection that come at once | any number; one in each turn of the event loop is handled |
-| connections, and of one IP address | \`rpc.maxConnections\`, \`rpc.maxPerAddress\`. At the limit, a new connection replaces the longest idle one of the address that has most |
+| values in a body, including nested ones | ${MAX_BODY_VALUES} |
+| pipelined requests on one connection | any number; one is handled per turn of the event loop |
+| connections, in total and per IP address | \`rpc.maxConnections\`, \`rpc.maxPerAddress\`. At the limit, a new connection replaces the longest idle one of the address that has the most |
 | headers | ${maxHeaders}, ${maxHeaderBytes / 1024} KiB in all |
-| time to the end of the headers, and of the body | ${HTTP_LIMITS.headersTimeoutMs / SECOND_MS} s, ${HTTP_LIMITS.requestTimeoutMs / SECOND_MS} s |
+| time to receive the headers, and the body | ${HTTP_LIMITS.headersTimeoutMs / SECOND_MS} s, ${HTTP_LIMITS.requestTimeoutMs / SECOND_MS} s |
 | an idle connection stays open | \`rpc.idleTimeoutMs\`; ${HTTP_LIMITS.idleTimeoutMs / SECOND_MS} s on the operations and admin ports. A shutdown closes it at once |
-| a client that reads nothing of its answer | ${HTTP_LIMITS.responseTimeoutMs / SECOND_MS} s |
-| one answer, a batch counts as one | ${RESPONSE_LIMITS.maxResponseBytes / MIB} MiB, else \`RPC_ANSWER_TOO_LARGE\` |
-| all answers that wait to be read | ${RESPONSE_LIMITS.maxPendingBytes / MIB} MiB, else \`RPC_BUSY\` |
+| a client that does not read its response | ${HTTP_LIMITS.responseTimeoutMs / SECOND_MS} s |
+| size of a response, or of a batch's responses | ${RESPONSE_LIMITS.maxResponseBytes / MIB} MiB, else \`RPC_ANSWER_TOO_LARGE\` |
+| all unread responses | ${RESPONSE_LIMITS.maxPendingBytes / MIB} MiB, else \`RPC_BUSY\` |
 | calls that wait in \`waitfortransaction\` | 256, else \`RPC_BUSY\` |
 
-Calls run one after the other, those of a batch too, client addresses in rotation. They take at most about half
-of the processor: a call is
-followed by a pause as long as itself. The operations and admin listeners have ${maxConnections} connections each,
-${maxPerAddress} of one address.
+Calls run one at a time, also within a batch, and client addresses take turns. Each call is followed by a pause of the same length, so RPC uses at most about half of the processor. The operations and admin listeners each allow ${maxConnections} connections, and ${maxPerAddress} per address.
 `;
 
 function paramsOf({ params }: RpcMethod): string {

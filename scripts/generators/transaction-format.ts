@@ -1,6 +1,5 @@
-// The section of docs/reference/rpc.md for whoever builds transactions with programs of their own: the bytes,
-// what is signed, and one example. The example is made by the node's own code;
-// scripts/transaction-example.test.ts makes it again without that.
+// The section of docs/reference/rpc.md on building transactions: the encoding, the signed bytes and an
+// example. The node's code produces the example, and scripts/transaction-example.test.ts reproduces it independently.
 
 import { encodeTransaction, encodeTransactionBody } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
@@ -14,7 +13,7 @@ import { code, table } from "./markdown.ts";
 const FORMAT = `## Transactions
 
 \`sendrawtransaction\` takes a transaction as hex: at most ${MAX_TX_BYTES / 1024} KiB, ${MAX_TX_INPUTS} inputs and ${MAX_TX_OUTPUTS} outputs. The encoding is
-SSZ: numbers are little-endian, and an offset counts bytes from the start of the structure it stands in.
+SSZ: numbers are little-endian, and an offset counts bytes from the start of the structure that contains it.
 
 | part | bytes | meaning |
 | --- | --- | --- |
@@ -23,7 +22,7 @@ SSZ: numbers are little-endian, and an offset counts bytes from the start of the
 | offset of inputs | 4 | 14 |
 | offset of outputs | 4 | 14 + 36 × inputs |
 | offset of payload | 4 | the end of the outputs |
-| each input | 32 + 4 | txid of the transaction that made the coin (the genesis hash for a coin of genesis), and the place of the output in it |
+| each input | 32 + 4 | txid of the transaction that created the coin (the genesis hash for a genesis coin), and the index of the output |
 | each output | 8 + 20 | satoshi, and the first 20 bytes of SHA-256(public key) of the owner |
 | payload | 0 | empty in this version |
 | **transaction** | | |
@@ -32,10 +31,10 @@ SSZ: numbers are little-endian, and an offset counts bytes from the start of the
 | body | | as above |
 | each witness, one for each input | 32 + 64 | public key of the coin's owner, and its Ed25519 signature |
 
-- txid = SHA-256(domain \`TIME/tx/1\`, filled with zeros to 16 bytes ‖ body).
-- Signed are 80 bytes: the domain \`TIME/tx-sig/1\`, filled to 16 bytes ‖ genesis hash ‖ txid. \`getblockchaininfo\` shows the
+- txid = SHA-256(domain \`TIME/tx/1\`, padded with zeros to 16 bytes ‖ body).
+- The signature covers 80 bytes: the domain \`TIME/tx-sig/1\`, padded to 16 bytes ‖ genesis hash ‖ txid. \`getblockchaininfo\` shows the
   genesis hash. One key signs all of its inputs with the same signature.
-- The fee is what the inputs hold above the outputs. \`getmempoolinfo\` shows the rule: at least \`minFeeSatoshi\`, and at
+- The fee is the sum of the inputs minus the sum of the outputs. \`getmempoolinfo\` shows the rule: at least \`minFeeSatoshi\`, and at
   least \`feePermille\` thousandths of all outputs, rounded up. The change is an output as well.
 - An address is "TIME", 0 (testnets) or 1 (mainnet), and Base58Check of the 20 bytes; \`validateaddress\` shows them.
 - The rules in full: [protocol.md](protocol.md#transactions).
