@@ -1,4 +1,4 @@
-// Requests the block of a polka when this node lacks it (docs/reference/protocol.md#saying-again). The block can then
+// Requests the block of a polka when this node lacks it (docs/reference/protocol.md#rebroadcast). The block can then
 // become the valid value, or be locked on while the round lasts. Only the block of the highest polka is requested.
 // The request waits until it is clear that the round's proposal will not arrive by itself. It is repeated with each
 // rebroadcast. The response is an ordinary proposal.

@@ -62,7 +62,7 @@ export function precommitPolka(state: ConsensusState, round: RoundState, out: Ef
 
 /**
  * This node has locked in a round with dissent, so it broadcasts its PoLC once
- * (docs/reference/protocol.md#saying-again). A validator that lacks it may lead next, or need it to leave an older
+ * (docs/reference/protocol.md#rebroadcast). A validator that lacks it may lead next, or need it to leave an older
  * lock.
  */
 function broadcastPolc(state: ConsensusState, round: RoundState, out: Effect[]): boolean {

@@ -9,7 +9,7 @@ import { contradictionsOf } from "./config-contradictions.ts";
 
 export type Profile = "Mainnet" | "Testnet" | "Devnet";
 
-/** docs/reference/protocol.md#ports: devnets count as testnets. */
+/** docs/reference/config.md#default-ports: devnets count as testnets. */
 export const DEFAULT_PORTS: Readonly<
   Record<Profile, Readonly<Record<"p2p" | "rpc" | "ops" | "admin", number>>>
 > = {
