@@ -52,7 +52,7 @@ describe("a network that somebody edits", () => {
     // A busy operator finds several edits at once, and names them in one event.
     await expect
       .poll(events)
-      .toMatch(/put back StatefulSet demo-val-0: .*spec\.replicas was changed/);
+      .toMatch(/repaired StatefulSet demo-val-0: .*spec\.replicas was changed/);
   });
 
   it("loses a field of its status that only a former name of the operator has", async () => {

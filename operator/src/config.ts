@@ -106,7 +106,7 @@ function command(): Command {
         .default(8080),
     )
     .addOption(
-      option("--log-level <level>", "least level logged", "LOG_LEVEL")
+      option("--log-level <level>", "minimum log level", "LOG_LEVEL")
         .choices(LOG_LEVELS)
         .argParser(oneOf(LOG_LEVELS))
         .default("info"),
@@ -124,7 +124,7 @@ function command(): Command {
       ).argParser(addresses),
     )
     .addOption(
-      option("--workers <count>", "networks worked on at once", "WORKERS")
+      option("--workers <count>", "networks reconciled concurrently", "WORKERS")
         .argParser(wholeNumber(1, 32))
         .default(2),
     )

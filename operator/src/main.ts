@@ -15,7 +15,7 @@ const config = parseConfig(process.argv.slice(2), process.env);
 const logger = operatorLogger(config);
 
 function onLost(): void {
-  logger.error("the lease is lost: another operator may act now, and this one starts anew");
+  logger.error("the lease is lost: another operator may act now, and this one restarts");
   startAnew();
 }
 
@@ -63,6 +63,6 @@ try {
   // Keep-alive connections to nodes and API server must not hold the process.
   process.exit();
 } catch (error) {
-  logger.fatal({ error }, "the operator cannot go on");
+  logger.fatal({ error }, "the operator cannot continue");
   process.exit(1);
 }

@@ -44,15 +44,15 @@ export class OperatorMetrics implements ControllerMetrics, NetworkObserver {
       registers,
     });
     this.#reconciles = new Counter(
-      named("reconcile_total", "Passes by result", ["controller", "result"]),
+      named("reconcile_total", "Reconciles by result", ["controller", "result"]),
     );
     this.#durations = new Histogram({
-      ...named("reconcile_duration_seconds", "Time of a pass", ["controller"]),
+      ...named("reconcile_duration_seconds", "Duration of a reconcile", ["controller"]),
       buckets: SECONDS,
     });
     this.#depth = new Gauge(named("queue_depth", "Keys that wait for a worker", ["controller"]));
     this.#overdue = new Gauge(
-      named("reconcile_overdue", "Passes beyond their time", ["controller"]),
+      named("reconcile_overdue", "Reconciles that exceed their deadline", ["controller"]),
     );
     this.#requests = new Histogram({
       ...named("api_request_duration_seconds", "Calls to the API server", [
@@ -66,7 +66,9 @@ export class OperatorMetrics implements ControllerMetrics, NetworkObserver {
       named("network_quorum_margin", "Signing validators beyond the quorum", ["network"]),
     );
     this.#blockedSeconds = new Gauge(
-      named("network_disruption_blocked_seconds", "Since when a change waits", ["network"]),
+      named("network_disruption_blocked_seconds", "How long a change has been blocked", [
+        "network",
+      ]),
     );
     this.#scraped(named, sources);
     collectDefaultMetrics({ register: this.#registry });
@@ -115,12 +117,12 @@ export class OperatorMetrics implements ControllerMetrics, NetworkObserver {
 
   #scraped(named: Named, sources: ScrapeSources): void {
     this.#onScrape(
-      named("watch_age_seconds", "Since a watch last heard of anything", ["kind"]),
+      named("watch_age_seconds", "Time since a watch last received an event", ["kind"]),
       (gauge) => {
         for (const [kind, seconds] of sources.watchAges()) gauge.set({ kind }, seconds);
       },
     );
-    this.#onScrape(named("leader", "1 while this process acts"), (gauge) =>
+    this.#onScrape(named("leader", "1 while this process is the leader"), (gauge) =>
       gauge.set(sources.isLeader() ? 1 : 0),
     );
     this.#onScrape(named("events_dropped", "Events that were not sent"), (gauge) =>

@@ -49,7 +49,7 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
     // It has never reached the chain, and the pending change may be what it needs to connect.
     if (validAnswer(facts, subject, FRESH_MS)?.height === 0) return { allowed: true };
     if (facts.chain === undefined)
-      return blocked("ProbeUnanswered", "too few members tell who votes");
+      return blocked("ProbeUnanswered", "too few members report the validator set");
   }
   const others = votersBeside(facts, subject);
   const fresh = others.filter((other) => validAnswer(facts, other, FRESH_MS) !== undefined);
@@ -64,7 +64,7 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
     return silent > 0 && othersSigning + silent >= needed
       ? blocked(
           "ProbeUnanswered",
-          `${silent} of ${counted(others.length, "other validator")} did not answer`,
+          `${silent} of ${counted(others.length, "other validator")} did not respond`,
         )
       : blocked(
           "QuorumReserve",
@@ -128,7 +128,7 @@ function isKnownSilent(facts: Facts, health: Health, subject: MemberFacts): bool
 /** A ready member must confirm through /safe-to-stop that it can stop. */
 function nodeAgrees({ member, safety }: MemberFacts): Ruling {
   if (safety === undefined || safety.ageMs > FRESH_MS) {
-    return blocked("ProbeUnanswered", `${member.name} was not asked, or did not answer, in time`);
+    return blocked("ProbeUnanswered", `${member.name} has not confirmed in time that it can stop`);
   }
   if (!safety.safe)
     return blocked("QuorumReserve", `${member.name} cannot stop yet: ${safety.reason}`);

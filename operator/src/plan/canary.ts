@@ -19,7 +19,7 @@ export function faultOf(facts: Facts, health: Health, subject: MemberFacts): str
   const isExcused = upgrade?.promoted === true && pod.ready;
   if (pod.halted || (pod.restarts > 0 && !isExcused)) return `${member.name} has crashed`;
   if (isVoter(subject) && isIdle(facts, health, subject) && isLeftOut(facts, health, answer)) {
-    return `${member.name} serves and does not sign`;
+    return `${member.name} is ready but does not sign`;
   }
   const permit = disruptions.find((each) => each.member === member.name);
   if (pod.ready || permit === undefined) return undefined;

@@ -83,7 +83,7 @@ function keysDistinct({ members, network }: Facts): Verdict | undefined {
     if (other !== undefined) {
       const which = seen.has(keyHash) ? "key" : "node key";
       const secret = keysName(network.name, member);
-      const message = `${other} and ${member.name} hold the same ${which}. Each needs keys of its own: look at Secret ${secret}`;
+      const message = `${other} and ${member.name} hold the same ${which}. Each needs its own keys: check Secret ${secret}`;
       return refused("DuplicateKey", message);
     }
     seen.set(keyHash, member.name).set(nodeID, member.name);
@@ -103,7 +103,7 @@ function keysThere(facts: Facts): Verdict | undefined {
     if (genesis.state !== "Present") continue;
     return refused(
       "KeyMissing",
-      `Secret ${secret} is gone and the genesis names its key: restore it; keys are never made anew`,
+      `Secret ${secret} is gone and the genesis names its key: restore it; keys are never regenerated`,
     );
   }
   return undefined;
@@ -138,7 +138,7 @@ function wayBack(facts: Facts, lost: number): string {
   if (lost === total)
     return `Bring back the volumes themselves, or follow docs/operations/backup.md#all-claims-are-lost. ${BEGIN_ANEW}`;
   if (total - lost < needed)
-    return "The others are no quorum: bring back the volumes themselves, or follow docs/operations/recovery.md#the-quorum-is-lost";
+    return "The others are not a quorum: bring back the volumes themselves, or follow docs/operations/recovery.md#the-quorum-is-lost";
   return "For one validator at a time, run a Restore task with source Peers, or make an empty claim as docs/operations/recovery.md#a-claim-that-is-gone says";
 }
 
@@ -147,14 +147,14 @@ function claimsOfThisChain(facts: Facts): Verdict | undefined {
   if (strays.length === 0) return undefined;
   return refused(
     "GenesisMismatch",
-    `${claimsOf(strays, "holds", "hold")} the data of chain ${strays[0]?.claim?.signsFor}, and this network runs another one. Where nobody needs that data, delete those claims and their pods`,
+    `${claimsOf(strays, "holds", "hold")} the data of chain ${strays[0]?.claim?.signsFor}, and this network runs another one. If nobody needs that data, delete those claims and their pods`,
   );
 }
 
 function earlierNetworkGone({ leftovers, network }: Facts): Verdict | undefined {
   const [first] = leftovers;
   if (first === undefined) return undefined;
-  const message = `${counted(leftovers.length, "object is", "objects are")} still there of a deleted network ${network.name}, such as ${first}. Kubernetes removes what is left, and this network begins after that`;
+  const message = `${counted(leftovers.length, "object is", "objects are")} left over from a deleted network ${network.name}, such as ${first}. This network starts once Kubernetes has removed them`;
   return { status: "Unknown", reason: "EarlierNetwork", message };
 }
 
@@ -171,7 +171,7 @@ function nothingLingers(facts: Facts): Verdict | undefined {
       return isKeyGoing ? [`Secret ${keysName(name, member)}`] : [];
     });
   if (first === undefined) return undefined;
-  const message = `${first} is being deleted, and its member begins once it is gone. Where it stays, look at its finalizers`;
+  const message = `${first} is being deleted, and its member starts once it is gone. If it stays, check its finalizers`;
   return { status: "Unknown", reason: "BeingDeleted", message };
 }
 
@@ -196,5 +196,5 @@ export function acceptedVerdict(facts: Facts): Verdict {
     const verdict = check(facts);
     if (verdict !== undefined) return verdict;
   }
-  return { status: "True", reason: "Valid", message: "the spec can be acted on" };
+  return { status: "True", reason: "Valid", message: "the spec is valid" };
 }

@@ -62,7 +62,7 @@ export function experimentRefusal(
   if (policy === "WithinBudget") {
     if (allowQuorumLoss) return forbids("allowQuorumLoss", "AllowQuorumLoss");
     if (steps.some(({ faults }) => faults.some(ejectsTargets)))
-      return forbids("a lie that can eject a validator for good", "AllowQuorumLoss");
+      return forbids("a Byzantine fault that can eject a validator permanently", "AllowQuorumLoss");
     if (steps.some(({ faults }) => faults.some(harmsData)))
       return forbids("a disk that is wiped or damaged", "AllowQuorumLoss");
     if (timesOf(steps, "Join") > 0)

@@ -96,7 +96,7 @@ describe("a network with a member that fails", () => {
     ],
     ["finds no node", { ...podless(MINUTE_MS), pod: nowhere }, `val-2 finds no node (${NO_NODE})`],
     ["has no pod", podless(MINUTE_MS), "val-2 has no pod"],
-    ["does not sign", idle, "val-2 serves and does not sign"],
+    ["does not sign", idle, "val-2 is ready but does not sign"],
   ])("is not Ready once the member %s for half a minute", (_, change, words) => {
     const { Ready, Quorate } = plan(withVal2(change)).verdicts;
     expect(Quorate.status).toBe("True");

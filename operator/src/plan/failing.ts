@@ -132,7 +132,7 @@ export function whatFails(facts: Facts, subject: MemberFacts): string {
   const additions = subject.workload?.additions;
   // Do not advise deleting the StatefulSet if that would delete a pod with data at risk.
   if (additions === undefined || isAtRisk(facts, subject)) return symptomOf(facts, subject);
-  return `${symptomOf(facts, subject)}, and ${additions} in the pod template of its StatefulSet. If that is the cause, delete the StatefulSet: the operator makes it again`;
+  return `${symptomOf(facts, subject)}, and ${additions} in the pod template of its StatefulSet. If that is the cause, delete the StatefulSet: the operator recreates it`;
 }
 
 function symptomOf(facts: Facts, subject: MemberFacts): string {
@@ -146,8 +146,8 @@ function symptomOf(facts: Facts, subject: MemberFacts): string {
     return `${member.name} has crashed with ${pod.crash.cause}: ${next}`;
   }
   if (hasNoPeers(facts, subject)) return `${member.name} has no peers`;
-  if (pod.ready) return `${member.name} serves and does not sign`;
-  if (pod.halted) return `${member.name} has ended for good`;
+  if (pod.ready) return `${member.name} is ready but does not sign`;
+  if (pod.halted) return `${member.name} has halted permanently`;
   if (pod.noNode !== "") return `${member.name} finds no node (${pod.noNode})`;
   return `${member.name} is not ready${pod.waiting === "" ? "" : ` (${pod.waiting})`}`;
 }

@@ -85,9 +85,9 @@ describe("Quorate", () => {
     };
     expect(stands(0)).not.toContain("sign states");
     expect(stands(1)).toContain("the sign state of val-0 is lost");
-    expect(stands(1)).not.toContain("put back");
+    expect(stands(1)).not.toContain("restore the claims");
     expect(stands(2)).toContain("the sign states of val-0, val-1 are lost");
-    expect(stands(2)).toContain("the other 2 cannot make any: put back the claims");
+    expect(stands(2)).toContain("the other 2 cannot decide any: restore the claims");
   });
 
   it("does not believe f members alone that there are fresh blocks", () => {

@@ -130,7 +130,7 @@ export function toldQuorate(facts: Facts, health: Health): Verdict {
     verdict.reason === "ProbesUnanswered" &&
     total - answered < needed;
   if (!standsAsBefore) return verdict;
-  const message = `no block is decided, and only ${shareOf(answered, total, "validator", ["answers", "answer"])}${whyPodsWait(facts)}${whoWaits(facts)}`;
+  const message = `no block is decided, and only ${shareOf(answered, total, "validator", ["responds", "respond"])}${whyPodsWait(facts)}${whoWaits(facts)}`;
   return { status: "False", reason: "NoRecentCommit", message };
 }
 
@@ -153,12 +153,12 @@ export function quorateVerdict(facts: Facts, health: Health, patienceMs = 0): Ve
     const late = facts.members.find((each) => validAnswer(facts, each, STALE_MS)?.isCatchingUp);
     const message =
       late === undefined
-        ? `too few members answer to tell whether blocks are decided${whyPodsWait(facts)}`
-        : `${late.member.name} must catch up before it can tell whether blocks are decided`;
+        ? `too few members respond to determine whether blocks are decided${whyPodsWait(facts)}`
+        : `${late.member.name} must catch up before it can report whether blocks are decided`;
     return { status: "Unknown", reason: "ProbesUnanswered", message };
   }
   if (answered + othersOf(facts) < needed) {
-    const message = `${shareOf(answered, total, "validator", ["answers", "answer"])}, ${counted(needed, "is", "are")} needed to judge${whyPodsWait(facts)}`;
+    const message = `${shareOf(answered, total, "validator", ["responds", "respond"])}, ${counted(needed, "is", "are")} needed to determine the chain's state${whyPodsWait(facts)}`;
     return { status: "Unknown", reason: "ProbesUnanswered", message };
   }
   const message = `no block was decided for ${limitMs} ms${whoWaits(facts)}${whereToLook(facts)}`;
@@ -212,7 +212,7 @@ function whoWaits(facts: Facts): string {
       ? `; the sign state of ${names} is lost, so it waits for blocks`
       : `; the sign states of ${names} are lost, so they wait for blocks`;
   if (rest >= quorumOf(total)) return wait;
-  return `${wait}, and the other ${rest} cannot make any: put back the claims that hold their sign states, or run a TimeCoinTask RecoverQuorum, or end this chain by deleting the network and then its claims`;
+  return `${wait}, and the other ${rest} cannot decide any: restore the claims that hold their sign states, or run a TimeCoinTask RecoverQuorum, or end this chain by deleting the network and then its claims`;
 }
 
 /** Why validator pods are not running, if one of them gives a reason. */
@@ -261,14 +261,14 @@ export function faultTolerantVerdict(facts: Facts, health: Health, quorate: Verd
   if (quorate.status === "Unknown") return quorate;
   const { signing, margin: spare } = quorumFigures(health, quorate);
   if (spare < Math.max(1, reserve)) {
-    const message = `${signing} of ${total} ${signing === 1 ? "signs" : "sign"}, ${needed} are needed: no fault to spare`;
+    const message = `${signing} of ${total} ${signing === 1 ? "signs" : "sign"}, ${needed} are needed: no further fault is tolerated`;
     return { status: "False", reason: "NoReserve", message };
   }
   if (quorate.reason === "NoRecentCommit") {
     return {
       status: "False",
       reason: "NoReserve",
-      message: "no block is decided: no fault to spare",
+      message: "no block is decided: no further fault is tolerated",
     };
   }
   const crowded = crowdedNode(facts, toleratedFaults(total));

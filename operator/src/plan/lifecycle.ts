@@ -48,7 +48,7 @@ export function frozenUpgrade({ network: { status } }: Facts): UpgradeDecision {
 function paused(facts: Facts, decision: Decision): Decision {
   const { verdicts } = decision;
   const isDue = verdicts.Progressing.status === "True";
-  const message = `spec.paused keeps the operator from every change${isDue ? ", and one is due" : ""}`;
+  const message = `spec.paused blocks every change${isDue ? ", and one is due" : ""}`;
   // The chain goes on towards the height of an upgrade.
   const { progress } = decision.upgrade;
   const atHeight = facts.network.spec.upgrade.atHeight && progress ? `; ${progress.message}` : "";

@@ -279,7 +279,7 @@ function completeText(facts: Facts): string {
     .filter((each) => isFenced(spec, each))
     .map(({ name }) => {
       const subject = members.find(({ member }) => member.name === name);
-      if (subject === undefined) return `${name} is no member, so its fence does nothing`;
+      if (subject === undefined) return `${name} is not a member, so its fence does nothing`;
       return `${name} ${subject.pod?.running === true ? "waits for its fence" : "is fenced"}`;
     });
   return [outdatedText(facts), ...fences].join("; ");

@@ -160,7 +160,7 @@ export const STARTING: ReadonlySet<string> = new Set(["", "ContainerCreating", "
 function whyNotBack(facts: Facts, permit: Disruption, pod: MemberFacts["pod"]): Verdict {
   // A terminating pod shows "Completed", which is not a fault.
   const waiting = pod?.deleting === false ? pod.waiting : "";
-  const rest = "; no other member is touched before";
+  const rest = "; no other member is restarted until then";
   if (!STARTING.has(waiting)) {
     return waits("MemberNotStarting", `${permit.member} cannot start (${waiting})${rest}`);
   }
@@ -171,7 +171,7 @@ function whyNotBack(facts: Facts, permit: Disruption, pod: MemberFacts["pod"]): 
 function evictNow(facts: Facts, step: Step & { readonly subject: MemberFacts }): RolloutDecision {
   const { base, subject, quorate } = step;
   if (subject.workload?.observed !== true) {
-    const message = `Kubernetes has not taken up the change of ${subject.member.name}'s StatefulSet`;
+    const message = `Kubernetes has not observed the change of ${subject.member.name}'s StatefulSet`;
     return { ...base, blocked: waits("ControllerBehind", message) };
   }
   if (subject.pod?.running !== true) return { ...base, evict: evictionOf(subject) };

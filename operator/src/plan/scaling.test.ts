@@ -219,7 +219,7 @@ describe("a change of the set waits", () => {
     expect(refusalOf(facts)).toBe("RolloutOpen");
   });
 
-  it("while too few members tell who votes", () => {
+  it("while too few members report the validator set", () => {
     const facts = { ...scaled(7, 5), chain: undefined };
     expect(plan(facts).scale).toBeUndefined();
     expect(refusalOf(facts)).toBe("ProbeUnanswered");

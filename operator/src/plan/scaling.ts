@@ -41,7 +41,7 @@ export interface ScalingDecision {
 export const NOT_REFUSED: Verdict = {
   status: "False",
   reason: "None",
-  message: "nothing keeps the chain from the validators of the spec",
+  message: "nothing blocks scaling",
 };
 
 const AT_REST: ScalingDecision = {
@@ -142,7 +142,8 @@ function nextPlan(
   input: ScalingInput,
 ): Plan | undefined {
   const { chain, network } = facts;
-  if (chain === undefined) return waits("too few members tell who votes", "ProbeUnanswered");
+  if (chain === undefined)
+    return waits("too few members report the validator set", "ProbeUnanswered");
   const wanted = wantedValidators(facts).replicas;
   const gone = validators.find(({ standing }) => standing === "Left");
   // A task may wait for that member to start again, and nothing is started that is being removed.
@@ -163,7 +164,7 @@ function nextPlan(
   }
   const [spare] = gap.surplus;
   if (spare && mayHideReplacement(facts) && !isToLeave(wantedValidators(facts), spare.member))
-    return waits("no validator is chosen to leave until cordons are seen");
+    return waits("no validator is chosen to leave until cordons are known");
   if (spare !== undefined && goesAtOnce(facts, spare, input.health))
     return leave(facts, spare, input);
   if (newcomer !== undefined) return join(facts, newcomer, input);
@@ -255,6 +256,6 @@ function changeOfSet(
   }
   // A validator that has frozen just now still counts among `others` for a minute.
   const fresh = freshSignersBeside(facts, subject);
-  const text = `a set of ${total} needs ${counted(needed, "other that signs", "others that sign")}, and ${counted(fresh, "has", "have")} said so just now`;
+  const text = `a set of ${total} needs ${counted(needed, "other that signs", "others that sign")}, and ${counted(fresh, "has", "have")} confirmed that just now`;
   return { ...(fresh < needed ? waits(text, "ProbeUnanswered") : change), needsFreshAnswers: true };
 }

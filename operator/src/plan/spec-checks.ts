@@ -85,7 +85,7 @@ function chainFault(network: BuildContext["network"]): string | undefined {
   const addresses = allocations.map(({ address }) => address);
   const twice = addresses.find((address, i) => addresses.indexOf(address) !== i);
   if (twice !== undefined)
-    return `allocations: ${twice} is listed twice; say with coins how many it gets`;
+    return `allocations: ${twice} is listed twice; list it once, and set coins`;
   const checked = checkGenesisPlan(genesisPlanOf(network), network.spec.validators.replicas);
   return checked.ok ? undefined : inWordsOfTheSpec(checked.reason);
 }

@@ -65,7 +65,7 @@ it("a missing image stops nobody", () => {
 
 describe.each([
   ["crash", "val-0 has crashed"],
-  ["mute", "val-0 serves and does not sign"],
+  ["mute", "val-0 is ready but does not sign"],
   ["slow", "final after 200 ms instead of 100 ms"],
 ])("the image %s", (tag, why) => {
   it("reaches one member and is rolled back; other changes go on", () => {
@@ -178,7 +178,7 @@ it("does not blame the image for a joiner that has served for long and has just 
   const failureAt = (lastJoinHeight: number) =>
     plan({ ...facts, chain: { ...CHAIN, lastJoinHeight } }).upgrade.status?.failure;
   expect(failureAt(CHAIN.height)).toBeUndefined();
-  expect(failureAt(1)).toBe("val-0 serves and does not sign");
+  expect(failureAt(1)).toBe("val-0 is ready but does not sign");
 });
 
 it("passes a canary over only once its fence has taken effect", () => {

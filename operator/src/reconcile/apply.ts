@@ -197,7 +197,7 @@ function tellLoss(
   { apiVersion, kind, metadata: { name, namespace } }: Manifest,
 ): void {
   if (!losses.wasLost(network, kind, name)) return;
-  const note = `made ${kind} ${name} again: it was deleted`;
+  const note = `recreated ${kind} ${name}: it was deleted`;
   const event = { type: "Warning", reason: "Recreated", action: "Apply", note } as const;
   const related = { apiVersion, kind, metadata: { name, namespace } };
   events.record({ regarding: network, related, ...event });
@@ -284,7 +284,7 @@ export function tellRepair(
     return `${field === "" ? "all of it" : field} ${by}`;
   });
   const more = drift.length > MAX_NAMED ? `; and ${drift.length - MAX_NAMED} more` : "";
-  const note = `put back ${live.kind} ${live.metadata.name}: ${fields.join("; ")}${more}`;
+  const note = `repaired ${live.kind} ${live.metadata.name}: ${fields.join("; ")}${more}`;
   const event = { type: "Warning", reason: "DriftRepaired", action: "Apply", note } as const;
   events.record({ regarding: network, related: live, ...event });
 }
@@ -297,7 +297,7 @@ function refuseHeld({ clock }: ReconcileOptions, { kind, metadata }: KubeObject)
   const { name = "", deletionTimestamp = "", finalizers = [] } = metadata;
   if (clock.epochMs() - Date.parse(deletionTimestamp) < DELETION_MS) return;
   throw new TerminalError(
-    `${kind} ${name} is being deleted, and ${finalizers.join(", ")} holds it. It is made again once that finalizer is gone`,
+    `${kind} ${name} is being deleted, and ${finalizers.join(", ")} holds it. It is recreated once that finalizer is gone`,
   );
 }
 

@@ -31,7 +31,7 @@ export async function evictAsDecided(
   const { name: network, namespace } = gathered.facts.network;
   const name = podName(network, evict.member);
   const refused = `eviction of ${evict.podUID}`;
-  const budgetWords = `a disruption budget does not let ${evict.member} go now; tried again later`;
+  const budgetWords = `a disruption budget refuses the eviction of ${evict.member}; it is retried later`;
   // A budget lags behind every rollout for some seconds. If it keeps refusing, retry only every 30 s.
   if (options.streaks.lasts(refused) && !options.pace.isDue(refused)) {
     work.refusals.noteBudget(budgetWords);
@@ -64,7 +64,7 @@ export async function evictAsDecided(
   }
   const note = movedForDrain(gathered.facts).includes(evict.member)
     ? `stopped pod ${name} so that it leaves its cordoned worker`
-    : `stopped pod ${name} so that a current one takes its place`;
+    : `stopped pod ${name} so that an up-to-date one replaces it`;
   options.events.record({ ...event, type: "Normal", reason: "PodEvicted", note });
 }
 
@@ -75,7 +75,9 @@ export function refuseOldRuling(
   subject: string,
 ): void {
   if (clock.monotonicMs() - readAtMs <= RULING_MS) return;
-  throw new Error(`the API server is so slow that the ruling on ${subject} is too old to act on`);
+  throw new Error(
+    `the API server is so slow that the decision about ${subject} is too old to act on`,
+  );
 }
 
 /** Whether claim, key and genesis exist and are not being deleted. If not, the next reconcile reports DataAtRisk. */

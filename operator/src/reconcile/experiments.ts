@@ -67,7 +67,7 @@ export async function loadAddress(
   if (!file.ok || isLeftover(secret, network)) {
     const reason = file.ok ? "belongs to an earlier network" : file.reason;
     throw new TerminalError(
-      `Secret ${secret.metadata.name} ${reason}: delete it, and it is made anew`,
+      `Secret ${secret.metadata.name} ${reason}: delete it, and it is recreated`,
     );
   }
   return addressOf(publicKeyOf(file.seed), addressNetworkOf(network.spec.chain.profile));

@@ -77,7 +77,9 @@ describe("a fence", () => {
   it("stops one of four and not a second, and is lifted", async () => {
     await apply(fenced("val-2", "val-9"));
     expect(reasons()).toEqual(["Ready", "CommitsFresh", "Complete"]);
-    expect(bench.condition("Progressing").message).toContain("val-2 is fenced; val-9 is no member");
+    expect(bench.condition("Progressing").message).toContain(
+      "val-2 is fenced; val-9 is not a member",
+    );
     expect(status()).toMatchObject({ quorum: { margin: 0 }, version: { current: "1.4.0" } });
     await apply(fenced("val-2", "val-0"));
     expect(bench.cluster.evicted).toEqual(["demo-val-2-0"]);

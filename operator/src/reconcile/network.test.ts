@@ -70,7 +70,7 @@ describe("a network", () => {
     for (const act of [
       /^made keys/,
       /^applied/,
-      /^gave a permit/,
+      /^granted a permit/,
       /^stopped pod/,
       /^closed a permit/,
     ]) {

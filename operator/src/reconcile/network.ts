@@ -166,7 +166,7 @@ async function act(options: ReconcileOptions, gathered: Gathered, work: Work): P
     ...work,
     decision: { ...decision, applyWorkloads },
   });
-  await attempt("put labels of a pod back", () => keepPodLabels(options, gathered, object));
+  await attempt("restore the labels of a pod", () => keepPodLabels(options, gathered, object));
   await attempt("keep the groups", () => keepGroupObjects(options, gathered));
   if (!mayStop) return;
   if (!unwritten.has(decision.evict?.member ?? ""))
@@ -202,7 +202,7 @@ async function tellUnreadable(
   subject: { readonly network: NetworkHead; readonly object: NetworkObject },
   faults: string,
 ): Promise<void> {
-  const message = `this operator cannot read ${faults}. Correct it, or install the operator and the CRDs of one version. The members keep running, and nothing looks after them`;
+  const message = `this operator cannot read ${faults}. Correct it, or install the operator and the CRDs of one version. The members keep running, but are not managed`;
   await writeUnjudged(options, subject, { reason: "InvalidSpec", message });
   await letGo(options, subject.network);
 }

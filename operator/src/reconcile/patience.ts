@@ -19,7 +19,7 @@ const CALM_MS = 120_000;
 const NOT_CALM: Verdict = {
   status: "False",
   reason: "MemberFailing",
-  message: "a member has failed within the last two minutes; all work now",
+  message: "a member has failed within the last two minutes; all are healthy now",
 };
 
 const PASSING: ReadonlySet<Reason> = new Set([
@@ -32,7 +32,7 @@ const PASSING: ReadonlySet<Reason> = new Set([
   "ControllerBehind",
 ]);
 
-const SOON: Verdict = { status: "False", reason: "None", message: "nothing waits for long" };
+const SOON: Verdict = { status: "False", reason: "None", message: "nothing has waited for long" };
 
 const PATIENT = ["DisruptionBlocked", "ScaleRefused"] as const;
 

@@ -109,6 +109,6 @@ async function remove(
     if (isNotFound(error)) return;
     throw error;
   }
-  const note = `removed ${kind} ${name}: the network needs it no more`;
+  const note = `removed ${kind} ${name}: the network no longer needs it`;
   events.record({ regarding: object, type: "Normal", reason: "Removed", action: "Prune", note });
 }

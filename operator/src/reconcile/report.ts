@@ -71,7 +71,7 @@ async function tellOldCrd(
   { network, object }: Subject,
   { message: fault, resourceVersion = network.resourceVersion }: OldCrd,
 ): Promise<void> {
-  const message = `${fault}. Until then the operator changes nothing: members that run go on, and one that a task has stopped stays down`;
+  const message = `${fault}. Until then the operator changes nothing: running members continue, and one that a task has stopped stays down`;
   const subject = { network: { ...network, resourceVersion }, object };
   await writeUnjudged(options, subject, { reason: "CrdOutdated", message });
 }
@@ -125,7 +125,7 @@ function logPermits(
   const notIn = (list: readonly Disruption[]) => (permit: Disruption) =>
     !list.some(({ id }) => id === permit.id);
   for (const { id, member, kind } of next.filter(notIn(before))) {
-    journal.did("gave a permit to stop a member", { network, member, reason: `${kind} ${id}` });
+    journal.did("granted a permit to stop a member", { network, member, reason: `${kind} ${id}` });
   }
   for (const { id, member, kind } of before.filter(notIn(next))) {
     journal.did("closed a permit", { network, member, reason: `${kind} ${id}` });

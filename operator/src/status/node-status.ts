@@ -77,7 +77,7 @@ function readyVerdict(facts: Facts, subject: MemberFacts): Verdict {
     return { status: "False", reason: "Stopping", message: `pod ${pod.name} is being stopped` };
   }
   if (pod.halted) {
-    const message = `${pod.name} has ended for good (exit code 71): its log and \`timed halt show\` say why, and what to do before \`timed halt clear\``;
+    const message = `${pod.name} has halted permanently (exit code 71): its log and \`timed halt show\` say why, and what to do before \`timed halt clear\``;
     return { status: "False", reason: HALTED, message };
   }
   if (pod.running && crashes(facts, subject))
@@ -107,7 +107,7 @@ const NO_VOTE: Readonly<Partial<Record<Standing, string>>> = {
   New: "it joins: the chain does not know its key yet",
   Registered: "it joins: it is registered and not ready yet",
   Left: "it has left the chain",
-  Ejected: "evidence has ejected it: it signed two messages that exclude each other",
+  Ejected: "evidence has ejected it: it signed two conflicting messages",
 };
 
 function signingVerdict(facts: Facts, subject: MemberFacts, health: Health): Verdict {
@@ -122,7 +122,7 @@ function signingVerdict(facts: Facts, subject: MemberFacts, health: Health): Ver
   if (stopped !== undefined) return { ...stopped, reason: "NotSigning" };
   const answer = signingAnswer(facts, subject);
   if (answer === undefined) {
-    return { status: "Unknown", reason: "Unanswered", message: "the member does not answer" };
+    return { status: "Unknown", reason: "Unanswered", message: "the member does not respond" };
   }
   if (health.signing.has(subject.member.name)) {
     return {

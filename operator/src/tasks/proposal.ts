@@ -59,7 +59,7 @@ function rotationOf({ facts, findings, subject }: Scene): Proposal {
   const { member, standing, identity } = subject;
   const { name } = member;
   if (!isValidator(subject)) return refused(`${name} is a full node, and has no validator key`);
-  if (standing === "Unknown") return waiting("too few members tell who votes");
+  if (standing === "Unknown") return waiting("too few members report the validator set");
   if (standing !== "Voting") return refused(`${name} does not vote, or leaves`);
   if (listed === undefined || identity.state !== "Present")
     return waiting(`the key of ${name} is not known`);

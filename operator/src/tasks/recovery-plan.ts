@@ -34,7 +34,7 @@ export function recoveryOf(facts: Facts): Omit<TaskPlan, "genesisHash"> | TaskSt
     return refused("enough validators have their sign states, so there is nothing to recover");
   // The last block counts as fresh for some seconds after the loss.
   if (quorateVerdict(facts, health).status === "True") return waiting("blocks are still decided");
-  if (chain === undefined) return waiting("too few members tell who votes");
+  if (chain === undefined) return waiting("too few members report the validator set");
   if (chain.others > 0)
     return unsafe(
       `the chain has ${counted(chain.others, "external validator")}, whose votes nobody here can ask for`,

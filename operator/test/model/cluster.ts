@@ -12,7 +12,7 @@ export interface Pod {
   readonly createdAtMs: number;
   upAtMs: number;
   restarts: number;
-  /** It serves and does not sign. */
+  /** It is ready but does not sign. */
   isSick: boolean;
   /** Until then it is ready, and neither signs nor answers. */
   thawsAtMs: number;

@@ -96,7 +96,7 @@ describe("a region", () => {
   });
 
   it.each([
-    [{ links: [{ from: "eu", to: "us", delay: "40ms" }] }, "can be acted on"],
+    [{ links: [{ from: "eu", to: "us", delay: "40ms" }] }, "the spec is valid"],
     [{ links: [{ from: "eu", to: "ap", delay: "40ms" }] }, "a link names ap"],
     [{ preset: "aws-13" as const, regions: [{ name: "eu" }] }, "must have no regions"],
   ])("is where spec.latency %j looks for it", (latency, words) => {

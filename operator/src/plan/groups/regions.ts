@@ -16,7 +16,7 @@ export function latencyFault(spec: NetworkSpec): string | undefined {
   const regions = groupRegionsOf(spec).map((name) => ({ name, weight: 1 }));
   if (regions.length === 0) return mapFault(latency, latency.regions);
   if (latency.regions === undefined) return mapFault(latency, regions);
-  return "it must have no regions, because spec.validators.groups says where the validators stand";
+  return "it must have no regions, because spec.validators.groups assigns the validators' regions";
 }
 
 /** The region with the most voters, if it has more than may fail. */

@@ -72,7 +72,7 @@ it("is not called off by the word of one member, also where no other answers", (
   const alone = withMembers(facts, (each, i) => (i === 0 ? each : { ...each, answer: undefined }));
   const told = withStatus(alone, { upgrade: AWAITING, chain: { height: HEIGHT + 1 } });
   expect(plan(told).upgrade.status).toEqual(AWAITING);
-  expect(plan(told).verdicts.Progressing.message).toContain("too few validators answer");
+  expect(plan(told).verdicts.Progressing.message).toContain("too few validators respond");
 });
 
 it.each([

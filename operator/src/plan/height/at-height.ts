@@ -71,7 +71,7 @@ const calledOff = (stable: string): UpgradeDecision => ({
   status: { stable },
   progress: busy(
     "RollingOut",
-    `the upgrade at a height has ended; the members go on with ${stable}`,
+    `the upgrade at a height has ended; the members continue with ${stable}`,
   ),
 });
 
@@ -99,7 +99,7 @@ function afterSwitch(scene: Scene, { image, members: names }: Switched): Upgrade
   if (target === image) return switching(scene, names);
   if (!isBack && (!isPassed || standsStill(facts, health)))
     return preparing(scene, before) ?? switching(scene, names);
-  const message = `no member gets ${target}: ${image} ${isPassed ? "has decided" : "may decide"} blocks above height ${stopHeight}. Name ${image} again. Or take spec.upgrade.atHeight away: ${target} is then checked and tried on a canary`;
+  const message = `no member gets ${target}: ${image} ${isPassed ? "has decided" : "may decide"} blocks above height ${stopHeight}. Name ${image} again. Or remove spec.upgrade.atHeight: ${target} is then checked and tried on a canary`;
   const goesOn = switching({ ...scene, target: image }, names);
   return { status: goesOn.status, progress: rests("ImageWithheld", message) };
 }
@@ -135,7 +135,7 @@ function setText({ members, stopHeight, height }: Scene): string {
   return `${shareOf(set, members.length, "member", ["is", "are"])} set to stop after height ${stopHeight}; ${chain}`;
 }
 
-const NO_HEIGHT = "too few validators answer to tell the height of the chain";
+const NO_HEIGHT = "too few validators respond to determine the height of the chain";
 
 /** No member has the new image yet. A configured stop height stays, even if the image is held or not checked yet. */
 function approaching(scene: Scene): UpgradeDecision {
@@ -149,7 +149,7 @@ function approaching(scene: Scene): UpgradeDecision {
   const willStop =
     before.stopHeight === stopHeight && members.every((each) => isSetToStop(each, stopHeight));
   if ((height ?? 0) > stopHeight || (height === stopHeight && !willStop)) {
-    const message = `the chain reached height ${stopHeight} before all members were set to stop there, so they keep ${stable}. Name a later spec.upgrade.atHeight. Take it away where ${target} can run beside the old version`;
+    const message = `the chain reached height ${stopHeight} before all members were set to stop there, so they keep ${stable}. Name a later spec.upgrade.atHeight. Remove it if ${target} can run alongside the old version`;
     return { status: { stable }, progress: rests("HeightPassed", message) };
   }
   const kept = isSet ? { stable, stopHeight } : { stable };
@@ -190,7 +190,7 @@ function switching(scene: Scene, earlier: readonly string[]): UpgradeDecision {
   const failure = goesOn ? undefined : failureOf(facts, started);
   if (failure !== undefined) {
     const back = isPassed ? "" : `, or ${before.stable} again`;
-    const message = `${target} has failed after height ${stopHeight}: ${failure}. Name a corrected image${back}. Members that run get it only by a suspension: docs/operations/upgrading.md says how`;
+    const message = `${target} has failed after height ${stopHeight}: ${failure}. Name a corrected image${back}. Running members get it only through a suspension: docs/operations/upgrading.md says how`;
     return { status: { ...status, failure }, progress: rests("Degraded", message) };
   }
   const count = `${shareOf(started.length, members.length, "member", ["has", "have"])} ${target}`;
@@ -201,7 +201,7 @@ function switching(scene: Scene, earlier: readonly string[]): UpgradeDecision {
 
 function awaited(behind: MemberFacts | undefined, away: MemberFacts | undefined, height: number) {
   if (behind !== undefined)
-    return `until ${nameOf(behind)} has reached height ${height} with the old image. Bring it back, or take spec.upgrade.atHeight away`;
+    return `until ${nameOf(behind)} has reached height ${height} with the old image. Bring it back, or remove spec.upgrade.atHeight`;
   return away === undefined ? `for block ${height + 1}` : `until ${nameOf(away)} is ready`;
 }
 

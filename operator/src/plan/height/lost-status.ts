@@ -23,7 +23,7 @@ export function lostUpgrade({ network: { spec, status }, members }: Facts): Foun
   const target = imageName(spec.image);
   if (members.every(({ pod }) => pod === undefined)) {
     if (members.every(({ claim }) => (claim?.signsFor ?? "") === "")) return undefined;
-    const message = `no member is started: nothing shows whether the chain has reached height ${atHeight}, after which ${target} is to run. If it has, take spec.upgrade.atHeight away. If not, name the old image in the same change, and ask for the upgrade again once the network is Ready`;
+    const message = `no member is started: nothing shows whether the chain has reached height ${atHeight}, after which ${target} is to run. If it has, remove spec.upgrade.atHeight. If not, name the old image in the same change, and ask for the upgrade again once the network is Ready`;
     return { status: undefined, progress: { status: "False", reason: "ImageWithheld", message } };
   }
   const others = members.flatMap((each) => (isCurrent(each) ? [] : (each.pod ?? [])));
@@ -34,7 +34,7 @@ export function lostUpgrade({ network: { spec, status }, members }: Facts): Foun
   const switched = members.filter(({ pod }) => pod !== undefined && pod.image !== stable);
   const names = switched.map(({ member }) => member.name);
   const image = switched[0]?.pod?.image;
-  const message = `the upgrade at height ${atHeight} is taken up`;
+  const message = `the upgrade at height ${atHeight} is resumed`;
   return {
     status: {
       stable,

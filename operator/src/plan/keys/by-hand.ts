@@ -12,7 +12,7 @@ const COMMANDS = {
 const STATES = {
   Register: "is not known to the chain. If it is the right key",
   Begin: "is registered. To let it vote",
-  Exit: "is to leave. To take its place away for good",
+  Exit: "is to leave. To remove it from the validator set permanently",
 } as const;
 
 /**

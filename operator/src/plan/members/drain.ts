@@ -97,16 +97,16 @@ const WAYS: Readonly<Record<Cordon["way"], string>> = {
 const wayText = ({ member, worker, way, isDeleted }: Cordon) =>
   `worker ${worker} is ${isDeleted ? "deleted" : "cordoned"}, and ${member} ${WAYS[way]}`;
 
-const unseenText = (fault: string) => `cordons are not seen, because ${fault}`;
+const unseenText = (fault: string) => `cordons are unknown, because ${fault}`;
 
 /** Other reasons are reported by the rollout and by scaling. */
 function whyNotReplaced(facts: Facts, decision: Decision): string | undefined {
   const { cordons = [], cordonFault, members } = facts;
   if (cordonFault !== undefined)
-    return `${unseenText(cordonFault)}. Give the operator the rights of its chart, or set spec.disruption.onDrain to Wait`;
+    return `${unseenText(cordonFault)}. Grant the operator the permissions of its chart, or set spec.disruption.onDrain to Wait`;
   const stays = cordons.find(({ way }) => way === "Stay");
   if (stays !== undefined)
-    return `${stays.member} tolerates the cordon of worker ${stays.worker}, so its next pod could come back there. Take that toleration away`;
+    return `${stays.member} tolerates the cordon of worker ${stays.worker}, so its next pod could come back there. Remove that toleration`;
   const stuck = cordons.find(({ way }) => way === "Stuck");
   if (stuck !== undefined)
     return `${wayText(stuck)}. Use a StorageClass with volumeBindingMode WaitForFirstConsumer. To try another newcomer, give ${stuck.member} state Leave in spec.validators.members`;
@@ -140,10 +140,10 @@ function whichVoteLacks(facts: Facts, { verdicts, health }: Decision): string | 
   if (name === undefined || waiting === undefined) return undefined;
   const next =
     cordoned === undefined
-      ? `Mend ${name}`
+      ? `Fix ${name}`
       : cordoned.isDeleted
         ? `Restore ${name} on a new claim`
-        : `Uncordon worker ${cordoned.worker}, so that ${name} can get a new pod. Mend it, and drain again when it signs`;
+        : `Uncordon worker ${cordoned.worker}, so that ${name} can get a new pod. Fix it, and drain again when it signs`;
   return `${name} signs nothing, and without its vote ${waiting.member} cannot be replaced. ${next}`;
 }
 
@@ -155,10 +155,10 @@ function whyNotEvicted(facts: Facts, { budget }: Decision): string | undefined {
   const ready = inside.filter(({ pod }) => pod?.ready === true).map(({ member }) => member.name);
   const kept = facts.cordons?.find(({ member }) => ready.includes(member));
   if (kept === undefined || ready.length > minAvailableOf(budget)) return undefined;
-  const waits = `worker ${kept.worker} is cordoned, and no drain may take ${kept.member}`;
+  const waits = `worker ${kept.worker} is cordoned, and no drain may evict ${kept.member}`;
   const stranded = inside.find(lacksNode);
   if (stranded !== undefined)
-    return `${waits} while ${stranded.member.name} finds no node (${stranded.pod?.noNode}). Uncordon the worker, or give ${stranded.member.name} a place elsewhere`;
+    return `${waits} while ${stranded.member.name} finds no node (${stranded.pod?.noNode}). Uncordon the worker, or make ${stranded.member.name} schedulable elsewhere`;
   const away = inside.find(({ pod }) => pod?.ready !== true);
   return away === undefined
     ? `${waits}, because the chain cannot spare it now`

@@ -33,7 +33,7 @@ export async function restoreGenesis(
     type: "Warning",
     reason: "GenesisRestored",
     action: "RestoreGenesis",
-    note: `ConfigMap ${genesisName(gathered.facts.network.name)} was deleted under its chain: it is back as it was, genesis ${known.hash}`,
+    note: `ConfigMap ${genesisName(gathered.facts.network.name)} was deleted while its chain exists: it is restored unchanged, genesis ${known.hash}`,
   });
 }
 

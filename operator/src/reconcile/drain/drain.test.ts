@@ -283,7 +283,7 @@ describe("where cordons cannot be read", () => {
     bench.forbid("list", /\/nodes$/);
     bench.restart();
     await start(LOCAL, {});
-    expect(bench.condition("Progressing").message).toContain("cordons are not seen");
+    expect(bench.condition("Progressing").message).toContain("cordons are unknown");
     expect(["Ready", "DisruptionBlocked"].map((type) => bench.condition(type).status)).toEqual([
       "True",
       "False",
@@ -299,7 +299,7 @@ describe("where cordons cannot be read", () => {
     bench.restart();
     await beats(8);
     expect(chain().requests).toHaveLength(2);
-    expect(bench.condition("DisruptionBlocked").message).toContain("cordons are not seen");
+    expect(bench.condition("DisruptionBlocked").message).toContain("cordons are unknown");
   });
 });
 

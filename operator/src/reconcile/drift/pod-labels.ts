@@ -47,7 +47,7 @@ export async function keepPodLabels(
     await options.http.mergePatch(ref, { metadata: { resourceVersion, labels } });
     options.pace.note(uid);
     const reason = "somebody changed them";
-    options.journal.did("put labels back", { network: gathered.key, member: member.name, reason });
+    options.journal.did("restored labels", { network: gathered.key, member: member.name, reason });
     tellRepair(options, object, { live, drift });
   }
 }

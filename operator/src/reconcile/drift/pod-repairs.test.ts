@@ -40,7 +40,7 @@ describe("a pod whose labels somebody edits", () => {
     expect(labelsOf()).toEqual(before);
     expect(bench.cluster.evicted).toEqual([]);
     expect(bench.events.map(({ note }) => note)).toContainEqual(
-      expect.stringContaining(`put back Pod ${POD}: metadata.labels.${label}`),
+      expect.stringContaining(`repaired Pod ${POD}: metadata.labels.${label}`),
     );
     expect(bench.condition("Ready").status).toBe("True");
   });

@@ -174,7 +174,7 @@ describe("an edit of a child", () => {
       repaired += await bench.pass();
     }
     expect(repaired).toBe(1);
-    expect(bench.events.at(-1)?.note).toContain("put back Service demo-rpc: metadata.annotations");
+    expect(bench.events.at(-1)?.note).toContain("repaired Service demo-rpc: metadata.annotations");
   });
 
   it("of the genesis is told, and put back at the same pace", async () => {
@@ -185,7 +185,7 @@ describe("an edit of a child", () => {
     }
     expect(repaired).toBe(1);
     expect(bench.events.at(-1)?.note).toContain(
-      "put back ConfigMap demo-genesis: metadata.labels.timecoin.dev/network was changed by",
+      "repaired ConfigMap demo-genesis: metadata.labels.timecoin.dev/network was changed by",
     );
   });
 

@@ -88,7 +88,7 @@ export class Attempts {
     const pauseMs = backoffMs(times, { ...PAUSE, maxMs });
     const againMs = this.#clock.monotonicMs() + pauseMs;
     this.#refusals.set(keyOf(act), { error, times: times + 1, againMs });
-    this.#logger.warn({ act: act.what, error, pauseMs }, "refused: tried again after a pause");
+    this.#logger.warn({ act: act.what, error, pauseMs }, "refused: retrying after a pause");
   }
 }
 

@@ -200,6 +200,6 @@ async function ask(
 const responseTo = (call: ClientRequest, body?: string): Promise<IncomingMessage> =>
   new Promise((resolve, reject) => {
     call.on("response", resolve).on("error", reject);
-    call.on("close", () => reject(new Error("closed without an answer")));
+    call.on("close", () => reject(new Error("closed without a response")));
     call.end(body);
   });

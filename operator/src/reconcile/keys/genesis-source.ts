@@ -40,7 +40,7 @@ async function readSource({ http }: ReconcileOptions, facts: Facts, from: From):
   // The members get the copy without a byte order mark, which an older image refuses.
   const plain = text.replace(/^\uFEFF/, "");
   const parsed = parseGenesis(plain);
-  if (!parsed.ok) return { fault: `${file} is no genesis: ${parsed.reason}` };
+  if (!parsed.ok) return { fault: `${file} is not a valid genesis: ${parsed.reason}` };
   const { chainId, profile } = parsed.value;
   if (chainId !== spec.chain.id || profile !== spec.chain.profile)
     return {

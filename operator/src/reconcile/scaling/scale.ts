@@ -58,8 +58,8 @@ const REASON = {
 
 const WORDS = {
   Register: "is registered, and its bond is locked",
-  Begin: "is ready, and votes two blocks after the one that says so",
-  Exit: "leaves, and votes no more two blocks after the one that says so",
+  Begin: "is ready, and votes from two blocks after this request is committed",
+  Exit: "leaves, and stops voting two blocks after this request is committed",
 } as const satisfies Record<RequestKind, string>;
 
 /** The cache may lag behind the last reconcile, which may have granted a permit. */

@@ -59,7 +59,7 @@ export async function openFirstTreasury(
 
 /** Secrets are not watched, and polling more often would exceed the request budget of a refused network. */
 const NEXT_LOOK =
-  "The operator looks again within about four minutes, and at once when the spec changes";
+  "The operator checks again within about four minutes, and at once when the spec changes";
 
 /**
  * The treasury's entry in a new genesis. Its key is created here, unless the spec names one.
