@@ -67,7 +67,7 @@ const leaseHolder = () =>
     "holderIdentity"
   ];
 
-/** A running operator whose members can be made to hold their answers back. */
+/** A running operator whose members can be made to hold their responses back. */
 function startOperator() {
   const seen = { lists: 0, held: 0 };
   const release = Promise.withResolvers<void>();

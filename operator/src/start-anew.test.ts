@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 
 const MODULE = new URL("start-anew.ts", import.meta.url).href;
 
-/** Says its pid, and starts anew the first time. */
+/** Says its pid, and starts again the first time. */
 const PROGRAM = `
   const { ownIdentity, startAnew } = await import("${MODULE}");
   console.log(process.pid, process.argv.at(-1), ownIdentity("pod"));

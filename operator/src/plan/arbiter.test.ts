@@ -5,7 +5,7 @@ import { plan } from "./plan.ts";
 it.each([
   ["is being deleted", { deleting: true }],
   ["has just crashed", { running: false }],
-])("counts no validator whose pod %s, however young its last answer is", (_, fields) => {
+])("counts no validator whose pod %s, however young its last response is", (_, fields) => {
   const pod = podOf("demo", "val-1", { ready: false, ...fields });
   const facts = withMembers(healthyFacts(), (member, index) => {
     if (index === 0) return outdated(member);

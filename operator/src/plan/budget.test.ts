@@ -107,7 +107,7 @@ describe("a drain", () => {
 });
 
 describe("a rollout", () => {
-  it("may replace the validator that signs nothing by a spec that mends it", () => {
+  it("may replace the validator that signs nothing by a spec that fixes it", () => {
     for (const size of [4, 7, 10]) {
       const broken = notSigning(healthy(size), "val-1");
       const mended = change(broken, "val-1", (member) => ({

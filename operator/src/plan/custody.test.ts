@@ -71,7 +71,7 @@ describe("a new network", () => {
 });
 
 describe("what is lost", () => {
-  it("a validator's key is never made again once there is a genesis", () => {
+  it("a validator's key is never recreated once there is a genesis", () => {
     const decision = plan(without(healthyFacts(), "val-2", { identity: { state: "Missing" } }));
     expect(decision.createKeys).toEqual([]);
     expect(decision.verdicts.Accepted.reason).toBe("KeyMissing");
@@ -129,7 +129,7 @@ describe("what is lost", () => {
     expect(plan(holding("")).genesis.kind).toBe("Create");
   });
 
-  it("a genesis that this operator remembers is put back under its own data only", () => {
+  it("a genesis that this operator remembers is restored under its own data only", () => {
     const facts = (remembered: string): Facts => ({
       ...healthyFacts(),
       genesis: { state: "Missing", remembered },
@@ -175,7 +175,7 @@ describe("the first claim of a validator", () => {
     expect(plan(fresh).markClaims).toEqual(["val-1"]);
     expect(plan(healthyFacts()).markClaims).toEqual([]);
     expect(plan(without(fresh, "val-1", { answer: undefined })).markClaims).toEqual([]);
-    // A claim that a person made again is marked, too: it holds the data of this chain from now on.
+    // A claim that a person recreated is marked, too: it holds the data of this chain from now on.
     const again = { ...first, uid: "made-again" };
     expect(plan(without(fresh, "val-1", { claim: again })).markClaims).toEqual(["val-1"]);
   });

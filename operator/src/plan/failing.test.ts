@@ -67,7 +67,7 @@ const nowhere = podFactsOf({
   },
 });
 
-/** As its TimeCoinNode tells it. */
+/** As its TimeCoinNode reports it. */
 const podless = (agoMs: number): Partial<MemberFacts> => {
   const condition = { type: "Ready", status: "False", reason: "NoPod", message: "" } as const;
   const conditions = [{ ...condition, lastTransitionTime: at(agoMs) }];
@@ -112,7 +112,7 @@ describe("a network with a member that fails", () => {
     expect(plan(withStatus(facts, status)).verdicts.Ready.reason).toBe("MemberFailing");
   });
 
-  it("of more than 31 does not take a turn of a rollout for the failure that it still tells", () => {
+  it("of more than 31 does not take a turn of a rollout for the failure that it still reports", () => {
     const told = { type: "Ready", status: "False", reason: "MemberFailing", message: "" } as const;
     const reasonOf = (downMs: number, permits: readonly Disruption[], replicas = 32) => {
       const facts = withVal2({ ...podless(downMs), ...unready(downMs) }, permits, replicas);

@@ -108,7 +108,7 @@ describe("Quorate", () => {
     expect(Ready.reason).toBe("GenesisMismatch");
   });
 
-  it("is told late where it was True, and at once where it becomes True", () => {
+  it("is reported late where it was True, and at once where it becomes True", () => {
     const standing = (commitAgeMs: number, before: "True" | "False") => {
       const facts = withAnswers(4, (answer) => ({ ...answer, commitAgeMs }));
       return plan(withQuorate(facts, before)).verdicts.Quorate.status;

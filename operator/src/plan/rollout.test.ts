@@ -86,7 +86,7 @@ describe("rollout", () => {
     expect(plan(unseen).evict).toBeUndefined();
   });
 
-  it("takes no entry that somebody else wrote for a permit", () => {
+  it("takes no entry that someone else wrote for a permit", () => {
     const foreign = { ...permit("val-2"), id: "mine" };
     const down = changing(healthyFacts(), "val-2", silent);
     const decision = plan(withStatus(down, { disruptions: [foreign] }));
@@ -129,7 +129,7 @@ describe("rollout", () => {
     expect(decision.verdicts.DisruptionBlocked).toMatchObject({ status: "True", reason });
   });
 
-  it("grants nothing while the member itself objects or does not answer", () => {
+  it("grants nothing while the member itself objects or does not respond", () => {
     const objecting = withMembers(withMembers(healthyFacts(), outdated), (member) => ({
       ...member,
       safety: { ageMs: 10, safe: false, reason: "too few sign" },
@@ -151,7 +151,7 @@ describe("rollout", () => {
     expect(decision.verdicts.DisruptionBlocked.message).toContain("can never spare one");
   });
 
-  it("replaces pods that do not run without asking, one a pass, so that a fix can roll", () => {
+  it("replaces pods that do not run without asking, one a reconcile, so that a fix can roll", () => {
     const stuck = withMembers(healthyFacts(), (member) => ({
       ...silent(patched(outdated(member))),
       pod: podOf("demo", member.member.name, {

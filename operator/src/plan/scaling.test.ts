@@ -173,7 +173,7 @@ describe("fewer validators", () => {
   });
 });
 
-/** The last answers of these members are three seconds old. */
+/** The last responses of these members are three seconds old. */
 const late = (facts: Facts, ...names: readonly string[]): Facts =>
   withMembers(facts, (each) =>
     names.includes(each.member.name) && each.answer !== undefined
@@ -185,7 +185,7 @@ describe("a change of the set waits", () => {
   it.each([
     ["a leave", scaled(7, 6)],
     ["a join", standing(scaled(8, 8), "val-7", "Registered")],
-  ])("for fresh answers, and asks for them: %s just after two of seven froze", (_, facts) => {
+  ])("for fresh responses, and asks for them: %s just after two of seven froze", (_, facts) => {
     const frozen = late(facts, "val-0", "val-1");
     expect(plan(frozen)).toMatchObject({ scale: undefined, needsFreshAnswers: true });
     expect(refusalOf(frozen)).toBe("ProbeUnanswered");

@@ -47,7 +47,7 @@ describe("a good image", () => {
     expect(world.tags).toEqual(all(OLD));
   });
 
-  it("reaches all members of a chain that stands", () => {
+  it("reaches all members of a chain that is halted", () => {
     const world = new World(4);
     for (const index of [0, 1, 2, 3]) world.crash(index, 1e9);
     world.setTag("good");
@@ -144,7 +144,7 @@ it.each(["Preparing", "Rolling"] as const)("stays at %s while the genesis is gon
   );
 });
 
-it("tells of a failed canary during a pause, and promises no rollback", () => {
+it("reports a failed canary during a pause, and promises no rollback", () => {
   const world = upgraded("good", { hold: true });
   world.change({ paused: true });
   world.crash(0, 1_000);

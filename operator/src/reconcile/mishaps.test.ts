@@ -1,5 +1,5 @@
 // Mishaps in any order, while specs change and operators come and go: the operator itself never loses what
-// cannot be made again, and never makes another in its place.
+// cannot be recreated, and never makes another in its place.
 
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";

@@ -33,7 +33,7 @@ const PodSpec = z.object({ containers: z.array(z.object({ args: z.array(z.string
 const StatefulSetSpec = z.object({ template: z.object({ spec: PodSpec }) });
 
 describe("a network", () => {
-  it("comes up, is Ready, and another pass writes nothing", async () => {
+  it("comes up, is Ready, and another reconcile writes nothing", async () => {
     bench.applyNetwork();
     await bench.converge();
     expect(bench.names("Secret")).toEqual([
@@ -58,7 +58,7 @@ describe("a network", () => {
     expect(reasons()).toContain("GenesisCreated");
   });
 
-  it("tells every act in the log, with network, member and reason", async () => {
+  it("logs every action, with network, member and reason", async () => {
     bench.applyNetwork({ spec: image("1.4.0") });
     await bench.converge();
     bench.applyNetwork({ spec: image("1.5.0") });
@@ -204,7 +204,7 @@ describe("a sign state", () => {
     expect(bench.condition("Progressing").reason).toBe("Complete");
   });
 
-  it("is never begun on a claim that is made again, nor twice on the first", async () => {
+  it("is never begun on a claim that is recreated, nor twice on the first", async () => {
     bench.applyNetwork();
     await bench.converge();
     const claim = bench.object("PersistentVolumeClaim", "demo-val-2-data");
@@ -228,7 +228,7 @@ describe("a sign state", () => {
 });
 
 describe("losses", () => {
-  it("a deleted TimeCoinNode is made again and nobody leaves", async () => {
+  it("a deleted TimeCoinNode is recreated and nobody leaves", async () => {
     bench.applyNetwork();
     await bench.converge();
     bench.remove("TimeCoinNode", "demo-val-2");
@@ -237,7 +237,7 @@ describe("losses", () => {
     expect(bench.cluster.evicted).toEqual([]);
   });
 
-  it("a member that has halted for good is named, once", async () => {
+  it("a member that has halted permanently is named, once", async () => {
     bench.applyNetwork();
     await bench.converge();
     bench.cluster.halt("demo-val-2-0");
@@ -249,7 +249,7 @@ describe("losses", () => {
     expect(reasons().filter((reason) => reason === "Halted")).toHaveLength(1);
   });
 
-  it("a StatefulSet deleted under its pod is made again, and the pod stays", async () => {
+  it("a StatefulSet deleted under its pod is recreated, and the pod stays", async () => {
     bench.applyNetwork();
     await bench.converge();
     bench.remove("StatefulSet", "demo-val-2");
@@ -258,7 +258,7 @@ describe("losses", () => {
     expect(bench.cluster.evicted).toEqual([]);
   });
 
-  it("a lost claim is not replaced by an empty one, and a lost key is not made again", async () => {
+  it("a lost claim is not replaced by an empty one, and a lost key is not recreated", async () => {
     bench.applyNetwork();
     await bench.converge();
     bench.remove("PersistentVolumeClaim", "demo-val-2-data");
@@ -285,7 +285,7 @@ describe("losses", () => {
     }
     bench.restart();
     await bench.converge();
-    // The network that ran the chain waits for its claims: somebody may be moving their volumes.
+    // The network that ran the chain waits for its claims: someone may be moving their volumes.
     expect(bench.condition("Accepted").reason).toBe("StateLost");
     expect(bench.object("ConfigMap", "demo-genesis")?.data).toEqual(genesis?.data);
     const { uid = "" } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};

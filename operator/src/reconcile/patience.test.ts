@@ -9,7 +9,7 @@ const FAILING = {
   message: "val-1 is not ready",
 } as const;
 
-/** The told status of Ready, for passes that are a minute apart. "x" is a pass with a failing member. */
+/** The reported status of Ready, for reconciles that are a minute apart. "x" is a reconcile with a failing member. */
 function toldOf(replicas: number, passes: string): string[] {
   const well = plan(healthyFacts({ spec: { validators: { replicas } } }));
   const failing = { ...well, verdicts: { ...well.verdicts, Ready: FAILING } };
@@ -20,7 +20,7 @@ function toldOf(replicas: number, passes: string): string[] {
   });
 }
 
-it("tells a failing member of a large network at once, and Ready two minutes after the last one", () => {
+it("reports a failing member of a large network at once, and Ready two minutes after the last one", () => {
   expect(toldOf(32, ".x.x..")).toEqual(["True", "False", "False", "False", "False", "True"]);
 });
 
@@ -32,7 +32,7 @@ it("does not delay the first Ready of a large network, nor any of a small one", 
 it.each([
   [32, ["True", "False", "False", "False", "True"]],
   [31, ["True", "False", "True", "True", "True"]],
-])("with %i validators, a short standstill is told as %j", (replicas, told) => {
+])("with %i validators, a short halt is reported as %j", (replicas, told) => {
   const well = plan(healthyFacts({ spec: { validators: { replicas } } }));
   const Quorate = { status: "False", reason: "NoRecentCommit", message: "no block" } as const;
   const halted = { ...well, verdicts: { ...well.verdicts, Quorate } };

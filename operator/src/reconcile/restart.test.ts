@@ -41,7 +41,7 @@ describe("kubectl rollout restart", () => {
     await restart("val-2", MORNING);
     await bench.converge();
     expect(bench.cluster.evicted).toEqual(["demo-val-2-0"]);
-    // What the user asked for is no damage that the operator mends.
+    // What the user asked for is no damage that the operator fixes.
     expect(bench.events.map(({ reason }) => reason)).not.toContain("DriftRepaired");
     expect(annotationsOf("demo-val-2-0")?.[KUBECTL]).toBe(MORNING);
     await restart("val-2", NOON);

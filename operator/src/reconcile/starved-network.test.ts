@@ -1,5 +1,5 @@
-// Fifty members on machines that have no time for them: most questions go unanswered, blocks come late. The
-// status that is written stays calm, and a chain that really stands is told.
+// Fifty members on machines that have no time for them: most requests go unanswered, blocks come late. The
+// status that is written stays calm, and a chain that really halts is reported.
 
 import { describe, expect, it } from "vitest";
 import { GENESIS_HASH, healthyFacts, withMembers, withStatus } from "../../test/facts-fixture.ts";
@@ -35,7 +35,7 @@ class StarvedNetwork {
   #committedAtMs = this.clock.epochMs();
   #nextBlockMs = 0;
   isStanding = false;
-  /** So many members answer nothing. */
+  /** So many members do not respond. */
   silent = 0;
   status: NetworkStatus = {};
   readonly turns: string[] = [];
@@ -69,7 +69,7 @@ class StarvedNetwork {
     void this.#collector.run(this.#stop.signal);
   }
 
-  /** Three seconds in the mean, and a third of the questions find nobody at all. */
+  /** Three seconds in the mean, and a third of the requests find nobody at all. */
   async #answer(member: string, budgetMs: number): Promise<NodeAnswer | undefined> {
     const isStalled = this.#random() < 1 / 3 || Number(member.replace("val-", "")) < this.silent;
     const tookMs = isStalled ? budgetMs : -3_000 * Math.log(1 - this.#random());
@@ -136,7 +136,7 @@ class StarvedNetwork {
 }
 
 describe("a network of 50 starved members", () => {
-  it("has a calm status for ten minutes, and says so once the chain stands", async () => {
+  it("has a calm status for ten minutes, and says so once the chain is halted", async () => {
     const network = new StarvedNetwork();
     await network.seconds(60);
     network.turns.length = 0;
@@ -157,7 +157,7 @@ describe("a network of 50 starved members", () => {
     await network.end();
   });
 
-  it("says once that the chain stands, while the members that answer are now a quorum and now none", async () => {
+  it("says once that the chain is halted, while the members that respond are now a quorum and now none", async () => {
     const network = new StarvedNetwork();
     await network.seconds(30);
     network.isStanding = true;

@@ -25,7 +25,7 @@ const members = () =>
     .map(podFactsOf);
 const tags = () => [...new Set(members().map(({ image }) => image.split(":")[1]))];
 
-/** Until the operator rests; the reason. `between` runs before each pass. */
+/** Until the operator rests; the reason. `between` runs before each reconcile. */
 async function upgrade(tag: string, atHeight: number, between = () => {}): Promise<string> {
   const image = { repository: "registry.example/timed", tag };
   bench.applyNetwork({ spec: { fullNodes, image, upgrade: { atHeight } } });

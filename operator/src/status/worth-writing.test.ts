@@ -186,7 +186,7 @@ describe("the first status of a member that starts", () => {
   });
 });
 
-describe("the statuses of members in one pass", () => {
+describe("the statuses of members in one reconcile", () => {
   const due = Array.from({ length: 10 }, (_, place) => place);
   const ready = plan(healthyFacts());
   const starting = plan(withMembers(healthyFacts(), (member) => ({ ...member, pod: undefined })));

@@ -66,7 +66,7 @@ it.each([
   expect(verdicts.Ready).toMatchObject({ status: "False", reason: "HeightPassed" });
 });
 
-it("is not called off by the word of one member, also where no other answers", () => {
+it("is not called off by the word of one member, even if no other responds", () => {
   const facts = atHeight(AWAITING, (i) => ({ answer: { height: i === 0 ? HEIGHT + 1 : 900 } }));
   expect(plan(facts).upgrade.status).toEqual(AWAITING);
   const alone = withMembers(facts, (each, i) => (i === 0 ? each : { ...each, answer: undefined }));
@@ -129,7 +129,7 @@ it.each([
   expect(verdicts.Progressing.reason).toBe(reason);
 });
 
-it("tells in a pause how many are set to stop", () => {
+it("reports in a pause how many are set to stop", () => {
   const facts = atHeight(AWAITING, (i) => ({
     pod: { stopHeight: HEIGHT + i },
     answer: { height: 900 },
@@ -138,7 +138,7 @@ it("tells in a pause how many are set to stop", () => {
   expect(Progressing.message).toMatch(/spec.paused.*1 of 4 members is set to stop/);
 });
 
-it("tells why no member is set to stop", () => {
+it("reports why no member is set to stop", () => {
   const spec = { image, validators: { replicas: 3 }, upgrade: { atHeight: 2_000 } };
   const facts = healthyFacts({ spec, status: { upgrade: { ...AWAITING, stopHeight: 2_000 } } });
   const { Progressing } = plan(withMembers(facts, outdated)).verdicts;
@@ -153,7 +153,7 @@ it("sets nobody to stop before the image has passed its check, nor while it is h
   expect(statusWith({ prepare: false })?.stopHeight).toBe(2_000);
 });
 
-it("tells of an image that runs and decides no block", () => {
+it("reports an image that runs and decides no block", () => {
   const reasonAfter = (ms: number) => {
     const pod = { image: target, createdAtMs: NOW_MS - ms };
     return plan(atHeight(switched(ALL), () => ({ pod }))).verdicts.Progressing.reason;
@@ -177,7 +177,7 @@ it("finds by the pods how far it has come where the status is lost, and begins n
   expect(decision.disruptions).toEqual([]);
 });
 
-it("writes no workload in the pass that finds the status lost, and keeps the stop in the next", () => {
+it("writes no workload in the reconcile that finds the status lost, and keeps the stop in the next", () => {
   const lost = withMembers(
     atHeight(undefined, (i) => ({ pod: { running: i !== 0 } })),
     (each, i) => ({ ...outdated(each), ...(i === 1 ? { workload: each.workload } : {}) }),

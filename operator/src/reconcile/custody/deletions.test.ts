@@ -1,4 +1,4 @@
-// What somebody deletes under a living network, and a network that comes back under its name.
+// What someone deletes under a living network, and a network that comes back under its name.
 
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { OperatorBench, OWNED } from "../../../test/operator-bench.ts";
@@ -82,7 +82,7 @@ describe("a claim that is being deleted", () => {
   });
 });
 
-it("a TimeCoinNode that is being deleted is told, and its member is not evicted", async () => {
+it("a TimeCoinNode that is being deleted is reported, and its member is not evicted", async () => {
   bench.applyNetwork();
   await bench.converge();
   bench.markDeleted("TimeCoinNode", "demo-val-0");
@@ -110,7 +110,7 @@ describe("a genesis", () => {
     }
   });
 
-  it("that is deleted under its chain is put back as it was", async () => {
+  it("that is deleted under its chain is restored as it was", async () => {
     bench.applyNetwork();
     await bench.converge();
     const before = bench.object("ConfigMap", "demo-genesis");

@@ -1,4 +1,4 @@
-// Claims and a genesis that belong to another chain than the network's: they are told, and none is lost.
+// Claims and a genesis that belong to another chain than the network's: they are reported, and none is lost.
 
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { NetworkFields } from "../../../test/facts-fixture.ts";
@@ -59,7 +59,7 @@ it("a network that is applied again and does not run keeps its genesis while its
   expect(genesisText()).toBe(genesis);
 });
 
-describe("a chain that is begun anew with the same keys", () => {
+describe("a chain that is begun again with the same keys", () => {
   it("does not take the genesis of the one before, and keeps its own", async () => {
     const data = { "genesis.json": genesisText() };
     await applyAnew(WITH_FULL_NODE, claims());
@@ -77,7 +77,7 @@ describe("a chain that is begun anew with the same keys", () => {
     expect(bench.condition("Ready").status).toBe("True");
   });
 
-  it("names a full node whose old claim somebody has put back", async () => {
+  it("names a full node whose old claim someone has restored", async () => {
     const annotations = { "timecoin.dev/signs-for": String(toldHash()) };
     await applyAnew(WITH_FULL_NODE, claims());
     // Such a node refuses to start.

@@ -106,7 +106,7 @@ describe("drift", () => {
     ]);
   });
 
-  it("is a command that somebody adds to the node, and its removal keeps a sidecar", () => {
+  it("is a command that someone adds to the node, and its removal keeps a sidecar", () => {
     const containers = { 'k:{"name":"timed"}': { "f:command": {} } };
     const added = { "f:spec": { "f:template": { "f:spec": { "f:containers": containers } } } };
     const ours = entry("timecoin-operator", "Apply", owned());
@@ -137,7 +137,7 @@ describe("drift", () => {
     ]);
   });
 
-  it("has nobody's name where a field was removed, and no field where all is somebody else's", () => {
+  it("has nobody's name where a field was removed, and no field where all is someone else's", () => {
     const ours = entry("timecoin-operator", "Apply", owned({ container: { ".": {} } }));
     const fields = driftOf(intent, live(ours)).map(({ field }) => field);
     expect(fields).toContain("spec.template.spec.containers[timed].image");

@@ -1,4 +1,4 @@
-// What somebody else changes of a member's pod, or of the template that it is made from.
+// What someone else changes of a member's pod, or of the template that it is made from.
 
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { OperatorBench } from "../../../test/operator-bench.ts";
@@ -13,7 +13,7 @@ beforeEach(async () => {
 });
 afterEach(() => bench.close());
 
-describe("a pod whose labels somebody edits", () => {
+describe("a pod whose labels someone edits", () => {
   const POD = "demo-val-1-0";
   const labelsOf = () => bench.object("Pod", POD)?.metadata.labels;
   /** A member without a pod is looked for after some seconds. */
@@ -57,7 +57,7 @@ describe("a pod whose labels somebody edits", () => {
   it.each([
     ["timecoin.dev/role", "FullNode"],
     ["timecoin.dev/network", null],
-  ])("is told by every pass where %s may not be put back", async (label, value) => {
+  ])("is reported by every reconcile where %s may not be restored", async (label, value) => {
     await bench.patchForeign("Pod", POD, { metadata: { labels: { [label]: value } } });
     bench.forbid("patch", /\/pods\//);
     await waitForSearch();
@@ -68,7 +68,7 @@ describe("a pod whose labels somebody edits", () => {
     }
   });
 
-  it("is left alone where it is a stranger's pod of that name", async () => {
+  it("is left alone where it is a foreign pod of that name", async () => {
     bench.change("Pod", POD, (pod) => ({
       ...pod,
       metadata: { ...pod.metadata, labels: { app: "mine" } },
@@ -79,7 +79,7 @@ describe("a pod whose labels somebody edits", () => {
   });
 });
 
-describe("a pod whose configuration somebody edits", () => {
+describe("a pod whose configuration someone edits", () => {
   it("is replaced through the arbiter, because its next container would start with it", async () => {
     const annotations = { "timecoin.dev/config": "rpc: {}" };
     await bench.patchForeign("Pod", "demo-val-1-0", { metadata: { annotations } });
@@ -90,7 +90,7 @@ describe("a pod whose configuration somebody edits", () => {
   });
 });
 
-describe("a pod that was made from a template that somebody had changed", () => {
+describe("a pod that was made from a template that someone had changed", () => {
   it("is replaced through the arbiter, and the others stay", async () => {
     const set = bench.object("StatefulSet", "demo-val-1");
     const template = structuredClone(set?.spec?.["template"]) as {
@@ -146,7 +146,7 @@ describe("a member that does not run", () => {
     state: { waiting: { reason } },
   });
 
-  it("is told with what somebody has added to its StatefulSet", async () => {
+  it("is reported with what someone has added to its StatefulSet", async () => {
     const initContainers = [{ name: "mine", image: "nope:1" }];
     await bench.patchForeign("StatefulSet", "demo-val-1", {
       spec: { template: { spec: { initContainers } } },

@@ -1,4 +1,4 @@
-// What somebody else changes or removes under a living network, one thing at a time: it is put back, refused
+// What someone else changes or removes under a living network, one thing at a time: it is restored, refused
 // by the API server, or reported. Never is a network Ready beside a child that is not as it should be.
 
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -77,7 +77,7 @@ describe("an edit of a child", () => {
     ["Service", "demo-rpc", "metadata.labels", labels(null)],
     ["PersistentVolumeClaim", "demo-val-1-data", "metadata.labels", labels(null)],
     ["StatefulSet", "demo-val-1", "metadata.labels", labels("other")],
-  ])("%s %s: %s is put back, with a word who did it", async (kind, name, field, patch) => {
+  ])("%s %s: %s is restored, and the Event names who did it", async (kind, name, field, patch) => {
     const before = withoutBooks(kind, name);
     await edit(kind, name, patch);
     expect(withoutBooks(kind, name)).not.toEqual(before);
@@ -90,7 +90,7 @@ describe("an edit of a child", () => {
     expect(await bench.pass()).toBe(0);
   });
 
-  it("that renumbers a port is put back, although an apply alone is refused", async () => {
+  it("that renumbers a port is restored, although an apply alone is refused", async () => {
     const portsOf = () => bench.object("Service", "demo-rpc")?.spec?.["ports"];
     const before = portsOf();
     const port = { name: "rpc", port: 1, targetPort: 1 };
@@ -156,7 +156,7 @@ describe("an edit of a child", () => {
     expect(bench.object("Service", "demo-rpc")?.metadata.annotations).toMatchObject(annotations);
   });
 
-  it("that somebody makes again and again is put back every half minute", async () => {
+  it("that someone makes again and again is restored every half minute", async () => {
     let repaired = 0;
     for (let i = 0; i < 10; i++) {
       await edit("Service", "demo-rpc", { spec: { selector: { app: "mine" } } });
@@ -167,7 +167,7 @@ describe("an edit of a child", () => {
     expect(await bench.pass()).toBe(1);
   });
 
-  it("of the operator's own annotation is told, and put back at the same pace", async () => {
+  it("of the operator's own annotation is reported, and restored at the same pace", async () => {
     let repaired = 0;
     for (let i = 0; i < 5; i++) {
       await edit("Service", "demo-rpc", { metadata: { annotations: null } });
@@ -177,7 +177,7 @@ describe("an edit of a child", () => {
     expect(bench.events.at(-1)?.note).toContain("repaired Service demo-rpc: metadata.annotations");
   });
 
-  it("of the genesis is told, and put back at the same pace", async () => {
+  it("of the genesis is reported, and restored at the same pace", async () => {
     let repaired = 0;
     for (let i = 0; i < 5; i++) {
       await edit("ConfigMap", "demo-genesis", labels("other"));
@@ -189,7 +189,7 @@ describe("an edit of a child", () => {
     );
   });
 
-  it("whose repair is refused is told until it is taken, without a turn between the tries", async () => {
+  it("whose repair is refused is reported until it is taken, without a turn between the tries", async () => {
     await edit("Service", "demo-rpc", { metadata: { labels: { "timecoin.dev/network": "x" } } });
     bench.fake.admission = ({ kind }) => (kind === "Service" ? "not on a Sunday" : undefined);
     for (let i = 0; i < 5; i++) {
@@ -214,7 +214,7 @@ describe("a child that is deleted", () => {
     ["ServiceAccount", "demo-node"],
     ["TimeCoinNode", "demo-val-1"],
     ["ConfigMap", "demo-genesis"],
-  ])("%s %s is made again as it was, and no pod is stopped", async (kind, name) => {
+  ])("%s %s is recreated as it was, and no pod is stopped", async (kind, name) => {
     const before = withoutBooks(kind, name);
     bench.remove(kind, name);
     await bench.converge();
@@ -225,7 +225,7 @@ describe("a child that is deleted", () => {
     expect(told.map(({ note }) => note)).toEqual([expect.stringContaining(`${kind} ${name}`)]);
   });
 
-  it("by the operator, or with an earlier network, is no news when it is made again", async () => {
+  it("by the operator, or with an earlier network, gets no Event when it is recreated", async () => {
     for (const replicas of [1, 0, 1]) {
       bench.applyNetwork({ spec: { fullNodes: [{ name: "rpc", replicas }] } });
       await bench.converge();
@@ -238,8 +238,8 @@ describe("a child that is deleted", () => {
   });
 });
 
-describe("a status that somebody else writes", () => {
-  it("loses an expiry that the spec does not have in the next pass", async () => {
+describe("a status that someone else writes", () => {
+  it("loses an expiry that the spec does not have in the next reconcile", async () => {
     const ref = { kind: KINDS.TimeCoinNetwork, namespace: NAMESPACE, name: "demo" };
     const status = { expiresAt: "2030-01-01T00:00:00Z" };
     await clientOf(bench.fake).mergePatchStatus(ref, { status });

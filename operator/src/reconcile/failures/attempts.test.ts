@@ -21,20 +21,23 @@ describe("Attempts", () => {
   it.each([
     ["the API server refuses", refusal],
     ["waits for a person", new TerminalError("no")],
-  ])("tries what %s nine times in ten minutes of passes, one log line each", async (_, error) => {
-    const { clock, lines, attempts } = bench();
-    let tries = 0;
-    for (let second = 0; second < TEN_MINUTES; second++) {
-      const attempt = attempts.run(ACT, async () => {
-        tries += 1;
-        throw error;
-      });
-      await expect(attempt).rejects.toBe(error);
-      await clock.advance(1_000);
-    }
-    expect(tries).toBe(9);
-    expect(lines).toHaveLength(9);
-  });
+  ])(
+    "tries what %s nine times in ten minutes of reconciles, one log line each",
+    async (_, error) => {
+      const { clock, lines, attempts } = bench();
+      let tries = 0;
+      for (let second = 0; second < TEN_MINUTES; second++) {
+        const attempt = attempts.run(ACT, async () => {
+          tries += 1;
+          throw error;
+        });
+        await expect(attempt).rejects.toBe(error);
+        await clock.advance(1_000);
+      }
+      expect(tries).toBe(9);
+      expect(lines).toHaveLength(9);
+    },
+  );
 
   it("takes a timeout for a refusal once it has lasted half a minute", async () => {
     const { clock, lines, attempts } = bench();
@@ -49,7 +52,7 @@ describe("Attempts", () => {
     expect(lines).toHaveLength(5);
   });
 
-  it("tries another intent at once, and starts its pause anew after a success", async () => {
+  it("tries another intent at once, and starts its pause again after a success", async () => {
     const { clock, attempts } = bench();
     const fail = async () => {
       throw refusal;

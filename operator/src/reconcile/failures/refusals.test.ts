@@ -47,7 +47,7 @@ it.each([
   expect(bench.condition("Ready")).toMatchObject(REFUSED);
 });
 
-it("a Secret that may not be read is told once, until it may", async () => {
+it("a Secret that may not be read is reported once, until it may", async () => {
   bench.forbid("get", /secrets/);
   bench.later(5_000);
   const before = bench.writes;
@@ -59,7 +59,7 @@ it("a Secret that may not be read is told once, until it may", async () => {
   expect(bench.condition("Ready").status).toBe("True");
 });
 
-it("a refused deletion at the end of the ttl is told, and not sent at every pass", async () => {
+it("a refused deletion at the end of the ttl is reported, and not sent at every reconcile", async () => {
   bench.forbid("delete", /timecoinnetworks/);
   bench.makeOld();
   await apply({ ttl: "1h" });
@@ -67,7 +67,7 @@ it("a refused deletion at the end of the ttl is told, and not sent at every pass
   expect(bench.fake.seen.filter(({ verb }) => verb === "delete")).toHaveLength(1);
 });
 
-it("a refused status of a member is told by the network", async () => {
+it("a refused status of a member is reported by the network", async () => {
   bench.forbid("apply", /timecoinnodes.*status/);
   bench.cluster.halt("demo-val-0-0");
   await bench.converge();
@@ -89,7 +89,7 @@ it("nothing is made for a new group whose StorageClass does not exist", async ()
 
 const EVICTIONS = { verb: "evict", times: Number.POSITIVE_INFINITY } as const;
 
-it("a budget that refuses an eviction for a minute is told, until it gives way", async () => {
+it("a budget that refuses an eviction for a minute is reported, until it gives way", async () => {
   const details = { causes: [{ reason: "DisruptionBudget" }] };
   bench.fake.faults.inject(EVICTIONS, {
     type: "status",
@@ -110,7 +110,7 @@ it("a budget that refuses an eviction for a minute is told, until it gives way",
   expect(bench.condition("DisruptionBlocked").status).toBe("False");
 });
 
-it("a pod under two budgets is told, and a budget that has nobody to keep still goes", async () => {
+it("a pod under two budgets is reported, and a budget that has nobody to keep still goes", async () => {
   const budgets = bench.names("PodDisruptionBudget");
   const claim = ["PersistentVolumeClaim", "demo-val-3-data"] as const;
   const whole = bench.object(...claim);

@@ -1,4 +1,4 @@
-// An API server that fails for one kind and answers otherwise. What lasts is told, and what passes is not.
+// An API server that fails for one kind and answers otherwise. What lasts is reported, and what passes is not.
 import { afterEach, beforeEach, expect, it } from "vitest";
 import type { Fault, Verb } from "../../../test/fake-apiserver/faults.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
@@ -18,7 +18,7 @@ const BROKEN: Fault = { type: "status", status: 504, reason: "Timeout" };
 const WEBHOOK: Fault = { ...BROKEN, status: 500, message: 'failed calling webhook "policy"' };
 const times = Number.POSITIVE_INFINITY;
 
-/** A pass each ten seconds. Returns what Ready said after each. */
+/** A reconcile each ten seconds. Returns what Ready said after each. */
 async function passes(count: number): Promise<readonly string[]> {
   const said: string[] = [];
   for (let i = 0; i < count; i++) {
@@ -44,7 +44,7 @@ it.each<[string, Verb, RegExp, () => void]>([
   ["an eviction", "evict", /pods/, roll],
   ["the change of an owner", "patch", /configmaps/, own],
   ["a member's status", "apply", /nodes.*status/, () => bench.remove("Pod", "demo-val-1-0")],
-])("%s that keeps failing is told, until it works", async (_, verb, path, happen) => {
+])("%s that keeps failing is reported, until it works", async (_, verb, path, happen) => {
   bench.fake.faults.inject({ verb, path, times }, BROKEN);
   happen();
   expect((await passes(12)).join()).toMatch(/^(True,){3,}(False,)+False$/);
@@ -90,7 +90,7 @@ it("a webhook that is away costs fewer than 20 requests and 20 log lines in ten 
   const before = { requests: bench.fake.seen.length, lines: bench.lines.length };
   let failed = 0;
   for (let passedMs = 0; passedMs < 600_000; ) {
-    // As the work queue does: a pass at rest, or one after the pause of a failure. Each failure is a log line.
+    // As the work queue does: a reconcile at rest, or one after the pause of a failure. Each failure is a log line.
     const pauseMs = await bench.pass().then(
       () => 10_000,
       ({ retryAfterMs = 0 }: KubeError) =>
@@ -106,7 +106,7 @@ it("a webhook that is away costs fewer than 20 requests and 20 log lines in ten 
   expect(bench.lines.length - before.lines + failed).toBeLessThan(20);
 });
 
-it("a cache that cannot be filled again is told", async () => {
+it("a cache that cannot be filled again is reported", async () => {
   const path = /\/services$/;
   bench.fake.faults.inject({ path, times }, { type: "status", status: 403, reason: "Forbidden" });
   for (const watch of bench.fake.watches) watch.reset();

@@ -21,7 +21,7 @@ const add = (part: "spec" | "status", fields: JsonObject) =>
   }));
 
 describe("a spec that the operator cannot read", () => {
-  it("is told once, with its field, and the network goes on when it is corrected", async () => {
+  it("is reported once, with its field, and the network goes on when it is corrected", async () => {
     const { chain } = statusOf();
     add("spec", { logLevel: "trace" });
     expect([await bench.pass(), await bench.pass()]).toEqual([1, 0]);
@@ -41,7 +41,7 @@ describe("a spec that the operator cannot read", () => {
   });
 });
 
-describe("a status that somebody else has written to", () => {
+describe("a status that someone else has written to", () => {
   it("loses no other field for one that cannot be read", async () => {
     const { chain } = statusOf();
     add("status", { disruptions: [{ kind: "OfALaterVersion" }] });

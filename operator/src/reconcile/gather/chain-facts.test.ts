@@ -20,7 +20,7 @@ const listOf = (members: KnownList["members"]): KnownList => ({
 const keyOf = publicKeyOf;
 const stranger = "aa".repeat(32);
 
-it("tells where each validator stands", () => {
+it("reports the state of each validator", () => {
   const list = listOf([
     { publicKey: keyOf(0), from: 1 },
     { publicKey: keyOf(1) },
@@ -34,7 +34,7 @@ it("tells where each validator stands", () => {
   expect(standingsOf(genesis, { ...list, genesisHash: "another" }).size).toBe(0);
 });
 
-it("tells from which height the newest validator votes", () => {
+it("reports from which height the newest validator votes", () => {
   const list = listOf([
     { publicKey: keyOf(0), from: 51 },
     { publicKey: keyOf(1), from: 1 },

@@ -73,7 +73,7 @@ describe("NodeCollector", () => {
     await silent;
   });
 
-  it("keeps the chain's height at the first answer of a pod that is behind", async () => {
+  it("keeps the chain's height at the first response of a pod that is behind", async () => {
     const heights = [50, 50, 9_999, 7];
     const { collector } = bench({
       status: async ({ address }) => ({ ...ANSWER, height: heights[Number(address.at(-1))] ?? 0 }),
@@ -136,7 +136,7 @@ describe("NodeCollector", () => {
     expect([collector.listOf("n"), collector.hasAsked("n")]).toEqual([undefined, false]);
   });
 
-  it("gives no answer of another pod of the member", async () => {
+  it("gives no response of another pod of the member", async () => {
     const { collector } = bench();
     collector.track("n", targets(1));
     await collector.askRound("n");
@@ -169,7 +169,7 @@ describe("NodeCollector", () => {
     expect(asked).toBe(4);
   });
 
-  it("at rest tells only of first answers, in attention of every round", async () => {
+  it("at rest reports only first responses, and every round when attentive", async () => {
     let answer: NodeAnswer | undefined;
     const { collector, news } = bench({ status: async () => answer });
     collector.track("n", targets(1));
@@ -183,7 +183,7 @@ describe("NodeCollector", () => {
     expect(news).toHaveLength(2);
   });
 
-  it("keeps the last answer of a pod that misses a question, with the time of that one", async () => {
+  it("keeps the last response of a pod that misses a request, with the time of that one", async () => {
     let answer: NodeAnswer | undefined = ANSWER;
     const { collector } = bench({ status: async () => answer });
     collector.track("n", targets(1));
@@ -213,7 +213,7 @@ describe("NodeCollector", () => {
     expect(signs).toEqual([true, true, false, false]);
   });
 
-  it("has young answers for the arbiter, although one member hangs", async () => {
+  it("has young responses for the arbiter, although one member hangs", async () => {
     let nowMs = 0;
     const status: NodeProbe["status"] = async ({ address }, budgetMs) => {
       if (!address.endsWith(".3")) return ANSWER;

@@ -14,7 +14,7 @@ const { member } = first;
 const input = { member, identity: first.identity.identity, isFirstStart: true, restarts: {} };
 const build = (own: TimeCoinNetwork) => workloadBuilder({ network: own, operator }, genesis)(input);
 
-it("builds nothing again for a status that was written anew", () => {
+it("builds nothing again for a status that was written again", () => {
   const status = { ...network.status, observedAt: "2026-01-01T00:00:00Z" };
   expect(build({ ...network, resourceVersion: "99", status })).toBe(build(network));
 });

@@ -107,22 +107,22 @@ describe("/status", () => {
     ["no JSON", 200, "<html>"],
     ["another shape", 200, { height: "high" }],
     ["more than its bound", 200, { ...STATUS, step: "x".repeat(300 * 1024) }],
-  ])("counts %s as no answer", async (_, status, body) => {
+  ])("counts %s as no response", async (_, status, body) => {
     expect(await askStatus(await answering(status, body), options)).toBeUndefined();
   });
 
-  it("does not wait for a node that hangs, before or within its answer", async () => {
+  it("does not wait for a node that hangs, before or within its response", async () => {
     expect(await askStatus(await serve(() => undefined), impatient)).toBeUndefined();
     server?.closeAllConnections();
     const half = await serve((_, response) => response.write('{"height": '));
     expect(await askStatus(half, impatient)).toBeUndefined();
   });
 
-  it("counts a switch of protocols as no answer", async () => {
+  it("counts a switch of protocols as no response", async () => {
     expect(await askStatus(await switching(), impatient)).toBeUndefined();
   });
 
-  it("counts a closed port as no answer", async () => {
+  it("counts a closed port as no response", async () => {
     const target = await answering(200, STATUS);
     server?.close();
     expect(await askStatus(target, { ...options, agent: new Agent() })).toBeUndefined();
@@ -189,7 +189,7 @@ describe("JSON-RPC", () => {
     expect(ListSchema.shape.members.safeParse(members).error?.issues).toHaveLength(1);
   });
 
-  it("gives up on an answer that never ends", async () => {
+  it("gives up on a response that never ends", async () => {
     const target = await serve((_, response) => response.write("{"));
     await expect(call(target, 300)).rejects.toMatchObject({ code: "RPC_UNREACHABLE" });
   });

@@ -19,11 +19,14 @@ it.each([
   [ended(72), ended(72), 0],
   [ended(1), ended(72), 2],
   [{ running: {} }, ended(70), 2],
-])("counts no question for trust as a crash: %j after %j", (state, lastState, restarts) => {
-  const status = { containerStatuses: [{ name: "timed", state, lastState, restartCount: 2 }] };
-  const pod = { apiVersion: "v1", kind: "Pod", metadata: {}, status };
-  expect(podFactsOf(pod).restarts).toBe(restarts);
-});
+])(
+  "does not count an exit for lack of trust as a crash: %j after %j",
+  (state, lastState, restarts) => {
+    const status = { containerStatuses: [{ name: "timed", state, lastState, restartCount: 2 }] };
+    const pod = { apiVersion: "v1", kind: "Pod", metadata: {}, status };
+    expect(podFactsOf(pod).restarts).toBe(restarts);
+  },
+);
 
 it("parses each version of a TimeCoinNode once", () => {
   const node = { apiVersion: "timecoin.dev/v1alpha1", kind: "TimeCoinNode", metadata: {} };

@@ -61,7 +61,7 @@ const passWith = (changes: Partial<ReconcileOptions>) =>
   bench.passOf((options) => networkReconcile({ ...options, ...changes }), "demo");
 
 describe("a second network with the same key and chain", () => {
-  it("is told who has the key, and gets no pod", async () => {
+  it("reports who has the key, and gets no pod", async () => {
     copyAs("twin");
     await bench.converge("twin");
     expect(bench.condition("Ready", "twin")).toMatchObject({

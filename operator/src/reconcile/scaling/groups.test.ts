@@ -109,7 +109,7 @@ it("finds the groups again by the claims where the roster is lost", async () => 
   expect(bench.cluster.evicted).toEqual([]);
 });
 
-it("tells latency and experiments the regions of the groups", async () => {
+it("gives the regions of the groups to latency and experiments", async () => {
   await settled({ groups: TWO });
   const network = networkOf({ spec: { validators: { replicas: 4, groups: TWO } } });
   let regions: unknown;

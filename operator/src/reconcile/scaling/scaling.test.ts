@@ -144,7 +144,7 @@ describe("the treasury", () => {
     expect(bench.condition("ScaleRefused").status).toBe("False");
   });
 
-  it("that is lost is asked for, and not made anew", async () => {
+  it("that is lost is asked for, and not recreated", async () => {
     await started(4);
     bench.remove("Secret", "demo-treasury");
     await started(5);

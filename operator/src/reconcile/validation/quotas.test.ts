@@ -1,4 +1,4 @@
-// A quota that has room for the first member and not for all: it is told before anything is made.
+// A quota that holds the first member but not for all: it is reported before anything is made.
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { NAMESPACE } from "../../../test/kube-harness.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";

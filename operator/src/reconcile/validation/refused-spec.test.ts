@@ -44,7 +44,7 @@ function refuseHugeRequests(object: KubeObject): string | undefined {
   return isHuge ? "spec.template.spec: Invalid value: 9: must be less than cpu limit" : undefined;
 }
 
-/** Watches left out, after the first minute, with a pass every half minute. */
+/** Watches left out, after the first minute, with a reconcile every half minute. */
 async function requestsInTenMinutes(): Promise<number> {
   const halfMinutes = async (count: number) => {
     for (let i = 0; i < count; i++) {
@@ -146,7 +146,7 @@ describe("a spec that the API server would refuse", () => {
     expect(bench.condition("Accepted").message).toContain("Service demo-rpc exists and is not");
   });
 
-  it("is asked about again after a pause, not with every pass", async () => {
+  it("is asked about again after a pause, not with every reconcile", async () => {
     const asked = () => bench.fake.seen.filter(({ url }) => url.includes("dryRun")).length;
     bench.fake.admission = refuseHugeRequests;
     bench.applyNetwork({ spec: withCpu("9", "1") });
@@ -197,7 +197,7 @@ describe("a pod that the API server would refuse, while it takes the StatefulSet
       ? "no PriorityClass with name urgent was found"
       : undefined;
 
-  it("is told before anything is made, and the spec may be corrected", async () => {
+  it("is reported before anything is made, and the spec may be corrected", async () => {
     bench.fake.admission = refuseUrgent;
     bench.applyNetwork({ spec: withPriority("urgent") });
     await bench.converge();
