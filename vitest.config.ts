@@ -21,7 +21,7 @@ const project = (
 const INTEGRATION = [
   "node/sim/**/*.test.ts",
   "node/src/{adapters,cli,devnet,driver,faults}/**/*.test.ts",
-  "operator/src/{chaos,client,plugin,reconcile,tasks}/**/*.test.ts",
+  "operator/src/{client,controllers,observe,plugin}/**/*.test.ts",
 ];
 
 /** One kills the operator that all files share. The verdicts of the others depend on how long blocks take. */

@@ -3,11 +3,11 @@ import { readFileSync } from "node:fs";
 import { UNOBSERVED } from "@timecoin/operator/internal/api/kstatus";
 import type { NetworkSpecInput } from "@timecoin/operator/internal/api/network-spec";
 import { rfc3339 } from "@timecoin/operator/internal/api/rfc3339";
-import * as runs from "@timecoin/operator/internal/chaos/states";
+import * as runs from "@timecoin/operator/internal/controllers/chaos/states";
+import * as tasks from "@timecoin/operator/internal/controllers/task/states";
 import type { Facts, MemberFacts } from "@timecoin/operator/internal/plan/facts";
 import { plan } from "@timecoin/operator/internal/plan/plan";
 import { networkStatus } from "@timecoin/operator/internal/status/network-status";
-import * as tasks from "@timecoin/operator/internal/tasks/states";
 import {
   healthyFacts,
   NOW_MS,

@@ -8,7 +8,7 @@ import { parseConfig } from "./config.ts";
 import { startHttpServer } from "./http-server.ts";
 import { type Endpoint, kubeEndpoint, podEndpoint } from "./kube/connection/endpoint.ts";
 import { operatorLogger } from "./logger.ts";
-import { ownIdentity, startAnew } from "./start-anew.ts";
+import { ownIdentity, startAnew } from "./restart.ts";
 
 obeySigtermAsFirstProcess();
 const config = parseConfig(process.argv.slice(2), process.env);

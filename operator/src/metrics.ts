@@ -2,11 +2,11 @@
  * The operator's Prometheus metrics. Only this file knows the library. A network's gauges are removed with the network.
  */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
+import type { NetworkObserver } from "./controllers/shared/options.ts";
 import type { RequestSample } from "./kube/connection/http-caller.ts";
 import type { ControllerMetrics, ReconcileSample } from "./kube/controller/controller.ts";
-import { quorumFigures } from "./plan/health.ts";
+import { quorumFigures } from "./plan/health/health.ts";
 import type { Decision } from "./plan/plan.ts";
-import type { NetworkObserver } from "./reconcile/options.ts";
 
 /** What is read at the time of a scrape. */
 export interface ScrapeSources {

@@ -9,9 +9,9 @@ import { PretendedCluster } from "../test/pretended-cluster.ts";
 import { parseConfig } from "./config.ts";
 import { startHttpServer } from "./http-server.ts";
 import { KINDS } from "./kube/kinds.ts";
+import type { NodeProbe } from "./observe/collector.ts";
+import { WATCHED } from "./observe/stores.ts";
 import { buildOperator } from "./operator.ts";
-import type { NodeProbe } from "./reconcile/gather/collector.ts";
-import { WATCHED } from "./reconcile/stores.ts";
 
 let fake: FakeApiServer;
 let cluster: PretendedCluster;

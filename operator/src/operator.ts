@@ -7,10 +7,14 @@
 import { randomBytes, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import type { Logger } from "pino";
-import { experimentReconcile, experimentSources } from "./chaos/experiment.ts";
-import { latencyReconcile } from "./chaos/latency.ts";
-import { askRunner } from "./chaos/runner.ts";
 import type { OperatorConfig } from "./config.ts";
+import { experimentReconcile, experimentSources } from "./controllers/chaos/experiment.ts";
+import { askRunner } from "./controllers/chaos/runner.ts";
+import { latencyReconcile } from "./controllers/latency/latency.ts";
+import { networkReconcile } from "./controllers/network/reconcile.ts";
+import { standbyReconcile } from "./controllers/network/standby.ts";
+import { type ReconcileOptions, reconcileOptionsOf } from "./controllers/shared/options.ts";
+import { taskReconcile, taskSources } from "./controllers/task/task.ts";
 import { type Clock, type Random, systemClock } from "./kube/clock.ts";
 import type { Endpoint } from "./kube/connection/endpoint.ts";
 import { Controller, type ControllerOptions } from "./kube/controller/controller.ts";
@@ -20,12 +24,8 @@ import { KubeHttp } from "./kube/http.ts";
 import { LeaderElector } from "./kube/lease.ts";
 import { leaseRights, missingRights } from "./kube/rights.ts";
 import { OperatorMetrics } from "./metrics.ts";
-import { httpProbe, NodeCollector, type NodeProbe } from "./reconcile/gather/collector.ts";
-import { networkReconcile } from "./reconcile/network.ts";
-import { type ReconcileOptions, reconcileOptionsOf } from "./reconcile/options.ts";
-import { standbyReconcile } from "./reconcile/standby.ts";
-import { makeReflectors, neededCaches, type Reflectors, sourcesOf } from "./reconcile/stores.ts";
-import { taskReconcile, taskSources } from "./tasks/task.ts";
+import { httpProbe, NodeCollector, type NodeProbe } from "./observe/collector.ts";
+import { makeReflectors, neededCaches, type Reflectors, sourcesOf } from "./observe/stores.ts";
 
 export interface OperatorOptions {
   readonly config: OperatorConfig;

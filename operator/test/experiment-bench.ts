@@ -4,7 +4,7 @@ import type { RunnerAnswer } from "@timecoin/chaos/plan/runner-protocol";
 import { ChaosStatusSchema } from "../src/api/chaos.ts";
 import { API_VERSION } from "../src/api/network.ts";
 import { rfc3339 } from "../src/api/rfc3339.ts";
-import { experimentReconcile } from "../src/chaos/experiment.ts";
+import { experimentReconcile } from "../src/controllers/chaos/experiment.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { KubeObject } from "../src/kube/types.ts";
 import { NAMESPACE } from "./kube-harness.ts";

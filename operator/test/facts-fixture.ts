@@ -9,7 +9,7 @@ import type { GenesisFacts } from "../src/desired/context.ts";
 import { type Member, podName } from "../src/desired/names.ts";
 import { firstRoster, withGroups } from "../src/desired/roster.ts";
 import type { ChainFacts, Facts, MemberFacts, PodFacts } from "../src/plan/facts.ts";
-import { membersOf } from "../src/plan/membership.ts";
+import { membersOf } from "../src/plan/membership/members.ts";
 
 export const NOW_MS = Date.parse("2026-11-22T10:00:00Z");
 export const HEIGHT = 1000;

@@ -10,6 +10,8 @@ import { logFormat } from "@timecoin/runtime/log-format";
 import { pino } from "pino";
 import type { Condition } from "../src/api/condition.ts";
 import { rfc3339 } from "../src/api/rfc3339.ts";
+import { networkReconcile } from "../src/controllers/network/reconcile.ts";
+import { type ReconcileOptions, reconcileOptionsOf } from "../src/controllers/shared/options.ts";
 import { type Clock, systemClock } from "../src/kube/clock.ts";
 import type { Reconcile } from "../src/kube/controller/controller.ts";
 import { keyOf } from "../src/kube/controller/store.ts";
@@ -17,15 +19,13 @@ import type { EventInput } from "../src/kube/events.ts";
 import type { KubeHttp } from "../src/kube/http.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject, ObjectRef } from "../src/kube/types.ts";
-import { NodeCollector, type NodeProbe } from "../src/reconcile/gather/collector.ts";
-import { networkReconcile } from "../src/reconcile/network.ts";
-import { type ReconcileOptions, reconcileOptionsOf } from "../src/reconcile/options.ts";
+import { NodeCollector, type NodeProbe } from "../src/observe/collector.ts";
 import {
   isWatchedByLabel,
   makeReflectors,
   type Reflectors,
   WATCHED,
-} from "../src/reconcile/stores.ts";
+} from "../src/observe/stores.ts";
 import { type NetworkFields, networkObject } from "./facts-fixture.ts";
 import type { Verb } from "./fake-apiserver/faults.ts";
 import type { Row } from "./fake-apiserver/object-table.ts";

@@ -21,7 +21,7 @@ import { PRECOMMIT, type Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError, fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 import { RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
-import { ListSchema } from "../src/reconcile/gather/validator-list.ts";
+import { ListSchema } from "../src/observe/validator-list.ts";
 
 const CALL = { signal: new AbortController().signal, takeWaitingSlot: () => undefined };
 

@@ -11,9 +11,9 @@ import { gunzipSync } from "node:zlib";
 import { isJsonObject } from "../src/kube/errors.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
-import { httpProbe, type NodeProbe } from "../src/reconcile/gather/collector.ts";
-import type { ProbeTarget } from "../src/reconcile/gather/node-probe.ts";
-import { objectIn, textIn } from "../src/reconcile/gather/read.ts";
+import { httpProbe, type NodeProbe } from "../src/observe/collector.ts";
+import type { ProbeTarget } from "../src/observe/node-probe.ts";
+import { objectIn, textIn } from "../src/observe/object-facts.ts";
 import { type Ownership, SEPARATOR } from "./fake-apiserver/managed-fields.ts";
 import { OperatorBench } from "./operator-bench.ts";
 

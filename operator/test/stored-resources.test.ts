@@ -10,11 +10,11 @@ import { NetworkSpecSchema } from "../src/api/network-spec.ts";
 import { NetworkStatusSchema } from "../src/api/network-status.ts";
 import { NodeSpecSchema, NodeStatusSchema } from "../src/api/node.ts";
 import { TaskSpecSchema, TaskStatusSchema } from "../src/api/task/task.ts";
-import { experimentReconcile } from "../src/chaos/experiment.ts";
+import { experimentReconcile } from "../src/controllers/chaos/experiment.ts";
+import { taskReconcile } from "../src/controllers/task/task.ts";
 import { intentOf } from "../src/desired/intent-hash.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { KubeObject } from "../src/kube/types.ts";
-import { taskReconcile } from "../src/tasks/task.ts";
 import { RELEASES, type RecordedCluster, recordingOf, replay } from "./recorded-cluster.ts";
 
 const SCHEMAS = {

@@ -4,11 +4,11 @@ import { API_VERSION } from "../src/api/network.ts";
 import { NetworkStatusSchema } from "../src/api/network-status.ts";
 import { rfc3339 } from "../src/api/rfc3339.ts";
 import { type TaskSpec, TaskStatusSchema } from "../src/api/task/task.ts";
+import { taskReconcile } from "../src/controllers/task/task.ts";
 import { TASK_LABEL } from "../src/desired/labels.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
-import { nodeContainerIn, workerFactsOf } from "../src/reconcile/gather/read.ts";
-import { taskReconcile } from "../src/tasks/task.ts";
+import { nodeContainerIn, workerFactsOf } from "../src/observe/object-facts.ts";
 import { NAMESPACE } from "./kube-harness.ts";
 import { Crash, type OperatorBench } from "./operator-bench.ts";
 

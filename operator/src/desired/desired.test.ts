@@ -6,7 +6,7 @@ import { parse, stringify } from "yaml";
 import { genesisOf, healthyFacts, networkObject, networkOf } from "../../test/facts-fixture.ts";
 import type { Manifest } from "../api/manifest.ts";
 import type { NetworkSpecInput } from "../api/network-spec.ts";
-import { neededBeside } from "../plan/quorum.ts";
+import { neededBeside } from "../plan/health/quorum.ts";
 import type { BuildContext } from "./context.ts";
 import { memberManifests, networkManifests, workloadOf } from "./desired.ts";
 import { genesisConfigMap } from "./genesis-config-map.ts";

@@ -56,7 +56,7 @@ export const LAST_HASH_ANNOTATION = "timecoin.dev/last-hash";
 
 /** On a claim or key: that its deletion is meant. The chart's admission policy asks for it. */
 export const CONFIRMED_ANNOTATION = "timecoin.dev/confirm-deletion";
-/** On an experiment or a task: its UID, and its final status. A restore keeps it (reconcile/restores/run-record.ts). */
+/** On an experiment or a task: its UID, and its final status. A restore keeps it (observe/run-record.ts). */
 export const RECORD_ANNOTATION = "timecoin.dev/record";
 /** On the genesis: the validators that are members now (roster.ts). */
 export const ROSTER_ANNOTATION = "timecoin.dev/validators";

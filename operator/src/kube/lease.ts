@@ -31,7 +31,7 @@ export interface LeaderElectorOptions {
   readonly http: Pick<KubeHttp, "get" | "create" | "replace">;
   readonly namespace: string;
   readonly name: string;
-  /** Unique per process: pod name and a random part. A process that starts anew keeps it (start-anew.ts). */
+  /** Unique per process: pod name and a random part. A process that starts anew keeps it (restart.ts). */
   readonly identity: string;
   readonly clock: Clock;
   readonly random: Random;

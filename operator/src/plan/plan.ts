@@ -12,51 +12,51 @@ import type { TaskPermit } from "../api/task/task-permit.ts";
 import { counted, shareOf } from "../api/wording.ts";
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import { imageName } from "../desired/member-image.ts";
-import { isAtRisk, riskVerdict } from "./at-risk.ts";
-import { budgetFigures } from "./budget.ts";
-import { acceptedVerdict } from "./checks.ts";
-import {
-  claimsToApply,
-  claimsToMark,
-  type GenesisDecision,
-  genesisDecision,
-  keysToCreate,
-} from "./custody.ts";
-import { budgetUnder, experimentInTheWay, planExperiment } from "./experiments.ts";
+import { budgetFigures } from "./drain/budget.ts";
+import { withDrain, withMovesDue } from "./drain/drain.ts";
 import { type Facts, isStopped, isVoter, type MemberFacts } from "./facts.ts";
-import { failures, isStuck, whatFails } from "./failing.ts";
+import { withCauses } from "./health/causes.ts";
+import { failures, isStuck, whatFails } from "./health/failing.ts";
 import {
   faultTolerantVerdict,
   type Health,
   healthOf,
   quorateVerdict,
   toldQuorate,
-} from "./health.ts";
-import { planAtHeight } from "./height/at-height.ts";
-import { withLostUpgrade } from "./height/lost-status.ts";
-import { withReservations } from "./keys/reservations.ts";
-import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle.ts";
-import { withCauses } from "./members/causes.ts";
-import { withDrain, withMovesDue } from "./members/drain.ts";
-import { withOwnImages } from "./members/own-image.ts";
-import { canEverStopOne } from "./quorum.ts";
+} from "./health/health.ts";
+import { canEverStopOne } from "./health/quorum.ts";
+import { isAtRisk, riskVerdict } from "./keys/at-risk.ts";
 import {
-  type Eviction,
-  membersToUpdate,
-  outdatedMembers,
-  planRollout,
-  type RolloutDecision,
-} from "./rollout.ts";
+  claimsToApply,
+  claimsToMark,
+  type GenesisDecision,
+  genesisDecision,
+  keysToCreate,
+} from "./keys/custody.ts";
+import { withReservations } from "./keys/reservations.ts";
+import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle/lifecycle.ts";
 import {
   planScaling,
   type ScaleStep,
   type ScalingDecision,
   type ScalingInput,
   withWait,
-} from "./scaling.ts";
-import { isUnbegun, membersToWrite, specFault } from "./spec-checks.ts";
-import { withTask } from "./tasks/task-permit.ts";
-import { planUpgrade, type UpgradeDecision } from "./upgrade.ts";
+} from "./membership/scaling.ts";
+import { budgetUnder, experimentInTheWay, planExperiment } from "./permits/experiments.ts";
+import {
+  type Eviction,
+  membersToUpdate,
+  outdatedMembers,
+  planRollout,
+  type RolloutDecision,
+} from "./permits/rollout.ts";
+import { withTask } from "./permits/tasks.ts";
+import { planAtHeight } from "./upgrade/at-height.ts";
+import { withLostUpgrade } from "./upgrade/lost-status.ts";
+import { withOwnImages } from "./upgrade/own-image.ts";
+import { planUpgrade, type UpgradeDecision } from "./upgrade/upgrade.ts";
+import { acceptedVerdict } from "./validation/checks.ts";
+import { isUnbegun, membersToWrite, specFault } from "./validation/spec-checks.ts";
 
 export interface Decision {
   /** The spec is refused and nothing exists yet: nothing is made for it. */

@@ -8,8 +8,14 @@ import { FakeApiServer } from "../../test/fake-apiserver/server.ts";
 import { clientOf, NAMESPACE } from "../../test/kube-harness.ts";
 import { parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
-import { storeReport } from "../chaos/report.ts";
-import { finished, type RunState, refused, statusOf, unfinished } from "../chaos/states.ts";
+import { storeReport } from "../controllers/chaos/report.ts";
+import {
+  finished,
+  type RunState,
+  refused,
+  statusOf,
+  unfinished,
+} from "../controllers/chaos/states.ts";
 import { isAlreadyExists } from "../kube/errors.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";

@@ -3,8 +3,8 @@
  * its error in its place, because the bundle is made when something is broken.
  */
 import pLimit from "p-limit";
-import { podFactsOf } from "../reconcile/gather/read.ts";
-import { CHILD_KINDS } from "../reconcile/stores.ts";
+import { podFactsOf } from "../observe/object-facts.ts";
+import { CHILD_KINDS } from "../observe/stores.ts";
 import { type Output, writePrivate } from "./output.ts";
 import { askMembers } from "./top.ts";
 import { childrenBy, listBy, type View } from "./view.ts";

@@ -5,7 +5,7 @@ import { decodeText } from "@timecoin/protocol/types/user-text";
 import { VALIDATOR_GROUP } from "../api/network-spec.ts";
 import { keysSecret } from "../desired/keys-secret.ts";
 import { validatorNamed } from "../desired/names.ts";
-import { filesOf, identityOfSeeds } from "../reconcile/custody/key-custody.ts";
+import { filesOf, identityOfSeeds } from "../observe/key-custody.ts";
 import { PluginError } from "./errors.ts";
 import type { Output } from "./output.ts";
 import type { View } from "./view.ts";

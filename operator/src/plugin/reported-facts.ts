@@ -7,11 +7,11 @@ import { KEY_LABEL } from "../desired/labels.ts";
 import { genesisName, workloadName } from "../desired/names.ts";
 import { systemClock } from "../kube/clock.ts";
 import type { KubeObject } from "../kube/types.ts";
+import { GenesisReader } from "../observe/genesis-reader.ts";
+import { userOf } from "../observe/namespace-facts.ts";
+import { listIn, textIn } from "../observe/object-facts.ts";
+import { factsFrom } from "../observe/observe.ts";
 import type { Facts, GenesisState, IdentityFacts, MemberFacts } from "../plan/facts.ts";
-import { factsFrom } from "../reconcile/gather/gather.ts";
-import { GenesisReader } from "../reconcile/gather/genesis-reader.ts";
-import { userOf } from "../reconcile/gather/namespace-facts.ts";
-import { listIn, textIn } from "../reconcile/gather/read.ts";
 import { conditionIn, type MemberView } from "./view.ts";
 
 export const FACT_KINDS = [

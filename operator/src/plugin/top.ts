@@ -4,7 +4,7 @@ import { boundedText } from "@timecoin/sdk/rpc-client";
 import pLimit from "p-limit";
 import { podName } from "../desired/names.ts";
 import { portsOf } from "../desired/ports.ts";
-import { metricIn } from "../reconcile/gather/node-probe.ts";
+import { metricIn } from "../observe/node-probe.ts";
 import { columns, type Output } from "./output.ts";
 import type { View } from "./view.ts";
 

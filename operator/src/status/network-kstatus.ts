@@ -7,10 +7,10 @@ import type { Verdict } from "../api/condition.ts";
 import { type Reason, UPGRADE_FAULTS } from "../api/conditions.ts";
 import { type Kstatus, reconciling, SETTLED, stalled } from "../api/kstatus.ts";
 import { type Facts, isStopped } from "../plan/facts.ts";
-import { whatFails } from "../plan/failing.ts";
+import { whatFails } from "../plan/health/failing.ts";
+import { outdatedMembers } from "../plan/permits/rollout.ts";
 import { type Decision, outdatedText } from "../plan/plan.ts";
-import { outdatedMembers } from "../plan/rollout.ts";
-import { isUnbegun } from "../plan/spec-checks.ts";
+import { isUnbegun } from "../plan/validation/spec-checks.ts";
 
 /** The other reasons of ScaleRefused resolve by themselves, or are a manual step that the spec asks for. */
 const SCALE_FAULTS: ReadonlySet<Reason> = new Set([

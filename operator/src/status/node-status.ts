@@ -13,9 +13,9 @@ import {
   STALE_MS,
   type Standing,
 } from "../plan/facts.ts";
-import { crashes, whatFails } from "../plan/failing.ts";
-import { type Health, signingAnswer } from "../plan/health.ts";
-import { noPeersText } from "../plan/members/no-peers.ts";
+import { crashes, whatFails } from "../plan/health/failing.ts";
+import { type Health, signingAnswer } from "../plan/health/health.ts";
+import { noPeersText } from "../plan/health/no-peers.ts";
 import type { Decision } from "../plan/plan.ts";
 
 /** The reason of a member that needs manual intervention. */

@@ -7,9 +7,9 @@ import type { Verdict } from "../api/condition.ts";
 import type { Kstatus } from "../api/kstatus.ts";
 import { counted } from "../api/wording.ts";
 import { type Facts, isStopped, RECENT_MS } from "../plan/facts.ts";
-import { crashes, whatFails } from "../plan/failing.ts";
-import { blockLimitMs, credibleHeight, quorateVerdict } from "../plan/health.ts";
-import { noPeersText } from "../plan/members/no-peers.ts";
+import { crashes, whatFails } from "../plan/health/failing.ts";
+import { blockLimitMs, credibleHeight, quorateVerdict } from "../plan/health/health.ts";
+import { noPeersText } from "../plan/health/no-peers.ts";
 import { ALL_CURRENT, type Decision } from "../plan/plan.ts";
 
 export interface Summary {

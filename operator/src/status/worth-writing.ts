@@ -8,7 +8,7 @@
 import type { NetworkStatus } from "../api/network-status.ts";
 import type { NodeStatus } from "../api/node.ts";
 import type { Facts, MemberFacts } from "../plan/facts.ts";
-import { isStuck, takesPart } from "../plan/failing.ts";
+import { isStuck, takesPart } from "../plan/health/failing.ts";
 import type { Decision } from "../plan/plan.ts";
 import { SLOW } from "./summary.ts";
 

@@ -1,6 +1,6 @@
 /** The model's chain: who votes, blocks, joins and exits, and what the nodes answer. It has its own arithmetic. */
 import type { ChainFacts, Standing } from "../../src/plan/facts.ts";
-import type { RequestKind } from "../../src/plan/scaling.ts";
+import type { RequestKind } from "../../src/plan/membership/scaling.ts";
 import { CHAIN, GENESIS_HASH, NOW_MS } from "../facts-fixture.ts";
 import type { Cluster, Seat } from "./cluster.ts";
 

@@ -3,8 +3,8 @@
  * and excuses only what nobody can know yet: a ready pod that has just ceased to sign, or has just begun.
  */
 import type { TimeCoinNetwork } from "../../src/api/network.ts";
+import type { RequestKind } from "../../src/plan/membership/scaling.ts";
 import type { Decision } from "../../src/plan/plan.ts";
-import type { RequestKind } from "../../src/plan/scaling.ts";
 import { type Chain, MAX_CHANGES, MIN_VALIDATORS, quorumIn } from "./chain.ts";
 import { type Cluster, NO_REPLICAS, type Seat } from "./cluster.ts";
 

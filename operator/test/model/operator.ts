@@ -1,6 +1,6 @@
 /**
  * The model's operator: it gives the real plan the facts that reconcile/ would gather, and does what the plan decides,
- * in the order of reconcile/network.ts. The plan sees only answers, which may be old. Each act goes to the judge.
+ * in the order of controllers/network/reconcile.ts. The plan sees only answers, which may be old. Each act goes to the judge.
  */
 import type { TimeCoinNetwork } from "../../src/api/network.ts";
 import { validatorBudget } from "../../src/desired/budgets.ts";

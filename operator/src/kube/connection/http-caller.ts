@@ -53,7 +53,7 @@ export interface Call {
 
 const RETRY_BACKOFF = { baseMs: 100, maxMs: 5_000 };
 /**
- * The burst is what a network of fifty takes to be made, about 13 requests per member (reconcile/requests.test.ts); the
+ * The burst is what a network of fifty takes to be made, about 13 requests per member (controllers/network/requests.test.ts); the
  * rate bounds what goes on for long. The API server guards itself besides.
  */
 const RATE = { ratePerSecond: 50, burst: 1_000 };

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { healthyFacts, podOf, withMembers } from "../../../test/facts-fixture.ts";
-import { isAtRisk } from "../at-risk.ts";
 import { type MemberFacts, type PodFacts, runsRetiredKey } from "../facts.ts";
+import { isAtRisk } from "./at-risk.ts";
 
 const healthy = healthyFacts();
 const standing = withMembers(healthy, (each) => ({ ...each, answer: undefined }));

@@ -1,7 +1,7 @@
 /** The Secret of a validator's next key (docs/adr/0061). */
 import { keysName, withNextKey } from "../../desired/names.ts";
 import type { Facts, IdentityFacts, MemberFacts } from "../facts.ts";
-import { healthOf, quorateVerdict } from "../health.ts";
+import { healthOf, quorateVerdict } from "../health/health.ts";
 
 /** Why this Secret must not be mounted, nor its key sent to the chain; undefined if it is usable. */
 export function nextKeyFault(

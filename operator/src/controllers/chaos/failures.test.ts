@@ -1,0 +1,141 @@
+// Experiments beside an API server that fails for one kind, and beside objects that cannot be read.
+import { randomUUID } from "node:crypto";
+import type { RunnerAnswer } from "@timecoin/chaos/plan/runner-protocol";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { NAMESPACE } from "../../../test/kube-harness.ts";
+import { OperatorBench } from "../../../test/operator-bench.ts";
+import { ChaosStatusSchema } from "../../api/chaos.ts";
+import { API_VERSION } from "../../api/network.ts";
+import { rfc3339 } from "../../api/rfc3339.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import type { JsonObject, KubeObject } from "../../kube/types.ts";
+import { experimentReconcile } from "./experiment.ts";
+
+const RUNNING: RunnerAnswer = { progress: { resolved: [], injection: [] }, down: [] };
+const KILLING: RunnerAnswer = { ...RUNNING, down: [{ member: "val-1", action: "Kill" }] };
+const BROKEN = { type: "status", status: 503, reason: "ServiceUnavailable" } as const;
+const times = Number.POSITIVE_INFINITY;
+
+let bench: OperatorBench;
+let answer: RunnerAnswer;
+
+beforeEach(async () => {
+  bench = await OperatorBench.start();
+  answer = RUNNING;
+  const genesis = { create: { faultInjection: true } };
+  bench.applyNetwork({ spec: { chain: { id: "demo-1", profile: "Testnet", genesis } } });
+  await bench.settle();
+  const faults = [{ target: { count: 1 }, process: { action: "Kill" } }];
+  put("TimeCoinChaos", { spec: { steps: [{ name: "hit", for: "5s", faults }] } });
+});
+afterEach(() => bench.close());
+
+function put(kind: "TimeCoinChaos" | "Pod", rest: Partial<KubeObject>): void {
+  const own = { name: "a", namespace: NAMESPACE, uid: randomUUID(), generation: 1 };
+  const metadata = { ...rest.metadata, ...own, creationTimestamp: rfc3339(Date.now()) };
+  const object = { ...rest, apiVersion: kind === "Pod" ? "v1" : API_VERSION, kind, metadata };
+  bench.fake.table.put({ kind: KINDS[kind], object, ownership: new Map() });
+}
+
+const statusOf = () => ChaosStatusSchema.parse(bench.object("TimeCoinChaos", "a")?.status);
+const complete = () => statusOf().conditions?.find(({ type }) => type === "Complete");
+const addToNetwork = (fields: JsonObject) =>
+  bench.change("TimeCoinNetwork", "demo", (network) => ({
+    ...network,
+    spec: { ...network.spec, ...fields },
+  }));
+
+async function beats(count: number, eachMs = 0): Promise<void> {
+  const askRunner = () => Promise.resolve(answer);
+  for (let i = 0; i < count; i++) {
+    await bench.pauses.advance(eachMs);
+    await Promise.allSettled([
+      bench.passOf((parts) => experimentReconcile({ ...parts, askRunner }), "a"),
+    ]);
+    await Promise.allSettled([bench.pass()]);
+    bench.cluster.turn();
+  }
+}
+
+async function untilRunning(): Promise<void> {
+  await beats(5);
+  const template = bench.object("Job", statusOf().job ?? "")?.spec?.["template"] as KubeObject;
+  const status = { podIP: "10.1.0.1", containerStatuses: [{ state: { running: {} } }] };
+  put("Pod", { ...template, status });
+  await beats(1);
+}
+
+it("one failure of a webhook ends no experiment", async () => {
+  bench.fake.faults.inject({ path: /jobs/ }, { ...BROKEN, message: "failed calling webhook" });
+  await beats(6);
+  expect(complete()?.reason).toBe("Starting");
+});
+
+it("a Job that cannot be made for long ends the experiment, and frees the network", async () => {
+  bench.fake.faults.inject({ path: /jobs/, times }, BROKEN);
+  await beats(10, 10_000);
+  expect([statusOf().verdict, complete()?.reason]).toEqual(["Inconclusive", "RunnerFailed"]);
+  expect(complete()?.message).toContain("503");
+  expect(bench.object("TimeCoinNetwork", "demo")?.status).not.toHaveProperty("experiment");
+});
+
+it("a report that cannot be stored for long is told, and its verdict is kept", async () => {
+  await untilRunning();
+  bench.fake.faults.inject({ path: /configmaps/, times }, BROKEN);
+  const result = { reasons: [], checks: [], injected: "AllBit", files: {} } as const;
+  answer = { ...RUNNING, result: { ...result, verdict: "Failed", reasons: [], checks: [] } };
+  await beats(5, 10_000);
+  expect(complete()?.message).toContain("503");
+  bench.fake.faults.clear();
+  await beats(1, 240_000);
+  expect(statusOf().verdict).toBe("Failed");
+});
+
+it("a Job that cannot be deleted after the verdict is told, and deleted once it can be", async () => {
+  await untilRunning();
+  bench.forbid("delete", /jobs/);
+  answer = { ...RUNNING, error: { isRefusal: false, message: "it broke" } };
+  await beats(2);
+  expect(bench.events.find(({ reason }) => reason === "RunnerNotEnded")?.note).toContain("403");
+  bench.fake.faults.clear();
+  await beats(1, 60_000);
+  expect(bench.names("Job")).toEqual([]);
+});
+
+it("a refused eviction of a member is not sent at every pass", async () => {
+  await untilRunning();
+  bench.forbid("evict", /pods/);
+  answer = KILLING;
+  await beats(6);
+  expect(bench.fake.seenBy("evict")).toHaveLength(1);
+});
+
+it("a network that cannot be read is named, and gets back the member that was held down", async () => {
+  await untilRunning();
+  answer = KILLING;
+  await beats(4);
+  addToNetwork({ logLevel: "trace" });
+  await beats(2);
+  expect(complete()?.message).toMatch(/network demo cannot be read.*spec.logLevel/);
+  expect(bench.names("Pod")).toContain("demo-val-1-0");
+});
+
+it("a network of another class that cannot be read is left to its operator", async () => {
+  addToNetwork({ logLevel: "trace", operatorClass: "other" });
+  await beats(1);
+  expect(bench.object("TimeCoinChaos", "a")?.status).toBeUndefined();
+});
+
+it("a status that cannot be read ends the experiment, and starts no run", async () => {
+  bench.change("TimeCoinChaos", "a", (chaos) => ({ ...chaos, status: { step: "one" } }));
+  await beats(5);
+  expect([statusOf().verdict, bench.names("Job")]).toEqual(["Inconclusive", []]);
+  expect(complete()?.message).toContain("status.step");
+});
+
+it("a run that waits for the keys of a member says so", async () => {
+  bench.forbid("apply", /timecoinnodes.*status/);
+  bench.change("TimeCoinNode", "demo-val-1", (node) => ({ ...node, status: {} }));
+  await beats(5);
+  expect(complete()?.message).toContain("does not show its keys");
+});

@@ -1,0 +1,138 @@
+/**
+ * The runner's Job and NetworkPolicy. Both are deleted with the experiment. The pod does not carry the network's label:
+ * Services and policies would take it for a member.
+ */
+import { type Assignment, RUNNER_FILES, RUNNER_PORT } from "@timecoin/chaos/plan/runner-protocol";
+import { CHAOS_KIND, type TimeCoinChaos } from "../../api/chaos.ts";
+import type { JsonMap, Manifest, ManifestMeta } from "../../api/manifest.ts";
+import { API_VERSION } from "../../api/network.ts";
+import { needsEgressRules } from "../../desired/access/egress.ts";
+import { operatorPodsOf, tcp } from "../../desired/access/network-policy.ts";
+import type { BuildContext } from "../../desired/context.ts";
+import { GENESIS_KEY } from "../../desired/genesis-config-map.ts";
+import { jobMetadata, NATIVE_SIDECAR } from "../../desired/job-metadata.ts";
+import {
+  EXPERIMENT_LABEL,
+  MANAGED_BY,
+  MANAGED_BY_LABEL,
+  NOT_BACKED_UP,
+  networkSelector,
+  RUNNER_LABEL,
+  RUNS_ON_LABEL,
+} from "../../desired/labels.ts";
+import { pinnedImageOf } from "../../desired/member-image.ts";
+import { chaosSecretName, genesisName } from "../../desired/names.ts";
+import { CONFIG_FOLDER } from "../../desired/paths.ts";
+import { CONTAINER_SECURITY, podBasics } from "../../desired/pod-template.ts";
+import { adminPortOf, portsOf } from "../../desired/ports.ts";
+
+const ASSIGNMENT_ANNOTATION = "timecoin.dev/assignment";
+
+/** With a part of the UID: an experiment that is applied again must not meet the Job of the deleted one. */
+export const runnerName = ({ name, uid }: TimeCoinChaos): string => `${name}-${uid.slice(0, 8)}`;
+
+export const ownedBy = ({ name, namespace, uid }: TimeCoinChaos, child: string): ManifestMeta => ({
+  name: child,
+  namespace,
+  labels: { "app.kubernetes.io/part-of": "timecoin", [EXPERIMENT_LABEL]: name },
+  ownerReferences: [{ apiVersion: API_VERSION, kind: CHAOS_KIND, name, uid, controller: true }],
+});
+
+function podMetadataOf({ network: { name, spec } }: BuildContext, chaos: TimeCoinChaos) {
+  const { labels, annotations } = jobMetadata(spec, spec.template.metadata, NATIVE_SIDECAR);
+  const own = {
+    ...runnerMetadata(chaos).labels,
+    [MANAGED_BY_LABEL]: MANAGED_BY,
+    [RUNNER_LABEL]: chaos.uid,
+    [RUNS_ON_LABEL]: name,
+  };
+  return { labels: { ...labels, ...own }, annotations };
+}
+
+function runnerMetadata(chaos: TimeCoinChaos): ManifestMeta {
+  const metadata = ownedBy(chaos, runnerName(chaos));
+  return { ...metadata, labels: { ...metadata.labels, ...NOT_BACKED_UP } };
+}
+
+/** The runner gets the addresses of the members from the operator, so it needs no DNS. */
+export function runnerPolicy(context: BuildContext, chaos: TimeCoinChaos): Manifest {
+  const { network, operator } = context;
+  const { profile } = network.spec.chain;
+  const { rpc, ops } = portsOf(profile);
+  const toMembers = {
+    to: [{ podSelector: { matchLabels: networkSelector(network.name) } }],
+    ports: [rpc, ops, adminPortOf(profile)].flatMap(tcp),
+  };
+  const hasEgress = needsEgressRules(context, [podMetadataOf(context, chaos).labels]);
+  const metadata = runnerMetadata(chaos);
+  return {
+    apiVersion: "networking.k8s.io/v1",
+    kind: "NetworkPolicy",
+    metadata: { ...metadata, labels: { ...metadata.labels, [MANAGED_BY_LABEL]: MANAGED_BY } },
+    spec: {
+      podSelector: { matchLabels: { [RUNNER_LABEL]: chaos.uid } },
+      policyTypes: hasEgress ? ["Ingress", "Egress"] : ["Ingress"],
+      ingress: [{ from: [operatorPodsOf(operator)], ports: tcp(RUNNER_PORT) }],
+      ...(hasEgress ? { egress: [toMembers] } : {}),
+    },
+  };
+}
+
+export function runnerJob(
+  context: BuildContext,
+  chaos: TimeCoinChaos,
+  { members, limitMs }: Pick<Assignment, "members"> & { readonly limitMs: number },
+): Manifest {
+  const { name, namespace, writtenSpec: spec } = chaos;
+  const metadata = runnerMetadata(chaos);
+  const { labels, annotations: given } = podMetadataOf(context, chaos);
+  const assignment: Assignment = { name, namespace, spec, members };
+  const annotations = { ...given, [ASSIGNMENT_ANNOTATION]: JSON.stringify(assignment) };
+  return {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata,
+    spec: {
+      backoffLimit: 0,
+      activeDeadlineSeconds: Math.ceil(limitMs / 1_000),
+      template: { metadata: { labels, annotations }, spec: podSpec(context) },
+    },
+  };
+}
+
+function podSpec(context: BuildContext): JsonMap {
+  const {
+    name,
+    spec: { image, template },
+  } = context.network;
+  const fieldRef = { fieldPath: `metadata.annotations['${ASSIGNMENT_ANNOTATION}']` };
+  const sources = [
+    { downwardAPI: { items: [{ path: RUNNER_FILES.assignment, fieldRef }] } },
+    {
+      configMap: {
+        name: genesisName(name),
+        items: [{ key: GENESIS_KEY, path: RUNNER_FILES.genesis }],
+      },
+    },
+    { secret: { name: chaosSecretName(name) } },
+  ];
+  return {
+    restartPolicy: "Never",
+    ...podBasics(context),
+    nodeSelector: template.scheduling.nodeSelector,
+    tolerations: template.scheduling.tolerations,
+    containers: [
+      {
+        name: "runner",
+        // No upgrade names the runner, so this is the stable image.
+        image: pinnedImageOf(context.network, "runner"),
+        imagePullPolicy: image.pullPolicy,
+        command: ["node", "/app/dist/time-cli.js", "chaos", "job", CONFIG_FOLDER],
+        resources: { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "1Gi" } },
+        securityContext: CONTAINER_SECURITY,
+        volumeMounts: [{ name: "etc", mountPath: CONFIG_FOLDER, readOnly: true }],
+      },
+    ],
+    volumes: [{ name: "etc", projected: { defaultMode: 0o440, sources } }],
+  };
+}

@@ -1,0 +1,202 @@
+/**
+ * The runner of one experiment: started once, asked every second, ended after the verdict. It begins only when it is
+ * first asked, and that is after its start stands in the status. So no crash of the operator runs an experiment twice.
+ */
+import { isIPv6 } from "node:net";
+import { timesOf } from "@timecoin/chaos/plan/changes";
+import type { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
+import {
+  MAX_ANSWER_BYTES,
+  RUNNER_PORT,
+  RunnerAnswer,
+  type RunnerRequest,
+} from "@timecoin/chaos/plan/runner-protocol";
+import { boundedText } from "@timecoin/sdk/rpc-client";
+import type { TimeCoinChaos } from "../../api/chaos.ts";
+import type { TimeCoinNetwork } from "../../api/network.ts";
+import { rfc3339 } from "../../api/rfc3339.ts";
+import { RUNNER_LABEL } from "../../desired/labels.ts";
+import { isAlreadyExists, isNotFound } from "../../kube/errors.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import { readIfThere } from "../../kube/read-if-there.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { podAddressOf, podFactsOf } from "../../observe/object-facts.ts";
+import { permitMsOf } from "../../plan/permits/experiments.ts";
+import { endsOf, memberPods, withoutReplica } from "../shared/member-pods.ts";
+import type { ReconcileOptions } from "../shared/options.ts";
+import { fullNodesOf, validatorsOf } from "../shared/validators.ts";
+import { keepMeshObjects, meshObjects, meshStateOf } from "./chaos-mesh.ts";
+import { runnerJob, runnerName, runnerPolicy } from "./manifests.ts";
+import { storeReport } from "./report.ts";
+import { finished, inconclusive, type RunState, refused, unfinished } from "./states.ts";
+
+const ASK_MS = 5_000;
+const START_MS = 180_000;
+
+export interface ChaosOptions
+  extends Pick<
+    ReconcileOptions,
+    | "http"
+    | "attempts"
+    | "reflectors"
+    | "events"
+    | "clock"
+    | "operator"
+    | "operatorClass"
+    | "namespaces"
+  > {
+  readonly askRunner: typeof askRunner;
+}
+
+/** An experiment that holds the permit of its network. */
+export interface Run {
+  readonly chaos: TimeCoinChaos;
+  readonly spec: ExperimentSpec;
+  readonly network: TimeCoinNetwork;
+}
+
+export const hostOf = (address: string): string => (isIPv6(address) ? `[${address}]` : address);
+
+/** Undefined where the runner gives no answer that can be read. */
+export async function askRunner(
+  address: string,
+  request: RunnerRequest,
+): Promise<RunnerAnswer | undefined> {
+  try {
+    const response = await fetch(`http://${hostOf(address)}:${RUNNER_PORT}`, {
+      method: "POST",
+      body: JSON.stringify(request),
+      redirect: "error",
+      signal: AbortSignal.timeout(ASK_MS),
+    });
+    // Content-Length is no bound: fetch unpacks a compressed body.
+    return RunnerAnswer.parse(JSON.parse(await boundedText(response, address, MAX_ANSWER_BYTES)));
+  } catch {
+    return undefined;
+  }
+}
+
+const actOf = (what: string, { namespace, name, uid }: TimeCoinChaos) => ({
+  what: `${what} of experiment ${namespace}/${name}`,
+  intent: uid,
+});
+
+export async function startRunner(
+  options: ChaosOptions,
+  { chaos, spec, network }: Run,
+): Promise<RunState> {
+  const { http, reflectors, operator, clock } = options;
+  const names = network.status.experiment?.members ?? [];
+  const all = [...validatorsOf(reflectors, network), ...fullNodesOf(reflectors, network)];
+  const members = all.filter(({ name }) => names.includes(name));
+  if (members.length < names.length)
+    return unfinished(
+      "Waiting",
+      `a TimeCoinNode of network ${network.name} does not show its keys yet`,
+    );
+  const context = { network: await options.namespaces.withFacts(network), operator };
+  const unlessThere = (error: unknown): void => {
+    if (!isAlreadyExists(error)) throw error;
+  };
+  const job = runnerJob(context, chaos, { members, limitMs: permitMsOf(spec) });
+  await options.attempts.run(actOf("start the runner", chaos), async () => {
+    await http.create(KINDS.NetworkPolicy, runnerPolicy(context, chaos)).catch(unlessThere);
+    await http.create(KINDS.Job, job).catch(unlessThere);
+  });
+  const { name } = job.metadata;
+  return unfinished("Starting", `Job ${name} was made`, {
+    job: name,
+    startTime: rfc3339(clock.epochMs()),
+  });
+}
+
+const podOf = ({ reflectors }: ChaosOptions, { uid, namespace }: TimeCoinChaos) =>
+  reflectors.Pod.store
+    .byLabel(RUNNER_LABEL, uid)
+    .find(({ metadata }) => metadata.namespace === namespace);
+
+export async function followRunner(options: ChaosOptions, run: Run): Promise<RunState> {
+  const { chaos, spec, network } = run;
+  const pod = podOf(options, chaos);
+  const address = pod && podAddressOf(pod);
+  const pods = memberPods(options.reflectors, network);
+  const hasJoins = timesOf(spec.steps, "Join") > 0;
+  const validators = hasJoins ? validatorsOf(options.reflectors, network) : undefined;
+  const objects = await meshObjects(options, chaos);
+  const mesh = objects.map(meshStateOf);
+  const request: RunnerRequest = {
+    order: spec.abort ? "Abort" : "Run",
+    pods,
+    withoutReplica: withoutReplica(options.reflectors, network),
+    validators,
+    mesh,
+  };
+  const answer = address === undefined ? undefined : await options.askRunner(address, request);
+  if (answer === undefined) return withoutAnswer(run, pod, options.clock.epochMs());
+  await keepMeshObjects(options, run, objects, answer.mesh);
+  const { progress, down, changes, result, error } = answer;
+  if (error?.isRefusal === true)
+    return refused({ reason: "InvalidExperiment", message: error.message });
+  if (error !== undefined) return inconclusive("RunnerFailed", error.message);
+  if (result === undefined)
+    return unfinished("Running", "the runner answers", {
+      ...progress,
+      down,
+      ...(changes && { changes }),
+    });
+  const configMap = await options.attempts.run(actOf("store the report", chaos), () =>
+    storeReport(options.http, chaos, result),
+  );
+  const reportRef = { configMap };
+  return finished(spec.abort ? "Aborted" : "Finished", result, { ...progress, reportRef });
+}
+
+function withoutAnswer({ chaos, spec }: Run, pod: KubeObject | undefined, nowMs: number): RunState {
+  const { job, startTime = "", resolved } = chaos.status;
+  const failed = (what: string) => inconclusive("RunnerFailed", `the runner ${what}`);
+  if (pod !== undefined && hasEnded(pod))
+    return failed(
+      `${endsOf(pod, "runner").lastEnd} before its verdict. See kubectl logs job/${job}`,
+    );
+  if (spec.abort)
+    return inconclusive("Aborted", "spec.abort was set, and the runner does not answer");
+  const hasAnswered = resolved !== undefined;
+  if (hasAnswered) {
+    return pod === undefined
+      ? failed("was deleted before its verdict")
+      : unfinished("Running", "the runner does not answer");
+  }
+  const facts = pod && podFactsOf(pod);
+  const why = facts === undefined ? "no pod" : facts.noNode || facts.waiting || "no answer";
+  return nowMs - Date.parse(startTime) > START_MS
+    ? failed(`did not start (${why}). See the Events of Job ${job}`)
+    : unfinished("Starting", `the runner starts (${why})`);
+}
+
+const hasEnded = (pod: KubeObject): boolean =>
+  pod.status?.["phase"] === "Failed" || endsOf(pod, "runner").ends > 0;
+
+/**
+ * After the verdict. A runner that has a result exits, and its Job stays for the log. Any other is deleted with its
+ * Job: on SIGTERM it ends its faults.
+ */
+export async function endRunner(options: ChaosOptions, chaos: TimeCoinChaos): Promise<void> {
+  const pod = podOf(options, chaos);
+  const { job, resolved } = chaos.status;
+  // A Job whose pod was refused would go on trying.
+  const isOver = pod === undefined ? job === undefined || resolved !== undefined : hasEnded(pod);
+  if (isOver) return;
+  const address = pod && podAddressOf(pod);
+  if (chaos.status.reportRef !== undefined) {
+    if (address !== undefined) await options.askRunner(address, { order: "Exit", pods: {} });
+    return;
+  }
+  const ref = { kind: KINDS.Job, namespace: chaos.namespace, name: runnerName(chaos) };
+  await options.attempts.run(actOf("end the runner", chaos), async () => {
+    const uid = (await readIfThere(options.http, ref))?.metadata.uid;
+    if (uid === undefined) return;
+    await options.http.delete(ref, { uid, propagation: "Background" }).catch((error: unknown) => {
+      if (!isNotFound(error)) throw error;
+    });
+  });
+}

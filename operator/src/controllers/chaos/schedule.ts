@@ -1,0 +1,146 @@
+/**
+ * One pass over a TimeCoinChaos object with a schedule (docs/adr/0058): create the run that is due, delete old ones,
+ * and tell the last verdict. A run is named after its minute, so a pass that is repeated creates no second one.
+ */
+import type { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
+import { parseCron, type Schedule } from "@timecoin/chaos/plan/schedule";
+import { CHAOS_KIND, MAX_CHAOS_NAME, parseChaos, type TimeCoinChaos } from "../../api/chaos.ts";
+import { API_VERSION } from "../../api/network.ts";
+import { rfc3339 } from "../../api/rfc3339.ts";
+import { SCHEDULE_LABEL } from "../../desired/labels.ts";
+import { isAlreadyExists, isNotFound } from "../../kube/errors.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import type { JsonObject, KubeObject } from "../../kube/types.ts";
+import { isRefusal, wordsOf } from "../shared/action-backoff.ts";
+import { ownedBy } from "./manifests.ts";
+import { adopt } from "./restored.ts";
+import type { ChaosOptions } from "./runner.ts";
+import { type RunState, refused, unfinished, withVerdicts } from "./states.ts";
+
+const MINUTE_MS = 60_000;
+/** A run that is later than this is left out: nobody expects faults at that time any more. */
+const MAX_LATE_MINUTES = 5;
+/** A dash and the minutes since 1970. */
+const SUFFIX_LENGTH = 9;
+
+interface Scheduled {
+  readonly chaos: TimeCoinChaos;
+  readonly spec: ExperimentSpec;
+  readonly schedule: Schedule;
+}
+
+export async function scheduleState(
+  options: ChaosOptions,
+  scheduled: Scheduled,
+): Promise<RunState> {
+  const { chaos, spec, schedule } = scheduled;
+  const most = MAX_CHAOS_NAME - SUFFIX_LENGTH;
+  if (chaos.name.length > most) {
+    const message = `the name of a schedule must have at most ${most} characters`;
+    return refused({ reason: "InvalidExperiment", message });
+  }
+  const runs = runsOf(options, chaos);
+  const open = runs.find(({ status }) => status.verdict === undefined);
+  const minute = spec.abort ? undefined : dueMinute(scheduled, options.clock.epochMs());
+  const isHeld = schedule.concurrency === "Forbid" && open !== undefined;
+  try {
+    await adoptRuns(options, chaos);
+    if (minute !== undefined && !isHeld) await createRun(options, scheduled, minute);
+    await deleteOld(options, runs, schedule.historyLimit);
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+    const message = `its runs cannot be created or deleted: ${wordsOf(error)}`;
+    const Accepted = { status: "False", reason: "Refused", message } as const;
+    return withVerdicts(unfinished("Scheduled", message), { Accepted, ...lastVerdict(runs) });
+  }
+  const next = spec.abort
+    ? "spec.abort is set, so it makes no runs"
+    : `it makes a run at "${schedule.cron}", in UTC`;
+  const message = open === undefined ? next : `${next}; ${open.name} is not over`;
+  const fields = minute === undefined ? {} : { lastScheduleTime: rfc3339(minute * MINUTE_MS) };
+  return withVerdicts(unfinished("Scheduled", message, fields), {
+    Accepted: { status: "True", reason: "Valid", message: "each run is checked when it is made" },
+    ...lastVerdict(runs),
+  });
+}
+
+/** A restore removes owners. The next reconcile finds these runs, and the history limit holds for them again. */
+async function adoptRuns({ http, reflectors }: ChaosOptions, chaos: TimeCoinChaos): Promise<void> {
+  const isOrphan = ({ metadata: { name = "", namespace, labels, ownerReferences } }: KubeObject) =>
+    namespace === chaos.namespace &&
+    labels?.[SCHEDULE_LABEL] === chaos.name &&
+    name.replace(/-\d+$/, "") === chaos.name &&
+    name !== chaos.name &&
+    ownerReferences === undefined;
+  for (const run of reflectors.TimeCoinChaos.store.all().filter(isOrphan))
+    await adopt(http, chaos, KINDS.TimeCoinChaos, run);
+}
+
+/** The newest first. An object of another namespace can name any owner. */
+const runsOf = (
+  { reflectors }: ChaosOptions,
+  { uid, namespace }: TimeCoinChaos,
+): readonly TimeCoinChaos[] =>
+  reflectors.TimeCoinChaos.store
+    .all()
+    .filter(({ metadata }) => metadata.namespace === namespace)
+    .filter(({ metadata }) => metadata.ownerReferences?.[0]?.uid === uid)
+    .flatMap((object) => parseChaos(object) ?? [])
+    .toSorted((a, b) => b.name.localeCompare(a.name));
+
+/** The last minute of the schedule that has had no turn yet, in minutes since 1970. */
+function dueMinute({ chaos, schedule }: Scheduled, nowMs: number): number | undefined {
+  const { lastScheduleTime } = chaos.status;
+  const afterMs = lastScheduleTime === undefined ? chaos.createdAtMs : Date.parse(lastScheduleTime);
+  const isNamed = parseCron(schedule.cron);
+  return Array.from(
+    { length: MAX_LATE_MINUTES },
+    (_, back) => Math.floor(nowMs / MINUTE_MS) - back,
+  ).find((minute) => minute * MINUTE_MS > afterMs && isNamed?.(minute * MINUTE_MS));
+}
+
+/** Its seed is that of the schedule plus its minute, so that each run hits other members. */
+async function createRun(
+  { http }: ChaosOptions,
+  { chaos, spec }: Scheduled,
+  minute: number,
+): Promise<void> {
+  const { schedule: _, ...written } = chaos.writtenSpec as JsonObject;
+  const labels = { [SCHEDULE_LABEL]: chaos.name };
+  const run = {
+    apiVersion: API_VERSION,
+    kind: CHAOS_KIND,
+    metadata: { ...ownedBy(chaos, `${chaos.name}-${minute}`), labels },
+    spec: { ...written, seed: (spec.seed + minute) % Number.MAX_SAFE_INTEGER },
+  };
+  await http.create(KINDS.TimeCoinChaos, run).catch((error: unknown) => {
+    if (!isAlreadyExists(error)) throw error;
+  });
+}
+
+/** Each verdict is counted by itself: runs that were Passed must not push out the report of one that Failed. */
+async function deleteOld(
+  { http }: ChaosOptions,
+  runs: readonly TimeCoinChaos[],
+  limit: number,
+): Promise<void> {
+  const finished = runs.filter(({ status }) => status.verdict !== undefined);
+  for (const alike of Map.groupBy(finished, ({ status }) => status.verdict).values()) {
+    for (const { name, namespace, uid } of alike.slice(limit)) {
+      const ref = { kind: KINDS.TimeCoinChaos, namespace, name };
+      await http.delete(ref, { uid, propagation: "Background" }).catch((error: unknown) => {
+        if (!isNotFound(error)) throw error;
+      });
+    }
+  }
+}
+
+function lastVerdict(runs: readonly TimeCoinChaos[]): Partial<RunState["verdicts"]> {
+  const last = runs.find(({ status }) => status.verdict !== undefined);
+  const told = last?.status.conditions?.find(({ type }) => type === "Passed");
+  const reason = last?.status.verdict;
+  if (reason === undefined)
+    return { Passed: { status: "Unknown", reason: "NoVerdict", message: "no run is over yet" } };
+  const status = reason === "Passed" ? "True" : "False";
+  return { Passed: { status, reason, message: `${last?.name}: ${told?.message}` } };
+}

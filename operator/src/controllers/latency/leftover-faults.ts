@@ -1,0 +1,57 @@
+/**
+ * Ends the faults that a dead runner has left inside the members. They would end by themselves, but only after their
+ * step. Until then the network is not at rest, so no experiment or rollout could begin. Called by latency.ts, whose
+ * controller looks at the members' faults anyway.
+ */
+
+import { isOfExperiment, RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
+import { reasonOf } from "@timecoin/protocol/types/errors";
+import { callAdmin } from "@timecoin/sdk/admin-client";
+import type { TimeCoinNetwork } from "../../api/network.ts";
+import { chaosSecretName } from "../../desired/names.ts";
+import { adminPortOf } from "../../desired/ports.ts";
+import { TerminalError } from "../../kube/controller/controller.ts";
+import { eachLimited } from "../../kube/each-limited.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import { hostOf } from "../chaos/runner.ts";
+import { memberPods } from "../shared/member-pods.ts";
+import type { ReconcileOptions } from "../shared/options.ts";
+import { fullNodesOf, validatorsOf } from "../shared/validators.ts";
+
+const PARALLEL = 8;
+
+/** Does nothing while an experiment has the permit. A member that fails is tried again later. */
+export async function endLeftoverFaults(
+  options: ReconcileOptions,
+  key: string,
+  network: TimeCoinNetwork,
+): Promise<void> {
+  if (network.status.experiment !== undefined) return;
+  const { reflectors, collector, http, attempts, journal } = options;
+  const { name, namespace, spec } = network;
+  const secret = { kind: KINDS.Secret, namespace, name: chaosSecretName(name) };
+  const pods = Object.entries(memberPods(reflectors, network));
+  await eachLimited(pods, PARALLEL, async ([member, { uid, address }]) => {
+    const left = collector.answerOf(key, member, uid)?.status?.faults?.filter(isOfExperiment) ?? [];
+    if (address === undefined || left.length === 0) return;
+    // The token is shown only to a node that proves this key.
+    const members = [...validatorsOf(reflectors, network), ...fullNodesOf(reflectors, network)];
+    const nodeId = members.find((one) => one.name === member)?.nodeId;
+    if (nodeId === undefined) return;
+    const url = `https://${hostOf(address)}:${adminPortOf(spec.chain.profile)}`;
+    const end = async (): Promise<void> => {
+      try {
+        const token = atob((await http.get(secret)).data?.[RUNNER_FILES.token] ?? "");
+        const access = { url, nodeId, token };
+        for (const { id } of left)
+          await callAdmin(access, { method: "DELETE", path: `/faults/${encodeURIComponent(id)}` });
+      } catch (error) {
+        throw new TerminalError(`a fault of ${member} could not be ended: ${reasonOf(error)}`);
+      }
+      journal.did("ended a fault", { network: key, member, reason: "its experiment is over" });
+    };
+    const act = { what: `end the faults of ${member} of network ${key}`, intent: uid };
+    // `attempts` logs a failure, and pauses the next try.
+    await attempts.run(act, end).catch(() => undefined);
+  });
+}

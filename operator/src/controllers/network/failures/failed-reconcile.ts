@@ -1,0 +1,35 @@
+/**
+ * The condition message for a failed reconcile. action-backoff.ts covers single actions; this covers the rest: reads,
+ * and bugs of the operator.
+ */
+import { reasonOf } from "@timecoin/protocol/types/errors";
+import type { TimeCoinNetwork } from "../../../api/network.ts";
+import { isConflict, KubeError } from "../../../kube/errors.ts";
+import { KINDS } from "../../../kube/kinds.ts";
+import { isRefusal, wordsOf } from "../../shared/action-backoff.ts";
+import type { ReconcileOptions } from "../../shared/options.ts";
+
+/** Undefined while the failure may still be transient. */
+export async function wordsOfFailedPass(
+  { http, streaks }: ReconcileOptions,
+  network: TimeCoinNetwork,
+  error: unknown,
+): Promise<string | undefined> {
+  if (isRefusal(error)) return wordsOf(error);
+  if (isConflict(error)) return toldBefore(network);
+  const { name, namespace, uid } = network;
+  // An outage of the whole API server cannot be reported while it lasts, and is irrelevant afterwards.
+  const ref = { kind: KINDS.TimeCoinNetwork, namespace, name };
+  const [answer] = await Promise.allSettled([http.get(ref, { attempts: 1 })]);
+  if (answer.status === "fulfilled") streaks.failed(uid);
+  else streaks.end(uid);
+  if (!streaks.lasts(uid)) return toldBefore(network);
+  return error instanceof KubeError ? wordsOf(error) : reasonOf(error);
+}
+
+/** A reconcile that ended early has not shown that a refusal is over. */
+function toldBefore({ status, generation }: TimeCoinNetwork): string | undefined {
+  const told = status.conditions?.find(({ type }) => type === "Accepted");
+  const isTold = told?.reason === "Refused" && told.observedGeneration === generation;
+  return isTold ? told.message : undefined;
+}

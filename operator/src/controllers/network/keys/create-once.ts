@@ -1,0 +1,268 @@
+/**
+ * Creates the objects that are never updated: keys and the genesis. Each step first reads from the API server, because
+ * a cache may be stale and these actions cannot be undone.
+ */
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import {
+  type GenesisFile,
+  genesisHashOf,
+  genesisValidatorOf,
+  parseGenesis,
+} from "@timecoin/protocol/genesis";
+import { tierOfGroup } from "../../../api/groups/group-spec.ts";
+import { counted } from "../../../api/wording.ts";
+import type { GenesisFacts } from "../../../desired/context.ts";
+import { genesisConfigMap, genesisFileOf } from "../../../desired/genesis-config-map.ts";
+import { MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL } from "../../../desired/labels.ts";
+import {
+  claimName,
+  genesisName,
+  type Member,
+  podName,
+  workloadName,
+} from "../../../desired/names.ts";
+import { TerminalError } from "../../../kube/controller/controller.ts";
+import { eachLimited } from "../../../kube/each-limited.ts";
+import { isAlreadyExists, isNotFound } from "../../../kube/errors.ts";
+import { KINDS } from "../../../kube/kinds.ts";
+import { readIfThere } from "../../../kube/read-if-there.ts";
+import { validatorsIn } from "../../../observe/genesis-reader.ts";
+import { wipe } from "../../../observe/key-custody.ts";
+import { claimFactsOf, runsAnything } from "../../../observe/object-facts.ts";
+import { contextOf, type Gathered } from "../../../observe/observe.ts";
+import { type Facts, isValidator } from "../../../plan/facts.ts";
+import { externalsOf, isShared } from "../../../plan/keys/external-validators.ts";
+import type { Decision } from "../../../plan/plan.ts";
+import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
+import { treasuryOfGenesis } from "../../shared/treasury.ts";
+import { loadAddress } from "../permits/experiments.ts";
+import { keepGenesisMetadata, restoreGenesis } from "./genesis-care.ts";
+import { copyGenesis } from "./genesis-source.ts";
+import { newestKeys, rosterTextOf } from "./rotated-keys.ts";
+
+const PARALLEL = 8;
+
+export async function createKeys(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  decision: Decision,
+): Promise<void> {
+  const wanted = gathered.facts.members.filter(({ member }) =>
+    decision.createKeys.includes(member.name),
+  );
+  const forValidators = wanted.some(isValidator);
+  if (forValidators && (await genesisExists(options, gathered))) return;
+  const context = contextOf(options, gathered);
+  await eachLimited(wanted, PARALLEL, async ({ member }) => {
+    if (!(await options.custody.create(context, member))) return;
+    const reason = "it had none, and no genesis names one";
+    options.journal.did("made keys", { network: gathered.key, member: member.name, reason });
+  });
+}
+
+async function genesisExists({ http }: ReconcileOptions, { facts }: Gathered): Promise<boolean> {
+  const { name, namespace } = facts.network;
+  const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(name) };
+  return (await readIfThere(http, ref)) !== undefined;
+}
+
+/** Creates, restores or replaces the genesis as decided. */
+export async function settleGenesis(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  work: { readonly decision: Decision; readonly object: NetworkObject },
+): Promise<void> {
+  await keepGenesisMetadata(options, gathered, work.object);
+  if (work.decision.genesis.kind === "Create") await createGenesis(options, gathered, work.object);
+  if (work.decision.genesis.kind === "Restore")
+    await restoreGenesis(options, gathered, work.object);
+  if (work.decision.genesis.kind === "Replace") await removeGenesis(options, gathered, work.object);
+}
+
+async function createGenesis(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  object: NetworkObject,
+): Promise<void> {
+  const context = contextOf(options, gathered);
+  const { from } = context.network.spec.chain.genesis;
+  if (from !== undefined) return copyGenesis(options, gathered, { from, object });
+  const members = await newestKeys(options, gathered);
+  const own = await genesisValidators(options, gathered, members);
+  if (own === undefined) return;
+  const treasury = await treasuryOfGenesis(options, context);
+  const validators = [
+    ...own.map((entry) => withBond(gathered.facts, entry, treasury.address)),
+    ...externalsOf(context.network),
+  ];
+  const file = genesisFileOf(context, {
+    nonce: toHex(options.randomBytes(32)),
+    timeMs: options.clock.epochMs(),
+    validators,
+    treasury,
+    load: await loadAddress(options, gathered),
+  });
+  const parsed = parseGenesis(file, options.isPossessed);
+  if (!parsed.ok) throw new TerminalError(`the genesis of this spec is invalid: ${parsed.reason}`);
+  const hash = toHex(genesisHashOf(parsed.value));
+  const text = `${JSON.stringify(file, null, 2)}\n`;
+  try {
+    const firstClaims = claimUidsOf(gathered.facts);
+    const rosterText = rosterTextOf(parsed.value, members);
+    const firstMembers = isShared(context.network)
+      ? validatorsIn(parsed.value).slice(0, own.length)
+      : undefined;
+    const configMap = genesisConfigMap(context, {
+      text,
+      hash,
+      firstClaims,
+      firstMembers,
+      rosterText,
+    });
+    await options.http.create(KINDS.ConfigMap, configMap);
+  } catch (error) {
+    if (isAlreadyExists(error)) return; // another leader was first: its genesis counts
+    throw error;
+  }
+  options.events.record({
+    regarding: object,
+    type: "Normal",
+    reason: "GenesisCreated",
+    action: "CreateGenesis",
+    note: `genesis ${hash} of ${counted(validators.length, "validator")}`,
+  });
+  warnOfMissingOwners(options, gathered.facts, object);
+}
+
+function warnOfMissingOwners(
+  { events }: ReconcileOptions,
+  { network }: Facts,
+  object: NetworkObject,
+): void {
+  const { externalValidators = [] } = network.spec.chain.genesis.create;
+  const [first, ...more] = externalValidators.filter(({ owner }) => owner === undefined);
+  if (first === undefined) return;
+  const who = more.length === 0 ? first.name : `${first.name} and ${more.length} more`;
+  events.record({
+    regarding: object,
+    type: "Warning",
+    reason: "OwnerMissing",
+    action: "CreateGenesis",
+    note: `external validators without an owner (${who}): their bonds and rewards go to the address of their first validator key, also after a rotation. They must keep that key`,
+  });
+}
+
+type Entry = GenesisFile["validators"][number];
+
+/** An owner gives a validator its bond. Only Bronze ones of a Devnet have none. */
+function withBond({ network, members }: Facts, entry: Entry, owner: string): Entry {
+  const group = members.find(({ member }) => member.name === entry.name)?.member.group ?? "";
+  const tier = tierOfGroup(network.spec.validators, group);
+  if (tier !== "Bronze") return { ...entry, tier, owner };
+  return network.spec.chain.profile === "Devnet" ? entry : { ...entry, owner };
+}
+
+/** The claims that the validators have now, before any of them has run: their first ones. */
+function claimUidsOf({ members }: Facts): GenesisFacts["firstClaims"] {
+  const claims = members.filter(isValidator).map(({ member, claim }) => [member.name, claim?.uid]);
+  return Object.fromEntries(claims.filter(([, uid]) => uid !== undefined));
+}
+
+/** The validators' entries with their proofs; undefined if a key is not there yet. */
+async function genesisValidators(
+  { custody }: ReconcileOptions,
+  { facts }: Gathered,
+  members: readonly Member[],
+): Promise<GenesisFile["validators"] | undefined> {
+  const entries: GenesisFile["validators"] = [];
+  for (const member of members) {
+    const seeds = await custody.seedsOf(facts.network, member);
+    if (seeds?.validatorSeed === undefined) return undefined;
+    const { validatorSeed, nodeSeed } = seeds;
+    const chainId = facts.network.spec.chain.id;
+    entries.push(genesisValidatorOf(chainId, member.name, { validatorSeed, nodeSeed }));
+    wipe(seeds);
+  }
+  return entries;
+}
+
+/**
+ * Removes a genesis whose data is all gone; the next reconcile makes a new one with the same identities and a fresh
+ * nonce. Only after fresh reads found no claim and no running pod.
+ */
+async function removeGenesis(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  object: NetworkObject,
+): Promise<void> {
+  const { network, genesis } = gathered.facts;
+  if (genesis.state !== "Present" || (await anythingLeft(options, gathered, genesis.genesis)))
+    return;
+  const { namespace } = network;
+  for (const { member } of gathered.facts.members.filter(isValidator)) {
+    const name = workloadName(network.name, member.name);
+    const uid = gathered.live.statefulSets.get(name)?.metadata.uid;
+    if (uid === undefined) continue;
+    const ref = { kind: KINDS.StatefulSet, namespace, name };
+    options.losses.mean(uid);
+    await ignoreMissing(options.http.delete(ref, { uid, propagation: "Background" }));
+  }
+  const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(network.name) };
+  await ignoreMissing(options.http.delete(ref, { uid: genesis.genesis.uid }));
+  // Otherwise a restored old claim would bring it back.
+  options.genesisReader.forget(network);
+  // An external chain has not ended. Its genesis is copied again, for the members of this spec.
+  if (network.spec.chain.genesis.from !== undefined) return;
+  options.events.record({
+    regarding: object,
+    type: "Warning",
+    reason: "GenesisReplaced",
+    action: "ReplaceGenesis",
+    note: `all claims are gone, so chain ${genesis.genesis.hash} ended: a new genesis with the same identities and a fresh nonce follows, and old votes prove nothing there`,
+  });
+}
+
+/**
+ * Bypasses the stores, which miss objects that have lost their label.
+ * @throws TerminalError if a claim that the plan does not see holds data of the chain.
+ */
+async function anythingLeft(
+  { http }: ReconcileOptions,
+  { facts }: Gathered,
+  { hash }: GenesisFacts,
+): Promise<boolean> {
+  const { name: network, namespace } = facts.network;
+  const { items: claims } = await http.list({ kind: KINDS.PersistentVolumeClaim, namespace });
+  const holders = claims.filter((claim) => claimFactsOf(claim).signsFor === hash);
+  for (const { metadata } of holders) {
+    const owner = metadata.labels?.[NETWORK_LABEL] ?? network;
+    if (owner === network) continue;
+    throw new TerminalError(
+      `claim ${metadata.name} holds data of chain ${hash} and belongs to network ${owner}. ConfigMap ${genesisName(network)} is the genesis of that chain. To begin a new chain here, save that ConfigMap and delete it`,
+    );
+  }
+  if (holders.length > 0) {
+    const names = holders.map(({ metadata }) => metadata.name).join(", ");
+    throw new TerminalError(
+      `the claims ${names} hold data of chain ${hash}, and lack the labels of this network. Give each the labels ${NETWORK_LABEL}=${network} and ${MANAGED_BY_LABEL}=${MANAGED_BY}`,
+    );
+  }
+  let isLeft = false;
+  await eachLimited(facts.members.filter(isValidator), PARALLEL, async ({ member }) => {
+    const name = claimName(network, member.name);
+    if (claims.some(({ metadata }) => metadata.name === name)) isLeft = true;
+    const pod = { kind: KINDS.Pod, namespace, name: podName(network, member.name) };
+    const found = await readIfThere(http, pod);
+    if (found !== undefined && runsAnything(found)) isLeft = true;
+  });
+  return isLeft;
+}
+
+async function ignoreMissing(deletion: Promise<void>): Promise<void> {
+  try {
+    await deletion;
+  } catch (error) {
+    if (!isNotFound(error)) throw error;
+  }
+}

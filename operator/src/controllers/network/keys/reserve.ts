@@ -1,0 +1,133 @@
+/**
+ * Reserves the keys of a network's validators (docs/adr/0052). A reservation is a create, so only one of two networks
+ * wins. The plan allows a pod once the cache shows the reservation. At rest nothing is sent.
+ */
+import {
+  type ChainKey,
+  holderOf,
+  isSameHolder,
+  RESERVATION_KIND,
+  reservationName,
+} from "../../../api/keys/reservation.ts";
+import { API_VERSION, type TimeCoinNetwork } from "../../../api/network.ts";
+import { NETWORK_LABEL } from "../../../desired/labels.ts";
+import { podName, workloadName } from "../../../desired/names.ts";
+import { eachLimited } from "../../../kube/each-limited.ts";
+import { isAlreadyExists } from "../../../kube/errors.ts";
+import { KINDS } from "../../../kube/kinds.ts";
+import type { KubeObject } from "../../../kube/types.ts";
+import { keyOf, mayHave } from "../../../observe/mounted-key.ts";
+import type { Gathered } from "../../../observe/observe.ts";
+import { rivalOf } from "../../../observe/reservations.ts";
+import type { ReservationFacts } from "../../../plan/facts.ts";
+import type { ReconcileOptions } from "../../shared/options.ts";
+import {
+  CLASS_ANNOTATION,
+  releaseUnused,
+  releaseWithoutNamespace,
+  unlessOvertaken,
+} from "./release.ts";
+
+/** On a reservation: the network object that has relied on it last. */
+const NETWORK_UID_ANNOTATION = "timecoin.dev/network-uid";
+const PARALLEL = 8;
+
+/** By member name. From the caches alone, unless the pod of another member names one of the keys. */
+export async function reservationsOf(
+  options: ReconcileOptions,
+  { facts: { network }, workloads, live }: Gathered,
+): Promise<ReadonlyMap<string, ReservationFacts>> {
+  const found = new Map<string, ReservationFacts>();
+  for (const [member, { statefulSet }] of workloads) {
+    const key = keyOf(statefulSet);
+    if (key === undefined) continue;
+    const isInUse =
+      live.statefulSets.has(workloadName(network.name, member)) &&
+      mayHave(live.pods.get(podName(network.name, member)), reservationName(key));
+    found.set(member, { key, isInUse, ...(await stateOf(options, key, { network, member })) });
+  }
+  return found;
+}
+
+async function stateOf(
+  options: ReconcileOptions,
+  key: ChainKey,
+  { network, member }: { readonly network: TimeCoinNetwork; readonly member: string },
+): Promise<Omit<ReservationFacts, "key" | "isInUse">> {
+  const self = { namespace: network.namespace, network: network.name, member };
+  const reservation = options.reflectors.TimeCoinKeyReservation.store.get(reservationName(key));
+  const holder = reservation && holderOf(reservation);
+  if (reservation !== undefined && !isSameHolder(holder, self)) return { state: "Taken", holder };
+  // A pod without a reservation has priority: an older operator created it, or someone deleted its reservation.
+  const rival = await rivalOf(options, key, self);
+  if (rival !== undefined) return { state: "Taken", holder: rival, isUnreserved: true };
+  if (reservation === undefined) return { state: "Free" };
+  const isOwn = reservation.metadata.annotations?.[NETWORK_UID_ANNOTATION] === network.uid;
+  return { state: isOwn ? "Held" : "Inherited" };
+}
+
+/** Reserves the keys that the validators need, and releases those that they need no more. */
+export async function keepReservations(
+  options: ReconcileOptions,
+  gathered: Gathered,
+): Promise<void> {
+  const { network, reservations = new Map<string, ReservationFacts>(), members } = gathered.facts;
+  await eachLimited([...reservations], PARALLEL, async ([member, { key, state, isUnreserved }]) => {
+    if (isUnreserved === true) return;
+    const stored = options.reflectors.TimeCoinKeyReservation.store.get(reservationName(key));
+    if (state === "Free") await reserve(options, network, { key, member });
+    if (state === "Inherited" && stored !== undefined) await inherit(options, network, stored);
+    if (state === "Taken" && stored !== undefined) await releaseWithoutNamespace(options, stored);
+  });
+  await releaseUnused(options, network, ({ metadata }, holder) => {
+    const wanted = reservations.get(holder.member);
+    // A member whose Secret or genesis is lost keeps what it has.
+    if (wanted === undefined) return !members.some(({ member }) => member.name === holder.member);
+    return reservationName(wanted.key) !== metadata.name;
+  });
+}
+
+const annotationsOf = ({ uid, spec }: TimeCoinNetwork) => ({
+  [NETWORK_UID_ANNOTATION]: uid,
+  [CLASS_ANNOTATION]: spec.operatorClass,
+});
+
+async function reserve(
+  { http, journal }: ReconcileOptions,
+  network: TimeCoinNetwork,
+  { key, member }: { readonly key: ChainKey; readonly member: string },
+): Promise<void> {
+  const { namespace, name } = network;
+  try {
+    await http.create(KINDS.TimeCoinKeyReservation, {
+      apiVersion: API_VERSION,
+      kind: RESERVATION_KIND,
+      metadata: {
+        name: reservationName(key),
+        labels: { [NETWORK_LABEL]: name },
+        annotations: annotationsOf(network),
+      },
+      spec: { ...key, holder: { namespace, network: name, member } },
+    });
+  } catch (error) {
+    if (isAlreadyExists(error)) return; // the cache will show whose it is
+    throw error;
+  }
+  const reason = `no pod may have key ${key.fingerprint} without a reservation`;
+  journal.did("reserved a key", { network: `${namespace}/${name}`, member, reason });
+}
+
+/** The write gives it a new version. So a release that was decided for the earlier network fails. */
+async function inherit(
+  { http }: ReconcileOptions,
+  network: TimeCoinNetwork,
+  reservation: KubeObject,
+): Promise<void> {
+  const holder = holderOf(reservation);
+  if (holder?.namespace !== network.namespace || holder.network !== network.name) return;
+  const { name = "", resourceVersion } = reservation.metadata;
+  const metadata = { resourceVersion, annotations: annotationsOf(network) };
+  await unlessOvertaken(
+    http.mergePatch({ kind: KINDS.TimeCoinKeyReservation, name }, { metadata }),
+  );
+}

@@ -1,0 +1,39 @@
+/**
+ * Deletes a network whose ttl has expired. The resourceVersion is a precondition, so a ttl that was just raised wins.
+ */
+import { isNotFound } from "../../../kube/errors.ts";
+import { KINDS } from "../../../kube/kinds.ts";
+import type { Gathered } from "../../../observe/observe.ts";
+import { isVoter } from "../../../plan/facts.ts";
+import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
+import { wouldComeBack } from "../permits/evict.ts";
+
+export async function expire(
+  { http, events, attempts }: ReconcileOptions,
+  { key, facts }: Gathered,
+  object: NetworkObject,
+): Promise<void> {
+  const { name, namespace, uid, resourceVersion, spec } = facts.network;
+  const ref = { kind: KINDS.TimeCoinNetwork, namespace, name };
+  try {
+    await attempts.run({ what: `delete network ${key}`, intent: uid }, () =>
+      http.delete(ref, { uid, resourceVersion, propagation: "Background" }),
+    );
+  } catch (error) {
+    if (isNotFound(error)) return;
+    throw error;
+  }
+  const note = `deleted the network: its ttl of ${spec.ttl} is over`;
+  events.record({ regarding: object, type: "Normal", reason: "Expired", action: "Delete", note });
+}
+
+/** Whether no validator's pod has the last copy of something, by fresh reads. */
+export async function losesNothing(
+  options: ReconcileOptions,
+  gathered: Gathered,
+): Promise<boolean> {
+  for (const { member, pod } of gathered.facts.members.filter(isVoter)) {
+    if (pod !== undefined && !(await wouldComeBack(options, gathered, member.name))) return false;
+  }
+  return true;
+}

@@ -1,0 +1,123 @@
+/**
+ * The two steps that change the roster (docs/adr/0038). A newcomer's key is created before its entry, so after a crash
+ * in between the next reconcile finds that key and continues. A validator that has left loses its entry last, once
+ * nothing of it runs.
+ */
+
+import { VALIDATOR_GROUP } from "../../../api/network-spec.ts";
+import type { GenesisFacts, Roster } from "../../../desired/context.ts";
+import { CONFIRMED_ANNOTATION, ROSTER_ANNOTATION } from "../../../desired/labels.ts";
+import {
+  claimName,
+  genesisName,
+  keysName,
+  namedGroupOf,
+  podName,
+  validatorNamed,
+  workloadName,
+} from "../../../desired/names.ts";
+import { formatRoster, withJoined, withoutMember } from "../../../desired/roster.ts";
+import { TerminalError } from "../../../kube/controller/controller.ts";
+import { isNotFound } from "../../../kube/errors.ts";
+import { KINDS } from "../../../kube/kinds.ts";
+import { readIfThere } from "../../../kube/read-if-there.ts";
+import { contextOf, type Gathered } from "../../../observe/observe.ts";
+import { importsKeys } from "../../../plan/keys/imported.ts";
+import type { ScaleStep } from "../../../plan/membership/scaling.ts";
+import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
+import { prepareImported } from "../keys/imported-newcomer.ts";
+import { wouldLoseClaim } from "../permits/evict.ts";
+
+/** Makes or finds the key of the next number, and notes it. Returns the name of the new member. */
+export async function addValidator(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  genesis: GenesisFacts,
+  {
+    group,
+    isGuest,
+    object,
+  }: Extract<ScaleStep, { kind: "Add" }> & { readonly object: NetworkObject },
+): Promise<string> {
+  const { network } = gathered.facts;
+  const member = validatorNamed(`${VALIDATOR_GROUP}-${genesis.roster.nextNumber}`, group);
+  const isMade =
+    !importsKeys(network) && (await options.custody.create(contextOf(options, gathered), member));
+  // A Secret that is there already may have been imported before the spec went back to Generate.
+  if (!isMade) await prepareImported(options, gathered, { member, genesis, object });
+  const known = await options.custody.identityOf(network, member);
+  if (known.state !== "Present" || known.identity.publicKey === undefined) {
+    const reason = known.state === "Damaged" ? known.reason : "cannot be read";
+    throw new TerminalError(`Secret ${keysName(network.name, member)} ${reason}; delete it`);
+  }
+  const { publicKey, nodeID } = known.identity;
+  const entry = { name: member.name, publicKey, nodeID, group: namedGroupOf(member), isGuest };
+  await writeRoster(options, gathered, withJoined(genesis.roster, entry));
+  return member.name;
+}
+
+/** Deletes the workload, then the claim by policy, then the roster entry. That may take several reconciles. */
+export async function removeValidator(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  { genesis, name }: { readonly genesis: GenesisFacts; readonly name: string },
+): Promise<"Removed" | "Stopping"> {
+  const { network } = gathered.facts;
+  const { namespace } = network;
+  const workload = { kind: KINDS.StatefulSet, namespace, name: workloadName(network.name, name) };
+  const statefulSet = await readIfThere(options.http, workload);
+  if (statefulSet !== undefined) {
+    if (await wouldLoseClaim(options, gathered, name)) return "Stopping";
+    const { uid = "" } = statefulSet.metadata;
+    await unlessGone(options.http.delete(workload, { uid, propagation: "Background" }));
+    return "Stopping";
+  }
+  const pod = { kind: KINDS.Pod, namespace, name: podName(network.name, name) };
+  if ((await readIfThere(options.http, pod)) !== undefined) return "Stopping";
+  if (network.spec.template.storage.deletionPolicy === "Delete") {
+    await deleteClaim(options, { namespace, name: claimName(network.name, name) });
+  }
+  await writeRoster(options, gathered, withoutMember(genesis.roster, name));
+  return "Removed";
+}
+
+/** With `uid`, deletes the claim only if it has that UID. */
+export async function deleteClaim(
+  { http }: ReconcileOptions,
+  { uid, ...place }: { readonly namespace: string; readonly name: string; readonly uid?: string },
+): Promise<void> {
+  const ref = { kind: KINDS.PersistentVolumeClaim, ...place };
+  const claim = await readIfThere(http, ref);
+  if (claim === undefined || (uid !== undefined && claim.metadata.uid !== uid)) return;
+  // The chart's admission policy requires this annotation before a validator's claim may be deleted.
+  const metadata = { annotations: { [CONFIRMED_ANNOTATION]: "true" } };
+  if (claim.metadata.annotations?.[CONFIRMED_ANNOTATION] !== "true")
+    await http.mergePatch(ref, { metadata });
+  await unlessGone(http.delete(ref, { uid: claim.metadata.uid ?? "", propagation: "Background" }));
+}
+
+/** Guarded by the version that was read: of two operators one writes. */
+export async function writeRoster(
+  { http }: ReconcileOptions,
+  { facts: { network }, genesisObject }: Gathered,
+  roster: Roster,
+): Promise<void> {
+  const ref = {
+    kind: KINDS.ConfigMap,
+    namespace: network.namespace,
+    name: genesisName(network.name),
+  };
+  const metadata = {
+    resourceVersion: genesisObject?.metadata.resourceVersion ?? "",
+    annotations: { [ROSTER_ANNOTATION]: formatRoster(roster) },
+  };
+  await http.mergePatch(ref, { metadata });
+}
+
+async function unlessGone(deletion: Promise<void>): Promise<void> {
+  try {
+    await deletion;
+  } catch (error) {
+    if (!isNotFound(error)) throw error;
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * Takes the scaling step that the plan has chosen. The network is read again first, and the step is skipped if its spec
+ * or its permits have changed.
+ */
+import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import { tierOfGroup } from "../../../api/groups/group-spec.ts";
+import type { GenesisFacts } from "../../../desired/context.ts";
+import { KINDS } from "../../../kube/kinds.ts";
+import { readIfThere } from "../../../kube/read-if-there.ts";
+import { wipe } from "../../../observe/key-custody.ts";
+import { contextOf, type Gathered } from "../../../observe/observe.ts";
+import { answerOrNothing } from "../../../observe/validator-list.ts";
+import type { RequestKind } from "../../../plan/membership/scaling.ts";
+import type { Decision } from "../../../plan/plan.ts";
+import { sameJson } from "../../../status/worth-writing.ts";
+import { isWithoutVote, sendRequest } from "../../shared/member-requests.ts";
+import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
+import { findTreasury, openFirstTreasury, openTreasury } from "../../shared/treasury.ts";
+import { refuseOldRuling } from "../permits/evict.ts";
+import { addValidator, removeValidator } from "./roster-steps.ts";
+
+interface Work {
+  readonly decision: Decision;
+  readonly object: NetworkObject;
+}
+
+export async function takeScaleStep(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  { decision: { scale }, object }: Work,
+): Promise<void> {
+  const { genesis } = gathered.facts;
+  if (scale === undefined || genesis.state !== "Present") return;
+  if (!(await isStillWanted(options, gathered))) return;
+  const tell = (reason: string, note: string) =>
+    options.events.record({ regarding: object, type: "Normal", reason, action: "Scale", note });
+  if (scale.kind === "Add") {
+    const name = await addValidator(options, gathered, genesis.genesis, { ...scale, object });
+    tell("ValidatorAdded", `${name} has its key: it starts, and joins once it has caught up`);
+    return;
+  }
+  const { kind, member: name } = scale;
+  if (kind === "Remove") {
+    if (!(await mayRemove(options, gathered, { genesis: genesis.genesis, name }))) return;
+    const done = await removeValidator(options, gathered, { genesis: genesis.genesis, name });
+    if (done === "Removed") tell("ValidatorRemoved", `${name} has left, and is removed`);
+    return;
+  }
+  const txid = await request(options, gathered, { kind, name, genesis: genesis.genesis });
+  if (txid !== undefined) tell(REASON[kind], `${name} ${WORDS[kind]}: transaction ${txid}`);
+}
+
+const REASON = {
+  Register: "ValidatorRegisters",
+  Begin: "ValidatorBegins",
+  Exit: "ValidatorLeaves",
+} as const satisfies Record<RequestKind, string>;
+
+const WORDS = {
+  Register: "is registered, and its bond is locked",
+  Begin: "is ready, and votes from two blocks after this request is committed",
+  Exit: "leaves, and stops voting two blocks after this request is committed",
+} as const satisfies Record<RequestKind, string>;
+
+/** The cache may lag behind the last reconcile, which may have granted a permit. */
+async function isStillWanted({ http }: ReconcileOptions, { facts }: Gathered): Promise<boolean> {
+  const { namespace, name, generation, status } = facts.network;
+  const live = await readIfThere(http, { kind: KINDS.TimeCoinNetwork, namespace, name });
+  const permits = live?.status?.["disruptions"];
+  const isFree = !Array.isArray(permits) || permits.length === 0;
+  const isSame = sameJson(live?.status?.["experiment"], status.experiment);
+  return (
+    live?.metadata.generation === generation &&
+    isFree &&
+    isSame &&
+    live.status?.["task"] === undefined
+  );
+}
+
+async function mayRemove(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  { genesis, name }: { readonly genesis: GenesisFacts; readonly name: string },
+): Promise<boolean> {
+  const client = options.collector.clientOf(gathered.key);
+  const entry = genesis.roster.validators.find((each) => each.name === name);
+  if (client === undefined || entry === undefined) return false;
+  const treasury = await findTreasury(options, contextOf(options, gathered));
+  const { publicKey } = entry;
+  const question = isWithoutVote(client, { publicKey, genesis, treasury });
+  return (await answerOrNothing(question)) ?? false;
+}
+
+async function request(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  what: { readonly kind: RequestKind; readonly name: string; readonly genesis: GenesisFacts },
+): Promise<string | undefined> {
+  const { kind, name, genesis } = what;
+  const { network, members } = gathered.facts;
+  const client = options.collector.clientOf(gathered.key);
+  const subject = members.find(({ member }) => member.name === name);
+  const entry = genesis.roster.validators.find((each) => each.name === name);
+  if (client === undefined || subject === undefined || entry === undefined) return undefined;
+  const seeds = await options.custody.seedsOf(network, subject.member);
+  if (seeds?.validatorSeed === undefined) return undefined;
+  const context = contextOf(options, gathered);
+  const treasury = await openTreasury(options, context);
+  let firstTreasury: KeyPair | undefined;
+  try {
+    if (kind === "Register") firstTreasury = await openFirstTreasury(options, context);
+    else refuseOldRuling(options, gathered, name);
+    const { validatorSeed, nodeSeed } = seeds;
+    const { publicKey } = entry;
+    const { admissions = [] } = network.spec.validators.membership;
+    return await sendRequest(client, {
+      kind,
+      publicKey,
+      seeds: { validatorSeed, nodeSeed },
+      treasury,
+      firstTreasury,
+      tier: tierOfGroup(network.spec.validators, subject.member.group),
+      newcomer: { name, admission: admissions.find((each) => each.name === name)?.signature },
+      genesis,
+      ruledOn: { standing: subject.standing, setChanges: gathered.facts.chain?.setChanges },
+    });
+  } finally {
+    wipe(seeds);
+    treasury.key.seed.fill(0);
+    firstTreasury?.seed.fill(0);
+  }
+}

@@ -1,0 +1,252 @@
+// `kubectl scale` on the fake API server, with the real ledger behind the pretended nodes.
+
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { endsWithoutCrash, settled } from "../../../../test/crash-trials.ts";
+import { OperatorBench } from "../../../../test/operator-bench.ts";
+import type { NetworkSpecInput } from "../../../api/network-spec.ts";
+import type { NetworkStatus } from "../../../api/network-status.ts";
+
+let bench: OperatorBench;
+
+beforeEach(async () => {
+  bench = await OperatorBench.start();
+});
+afterEach(() => bench.close());
+
+const scaleTo = (replicas: number, spec: Partial<NetworkSpecInput> = {}) =>
+  bench.applyNetwork({ spec: { validators: { replicas }, ...spec } });
+
+const statusOf = () => (bench.object("TimeCoinNetwork", "demo")?.status ?? {}) as NetworkStatus;
+const chain = () => {
+  const found = bench.cluster.chainOf("demo");
+  if (found === undefined) throw new Error("no chain");
+  return found;
+};
+const podUids = () =>
+  Object.fromEntries(
+    bench.names("Pod").map((name) => [name, bench.object("Pod", name)?.metadata.uid]),
+  );
+const reasons = () => bench.events.map(({ reason }) => reason);
+
+async function started(replicas: number): Promise<void> {
+  scaleTo(replicas);
+  await bench.converge();
+  bench.cluster.stalls.length = 0;
+}
+
+describe("kubectl scale", () => {
+  it("lets validators join: they vote, and nobody else is touched", async () => {
+    await started(4);
+    const before = podUids();
+    scaleTo(6);
+    await bench.pass();
+    expect(bench.condition("Progressing")).toMatchObject({ status: "True", reason: "Scaling" });
+    await bench.settle();
+    await bench.converge();
+    expect(chain().voters).toHaveLength(6);
+    expect(statusOf().validators).toEqual({
+      active: 6,
+      replicas: 6,
+      ready: 6,
+      updated: 6,
+      summary: "6/6",
+    });
+    expect(statusOf().quorum).toMatchObject({ total: 6, needed: 5, signing: 6 });
+    expect(bench.condition("Progressing").reason).toBe("Complete");
+    expect(podUids()).toMatchObject(before);
+    expect(bench.cluster.evicted).toEqual([]);
+    expect(bench.cluster.stalls).toEqual([]);
+    expect(reasons()).toEqual(expect.arrayContaining(["ValidatorAdded", "ValidatorBegins"]));
+    expect(reasons()).not.toContain("ChainRefused");
+    for (let i = 0; i < 3; i++) expect(await bench.pass()).toBe(0);
+  });
+
+  it("lets the highest numbers leave, keeps their keys and claims, and never uses a number again", async () => {
+    await started(6);
+    scaleTo(4);
+    await bench.settle();
+    expect(chain().voters).toHaveLength(4);
+    const left = ["demo-val-0", "demo-val-1", "demo-val-2", "demo-val-3"];
+    expect(bench.names("StatefulSet")).toEqual(left);
+    expect(bench.names("TimeCoinNode")).toEqual(left);
+    expect(bench.names("Pod")).toHaveLength(4);
+    expect(bench.names("Secret")).toContain("demo-val-5-keys");
+    expect(bench.names("PersistentVolumeClaim")).toContain("demo-val-5-data");
+    expect(bench.condition("Ready").status).toBe("True");
+    scaleTo(5);
+    await bench.settle();
+    expect(bench.names("StatefulSet")).toEqual([...left, "demo-val-6"]);
+    expect(chain().voters).toHaveLength(5);
+    expect(bench.cluster.stalls).toEqual([]);
+  });
+
+  it("removes the claims of those that have left where the policy says so", async () => {
+    const template = { storage: { deletionPolicy: "Delete" } } as const;
+    scaleTo(5, { template });
+    await bench.converge();
+    scaleTo(4, { template });
+    await bench.settle();
+    expect(bench.names("PersistentVolumeClaim")).not.toContain("demo-val-4-data");
+    expect(bench.names("PersistentVolumeClaim")).toHaveLength(4);
+    expect(bench.condition("Accepted").status).toBe("True");
+  });
+
+  it("below what the chain keeps is refused, with the number that works", async () => {
+    await started(4);
+    bench.applyNetwork({ spec: { validators: { replicas: 3, allowNoFaultTolerance: true } } });
+    await bench.converge();
+    expect(bench.condition("ScaleRefused")).toMatchObject({ reason: "BelowMinimum" });
+    expect(chain().voters).toHaveLength(4);
+    expect(bench.condition("Ready").status).toBe("True");
+  });
+});
+
+describe("a step", () => {
+  it("is taken once, wherever the operator dies", async () => {
+    await started(4);
+    let crashes = 0;
+    for (const replicas of [5, 4]) {
+      scaleTo(replicas);
+      for (let isDone = false; !isDone; ) {
+        bench.crashAt = bench.writes + 1;
+        isDone = await endsWithoutCrash(settled(bench));
+        bench.crashAt = undefined;
+        bench.restart();
+        if (!isDone) crashes += 1;
+      }
+    }
+    expect(crashes).toBeGreaterThan(10);
+    expect(chain().voters).toHaveLength(4);
+    // register, ready, exit.
+    expect(chain().requests).toHaveLength(3);
+    expect(bench.names("StatefulSet")).toHaveLength(4);
+    expect(bench.names("Secret")).toHaveLength(6);
+    expect(bench.cluster.stalls).toEqual([]);
+  });
+});
+
+describe("the treasury", () => {
+  const validators = (replicas: number) => ({
+    replicas,
+    membership: { treasurySecretRef: { name: "bank" } },
+  });
+
+  it("that the spec names and nobody has made is asked for", async () => {
+    await started(4);
+    bench.applyNetwork({ spec: { validators: validators(5) } });
+    await bench.converge();
+    expect(bench.condition("ScaleRefused")).toMatchObject({ reason: "TreasuryMissing" });
+    expect(bench.condition("ScaleRefused").message).toContain("kubectl create secret generic bank");
+    // Nothing was paid, so the newcomer goes as it came.
+    bench.applyNetwork({ spec: { validators: validators(4) } });
+    await bench.settle();
+    expect(bench.names("StatefulSet")).toHaveLength(4);
+    expect(bench.condition("ScaleRefused").status).toBe("False");
+  });
+
+  it("that is lost is asked for, and not recreated", async () => {
+    await started(4);
+    bench.remove("Secret", "demo-treasury");
+    await started(5);
+    expect(bench.condition("ScaleRefused").reason).toBe("TreasuryMissing");
+    expect(bench.names("Secret")).not.toContain("demo-treasury");
+  });
+
+  it("without money names its address, and the network goes on", async () => {
+    const chainSpec = { id: "main-1", profile: "Mainnet" } as const;
+    scaleTo(4, { chain: chainSpec });
+    await bench.converge();
+    scaleTo(5, { chain: chainSpec });
+    await bench.converge();
+    const { reason, message } = bench.condition("ScaleRefused");
+    expect(reason).toBe("TreasuryEmpty");
+    expect(message).toMatch(/Pay to TIME1\w{33}/);
+    expect(bench.condition("Progressing").message).toBe(`4 of 5 validators vote; ${message}`);
+    expect(bench.condition("Ready").message).toContain(message);
+    expect(bench.condition("Ready").status).toBe("True");
+    expect(bench.names("Secret")).toContain("demo-treasury");
+  });
+});
+
+describe("a network that is applied again", () => {
+  it("has the validators that it had, and those that had left stay away", async () => {
+    await started(4);
+    scaleTo(6);
+    await bench.settle();
+    scaleTo(5);
+    await bench.settle();
+    const uid = bench.object("TimeCoinNetwork", "demo")?.metadata.uid ?? "";
+    bench.reapplyNetwork({ spec: { validators: { replicas: 5 } } });
+    await bench.pass();
+    await bench.collect(uid);
+    expect(bench.names("StatefulSet")).toEqual([]);
+    bench.restart();
+    await bench.converge();
+    expect(bench.names("StatefulSet").map((name) => name.at(-1))).toEqual([
+      "0",
+      "1",
+      "2",
+      "3",
+      "4",
+    ]);
+    expect(bench.condition("Ready").status).toBe("True");
+  });
+});
+
+it("a genesis that is restored from its file alone gets its roster back", async () => {
+  await started(4);
+  for (const replicas of [5, 4, 6, 5]) {
+    scaleTo(replicas);
+    await bench.settle();
+  }
+  const genesis = () => bench.object("ConfigMap", "demo-genesis");
+  const [before, pods] = [genesis(), podUids()];
+  bench.remove("ConfigMap", "demo-genesis");
+  bench.restart();
+  await bench.converge();
+  const metadata = { name: "demo-genesis", namespace: "chain" };
+  const data = { "genesis.json": before?.data?.["genesis.json"] ?? "" };
+  await bench.createForeign("ConfigMap", { apiVersion: "v1", kind: "ConfigMap", metadata, data });
+  await bench.converge();
+  expect(genesis()?.metadata.annotations).toEqual(before?.metadata.annotations);
+  expect(podUids()).toEqual(pods);
+  expect(bench.condition("Ready").status).toBe("True");
+});
+
+it("a restored genesis waits for the lost key of a validator that has joined", async () => {
+  await started(4);
+  scaleTo(5);
+  await bench.settle();
+  const pods = podUids();
+  const lose = (kind: "ConfigMap" | "Secret", name: string) => {
+    const { data = {}, metadata: { labels = {} } = {} } = bench.object(kind, name) ?? {};
+    bench.remove(kind, name);
+    const metadata = { name, namespace: "chain", labels };
+    return () =>
+      bench.createForeign(kind, { apiVersion: "v1", kind, metadata, data, immutable: true });
+  };
+  const restoreGenesis = lose("ConfigMap", "demo-genesis");
+  const restoreKey = lose("Secret", "demo-val-4-keys");
+  bench.restart();
+  await restoreGenesis();
+  await bench.converge();
+  expect(podUids()).toEqual(pods);
+  expect(bench.names("Secret")).not.toContain("demo-val-4-keys");
+  expect(bench.condition("Ready").message).toContain("Secret demo-val-4-keys");
+  await restoreKey();
+  bench.later(5_000);
+  await bench.converge();
+  expect(podUids()).toEqual(pods);
+  expect(bench.condition("Ready").status).toBe("True");
+});
+
+it("nobody leaves on a ruling that a slow API server has made old", async () => {
+  await started(5);
+  bench.beforeGet = (name) => bench.elapse(name === "demo-treasury" ? 11_000 : 0);
+  scaleTo(4);
+  for (let i = 0; i < 4; i++) await Promise.allSettled([bench.pass()]);
+  expect(reasons()).not.toContain("ValidatorLeaves");
+  bench.beforeGet = () => undefined;
+  await bench.settle();
+  expect(chain().voters).toHaveLength(4);
+});

@@ -1,0 +1,117 @@
+/**
+ * Evicts a pod for a rollout. The pod, and everything that its successor needs, is read again first: an object deleted
+ * since the plan would be lost with the pod. The UID binds the eviction to that pod, and the eviction API enforces the
+ * disruption budgets.
+ */
+import { claimName, genesisName, keysName, podName } from "../../../desired/names.ts";
+import { isBudgetRefusal, isConflict, isNotFound } from "../../../kube/errors.ts";
+import { KINDS } from "../../../kube/kinds.ts";
+import { readIfThere } from "../../../kube/read-if-there.ts";
+import { podFactsOf } from "../../../observe/object-facts.ts";
+import type { Gathered } from "../../../observe/observe.ts";
+import { movedForDrain } from "../../../plan/drain/drain.ts";
+import type { Decision } from "../../../plan/plan.ts";
+import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
+import type { Refusals } from "../failures/refusals.ts";
+
+/** How old a decision may be when it stops a pod or changes the set. Another validator may have failed since. */
+const RULING_MS = 10_000;
+
+export async function evictAsDecided(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  work: {
+    readonly decision: Decision;
+    readonly object: NetworkObject;
+    readonly refusals: Refusals;
+  },
+): Promise<void> {
+  const { evict } = work.decision;
+  if (evict === undefined) return;
+  const { name: network, namespace } = gathered.facts.network;
+  const name = podName(network, evict.member);
+  const refused = `eviction of ${evict.podUID}`;
+  const budgetWords = `a disruption budget refuses the eviction of ${evict.member}; it is retried later`;
+  // A budget lags behind every rollout for some seconds. If it keeps refusing, retry only every 30 s.
+  if (options.streaks.lasts(refused) && !options.pace.isDue(refused)) {
+    work.refusals.noteBudget(budgetWords);
+    return;
+  }
+  const pod = await readIfThere(options.http, { kind: KINDS.Pod, namespace, name });
+  const believed = gathered.facts.members.find(({ member }) => member.name === evict.member)?.pod;
+  if (pod?.metadata.uid !== evict.podUID) return;
+  // The pod has started since the plan saw it, so stopping it now needs the arbiter.
+  if (believed?.running === false && podFactsOf(pod).running) return;
+  if (!(await wouldComeBack(options, gathered, evict.member))) return;
+  if (believed?.running === true) refuseOldRuling(options, gathered, name);
+  const event = { regarding: work.object, related: pod, action: "EvictPod" } as const;
+  try {
+    await options.http.evict({ namespace, name }, { uid: evict.podUID });
+  } catch (error) {
+    if (isNotFound(error) || isConflict(error)) return; // that pod is gone already
+    if (!isBudgetRefusal(error)) throw error;
+    work.refusals.noteBudget(budgetWords);
+    options.streaks.failed(refused);
+    if (!options.pace.isDue(refused)) return;
+    options.pace.note(refused);
+    options.events.record({
+      ...event,
+      type: "Warning",
+      reason: "EvictionRefused",
+      note: budgetWords,
+    });
+    return;
+  }
+  const note = movedForDrain(gathered.facts).includes(evict.member)
+    ? `stopped pod ${name} so that it leaves its cordoned worker`
+    : `stopped pod ${name} so that an up-to-date one replaces it`;
+  options.events.record({ ...event, type: "Normal", reason: "PodEvicted", note });
+}
+
+/** Ends a reconcile whose responses are too old for an action that may cost a vote. */
+export function refuseOldRuling(
+  { clock }: ReconcileOptions,
+  { readAtMs }: Gathered,
+  subject: string,
+): void {
+  if (clock.monotonicMs() - readAtMs <= RULING_MS) return;
+  throw new Error(
+    `the API server is so slow that the decision about ${subject} is too old to act on`,
+  );
+}
+
+/** Whether claim, key and genesis exist and are not being deleted. If not, the next reconcile reports DataAtRisk. */
+export async function wouldComeBack(
+  options: ReconcileOptions,
+  { facts }: Gathered,
+  member: string,
+): Promise<boolean> {
+  const { name: network, namespace } = facts.network;
+  const subject = facts.members.find((each) => each.member.name === member)?.member;
+  const keys = keysName(network, subject ?? { name: member });
+  const needed = await Promise.all([
+    readIfThere(options.http, {
+      kind: KINDS.PersistentVolumeClaim,
+      namespace,
+      name: claimName(network, member),
+    }),
+    readIfThere(options.http, { kind: KINDS.Secret, namespace, name: keys }),
+    readIfThere(options.http, { kind: KINDS.ConfigMap, namespace, name: genesisName(network) }),
+  ]);
+  return needed.every(
+    (object) => object !== undefined && object.metadata.deletionTimestamp === undefined,
+  );
+}
+
+/** Whether the member's claim is being deleted and only waits for its pod to stop, by fresh reads. */
+export async function wouldLoseClaim(
+  { http }: ReconcileOptions,
+  { facts }: Gathered,
+  member: string,
+): Promise<boolean> {
+  const { name: network, namespace } = facts.network;
+  const claim = { kind: KINDS.PersistentVolumeClaim, namespace, name: claimName(network, member) };
+  if ((await readIfThere(http, claim))?.metadata.deletionTimestamp === undefined) return false;
+  const pod = { kind: KINDS.Pod, namespace, name: podName(network, member) };
+  return (await readIfThere(http, pod)) !== undefined;
+}

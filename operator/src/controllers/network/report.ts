@@ -1,0 +1,208 @@
+/**
+ * The report step: writes the statuses that are due, and records Events for transitions. The network's status is
+ * written with the resourceVersion that the decision was based on, so a permit is never granted on stale state.
+ */
+import type { Condition, Verdict } from "../../api/condition.ts";
+import { type ConditionType, UPGRADE_FAULTS } from "../../api/conditions.ts";
+import { API_VERSION, NETWORK_KIND, type NetworkHead } from "../../api/network.ts";
+import type { Disruption, NetworkStatus } from "../../api/network-status.ts";
+import { NODE_KIND, type NodeStatus } from "../../api/node.ts";
+import { workloadName } from "../../desired/names.ts";
+import { eachLimited } from "../../kube/each-limited.ts";
+import { isNotFound } from "../../kube/errors.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import type { Gathered } from "../../observe/observe.ts";
+import type { Decision } from "../../plan/plan.ts";
+import { networkStatus, unjudgedStatus } from "../../status/network-status.ts";
+import { HALTED, nodeStatus } from "../../status/node-status.ts";
+import {
+  firstStatusWaits,
+  networkStatusIsDue,
+  nodeStatusIsDue,
+  sameJson,
+  writtenNow,
+} from "../../status/worth-writing.ts";
+import { applyStatus, tryStatus } from "../shared/apply-status.ts";
+import { awaitsCrd, OldCrd } from "../shared/old-crd.ts";
+import type { NetworkObject, ReconcileOptions } from "../shared/options.ts";
+
+const PARALLEL_WRITES = 8;
+
+export async function writeNetworkStatus(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  work: { readonly decision: Decision; readonly object: NetworkObject },
+): Promise<void> {
+  const { network, nowMs } = gathered.facts;
+  const next = networkStatus(gathered.facts, work.decision);
+  if (!networkStatusIsDue(network.status, next, nowMs)) return;
+  const subject = { network, object: work.object };
+  try {
+    // Dry run first: a partly stored write would clear CrdOutdated.
+    if (awaitsCrd(network))
+      await tryStatus(options.http, KINDS.TimeCoinNetwork, intentOf(network, next));
+    await putStatus(options, subject, next);
+  } catch (error) {
+    if (error instanceof OldCrd) return tellOldCrd(options, subject, error);
+    throw error;
+  }
+  logPermits(options, gathered, next.disruptions ?? []);
+  announcePace(options, work.object, work.decision);
+}
+
+interface Subject {
+  readonly network: NetworkHead;
+  readonly object: NetworkObject;
+}
+
+/** Reports why the network's state could not be determined. */
+export async function writeUnjudged(
+  options: ReconcileOptions,
+  subject: Subject,
+  why: Omit<Verdict, "status">,
+): Promise<void> {
+  const next = unjudgedStatus(subject.network, why, options.clock.epochMs());
+  if (!sameJson(subject.network.status, next)) await putStatus(options, subject, next);
+}
+
+/** The status stays as it was before the write, so no part of a permit is left. */
+async function tellOldCrd(
+  options: ReconcileOptions,
+  { network, object }: Subject,
+  { message: fault, resourceVersion = network.resourceVersion }: OldCrd,
+): Promise<void> {
+  const message = `${fault}. Until then the operator changes nothing: running members continue, and one that a task has stopped stays down`;
+  const subject = { network: { ...network, resourceVersion }, object };
+  await writeUnjudged(options, subject, { reason: "CrdOutdated", message });
+}
+
+const intentOf = ({ name, namespace, resourceVersion }: NetworkHead, status: NetworkStatus) => ({
+  apiVersion: API_VERSION,
+  kind: NETWORK_KIND,
+  metadata: { name, namespace, resourceVersion },
+  status,
+});
+
+async function putStatus(
+  options: ReconcileOptions,
+  { network, object }: Subject,
+  next: NetworkStatus,
+): Promise<void> {
+  await applyStatus(options.http, KINDS.TimeCoinNetwork, intentOf(network, next));
+  announce(options, object, {
+    previous: network.status.conditions ?? [],
+    next: next.conditions ?? [],
+  });
+}
+
+/** Records the measurement that a canary is evaluated by. */
+function announcePace(
+  { events }: ReconcileOptions,
+  object: NetworkObject,
+  { upgrade }: Decision,
+): void {
+  if (upgrade.pace === undefined) return;
+  const { intervalMs, finalityMs } = upgrade.pace;
+  const finality =
+    finalityMs === undefined ? "too few transactions" : `final after ${finalityMs} ms`;
+  const note = `${upgrade.progress?.message}: a block each ${intervalMs} ms, ${finality}`;
+  events.record({
+    regarding: object,
+    type: "Normal",
+    reason: "PaceMeasured",
+    action: "Observe",
+    note,
+  });
+}
+
+/** Permits to stop a member, as they are given and closed. */
+function logPermits(
+  { journal }: ReconcileOptions,
+  { key: network, facts }: Gathered,
+  next: readonly Disruption[],
+): void {
+  const before = facts.network.status.disruptions ?? [];
+  const notIn = (list: readonly Disruption[]) => (permit: Disruption) =>
+    !list.some(({ id }) => id === permit.id);
+  for (const { id, member, kind } of next.filter(notIn(before))) {
+    journal.did("granted a permit to stop a member", { network, member, reason: `${kind} ${id}` });
+  }
+  for (const { id, member, kind } of before.filter(notIn(next))) {
+    journal.did("closed a permit", { network, member, reason: `${kind} ${id}` });
+  }
+}
+
+export async function writeNodeStatuses(
+  { http, events, attempts }: ReconcileOptions,
+  { facts, live }: Gathered,
+  decision: Decision,
+): Promise<void> {
+  const { namespace, name: network } = facts.network;
+  const due = facts.members.flatMap((subject) => {
+    const name = workloadName(network, subject.member.name);
+    const node = live.nodes.get(name);
+    if (node === undefined) return []; // its status follows once it exists
+    if (firstStatusWaits(facts, subject, decision)) return [];
+    const status = nodeStatus(facts, subject, decision);
+    const before = subject.node?.status ?? {};
+    return nodeStatusIsDue(before, status) ? [{ name, node, before, status }] : [];
+  });
+  const written = writtenNow(due, decision, facts.nowMs);
+  await eachLimited(written, PARALLEL_WRITES, async ({ name, node, before, status }) => {
+    const what = `write the status of TimeCoinNode ${namespace}/${name}`;
+    try {
+      await attempts.run({ what, intent: node.metadata.uid ?? "" }, () =>
+        applyStatus(http, KINDS.TimeCoinNode, {
+          apiVersion: API_VERSION,
+          kind: NODE_KIND,
+          metadata: { name, namespace },
+          status,
+        }),
+      );
+    } catch (error) {
+      if (isNotFound(error)) return; // it was deleted just now
+      throw error;
+    }
+    const isHalted = ({ conditions = [] }: Pick<NodeStatus, "conditions">): Condition | undefined =>
+      conditions.find(({ reason }) => reason === HALTED);
+    const halted = isHalted(status);
+    if (halted === undefined || isHalted(before) !== undefined) return;
+    const { reason, message: note } = halted;
+    events.record({ regarding: node, type: "Warning", reason, action: "Observe", note });
+  });
+}
+
+/** Conditions whose change gets an Event, each with the status that makes it a warning. */
+const ANNOUNCED: Readonly<Partial<Record<ConditionType, Condition["status"]>>> = {
+  Accepted: "False",
+  Quorate: "False",
+  DisruptionBlocked: "True",
+  ScaleRefused: "True",
+};
+
+function announce(
+  { events }: ReconcileOptions,
+  object: NetworkObject,
+  {
+    previous,
+    next,
+  }: { readonly previous: readonly Condition[]; readonly next: readonly Condition[] },
+): void {
+  for (const condition of next) {
+    const isFault = condition.type === "Progressing" && condition.reason in UPGRADE_FAULTS;
+    const bad = isFault ? condition.status : ANNOUNCED[condition.type as ConditionType];
+    const before = previous.find(({ type }) => type === condition.type);
+    if (bad === undefined || before?.reason === condition.reason) continue;
+    // Of a new network's first conditions, only a refusal deserves an Event.
+    if (before === undefined && (condition.status !== bad || condition.type !== "Accepted")) {
+      continue;
+    }
+    events.record({
+      regarding: object,
+      type: condition.status === bad && condition.reason !== "Suspended" ? "Warning" : "Normal",
+      reason: condition.reason === "None" ? `${condition.type}Cleared` : condition.reason,
+      action: "Observe",
+      note: `${condition.type} is ${condition.status}: ${condition.message}`,
+    });
+  }
+}

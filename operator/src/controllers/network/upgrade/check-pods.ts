@@ -1,0 +1,48 @@
+/**
+ * Creates the pods that check a new image, and removes those that are no longer needed. They are evicted, because the
+ * operator has no permission to delete pods: that would bypass the members' disruption budgets.
+ */
+import { checkName, checkPod } from "../../../desired/check-pod.ts";
+import { TerminalError } from "../../../kube/controller/controller.ts";
+import { isAlreadyExists, isConflict, isNotFound } from "../../../kube/errors.ts";
+import { KINDS } from "../../../kube/kinds.ts";
+import { contextOf, type Gathered } from "../../../observe/observe.ts";
+import type { Decision } from "../../../plan/plan.ts";
+import { isRefusal } from "../../shared/action-backoff.ts";
+import type { ReconcileOptions } from "../../shared/options.ts";
+
+export async function keepCheckPods(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  { upgrade: { checks = [] } }: Decision,
+): Promise<void> {
+  const { http, journal } = options;
+  const { facts, live, workloads } = gathered;
+  const { network } = facts;
+  const wanted = new Map(checks.map((check) => [checkName(network, check), check]));
+  // Until the status says that they have passed, the pods are the only record of it.
+  const isRecord =
+    checks.every(({ image }) => image !== undefined) &&
+    network.status.upgrade?.stage === "Preparing";
+  for (const { name, uid } of facts.checks) {
+    if (wanted.has(name) || isRecord) continue;
+    await http.evict({ namespace: network.namespace, name }, { uid }).catch((error: unknown) => {
+      if (!isNotFound(error) && !isConflict(error)) throw error;
+    });
+  }
+  for (const [name, check] of wanted) {
+    const config = workloads.get(check.member.name)?.config;
+    if (live.pods.has(name) || config === undefined) continue;
+    try {
+      await http.create(KINDS.Pod, checkPod(contextOf(options, gathered), check, config));
+      const reason = "the spec names a new image";
+      journal.did("made a check pod", { network: gathered.key, object: `Pod ${name}`, reason });
+    } catch (error) {
+      if (isAlreadyExists(error)) continue;
+      if (!isRefusal(error)) throw error;
+      throw new TerminalError(
+        `${error.message}. This pod checks the new image: allow it, or set spec.upgrade.prepare to false`,
+      );
+    }
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * Backoff for failing actions. A refused action is not retried until its pause ends, which doubles from 2 s to 4
+ * minutes; until then the same error is thrown and nothing is sent. A changed intent makes it a new action, so a
+ * correction is tried at once. Each real attempt is logged. Transient failures (a 5xx, a timeout, a conflict) are
+ * rethrown and paced by the work queue, unless they persist (streaks.ts): then they count as refusals. Bound: 10,000
+ * actions.
+ */
+
+import { LRUCache } from "lru-cache";
+import type { Logger } from "pino";
+import { backoffMs } from "../../kube/backoff.ts";
+import type { Clock } from "../../kube/clock.ts";
+import { TerminalError } from "../../kube/controller/controller.ts";
+import { isConflict, KubeError, keepsFailing } from "../../kube/errors.ts";
+import { adviceOn } from "../../kube/refusal.ts";
+import { Streaks } from "./streaks.ts";
+
+export interface Act {
+  /** What is done to what, for the log. */
+  readonly what: string;
+  /** Identifies everything that the outcome depends on. */
+  readonly intent: string;
+  /** The longest pause; four minutes by default. */
+  readonly maxPauseMs?: number;
+}
+
+interface Refusal {
+  readonly error: unknown;
+  readonly times: number;
+  readonly againMs: number;
+}
+
+const PAUSE = { baseMs: 2_000, maxMs: 240_000 };
+/** For a persistent failure the work queue has already taken the short pauses, so the backoff starts at 32 s. */
+const STEPS_TAKEN = 4;
+/** Without these pauses after a 5xx, the work queue would try fourteen times in the first half minute. */
+const PAUSES_OF_5XX_MS = [1_000, 8_000, 24_000];
+const MAX_REMEMBERED = 10_000;
+
+export class Attempts {
+  readonly #clock: Clock;
+  readonly #logger: Pick<Logger, "warn">;
+  readonly #refusals = new LRUCache<string, Refusal>({ max: MAX_REMEMBERED });
+  readonly #streaks: Streaks;
+
+  constructor(options: { readonly clock: Clock; readonly logger: Pick<Logger, "warn"> }) {
+    this.#clock = options.clock;
+    this.#logger = options.logger;
+    this.#streaks = new Streaks(options.clock);
+  }
+
+  /** Throws the action's last refusal during its backoff. */
+  refuseIfPaused(act: Act): void {
+    const before = this.#refusals.get(keyOf(act));
+    if (before !== undefined && this.#clock.monotonicMs() < before.againMs) throw before.error;
+  }
+
+  /** Runs `work`, or throws its last refusal during the backoff. */
+  async run<T>(act: Act, work: () => Promise<T>): Promise<T> {
+    this.refuseIfPaused(act);
+    const key = keyOf(act);
+    const before = this.#refusals.get(key);
+    try {
+      const result = await work();
+      this.#refusals.delete(key);
+      this.#streaks.end(key);
+      return result;
+    } catch (error) {
+      if (isRefusal(error)) {
+        this.#note(act, error, before?.times ?? 0);
+        throw error;
+      }
+      if (!(error instanceof KubeError) || isConflict(error)) throw error;
+      const times = this.#streaks.failed(key);
+      if (!this.#streaks.lasts(key)) {
+        if (error.code === "ServerError") error.retryAfterMs ??= PAUSES_OF_5XX_MS[times - 1];
+        throw error;
+      }
+      const { message, status } = error;
+      const lasting = new KubeError({ code: "KeepsFailing", message, status, cause: error });
+      this.#note(act, lasting, Math.max(before?.times ?? 0, STEPS_TAKEN));
+      throw lasting;
+    }
+  }
+
+  #note(act: Act, error: unknown, times: number): void {
+    const { maxPauseMs: maxMs = PAUSE.maxMs } = act;
+    const pauseMs = backoffMs(times, { ...PAUSE, maxMs });
+    const againMs = this.#clock.monotonicMs() + pauseMs;
+    this.#refusals.set(keyOf(act), { error, times: times + 1, againMs });
+    this.#logger.warn({ act: act.what, error, pauseMs }, "refused: retrying after a pause");
+  }
+}
+
+const keyOf = ({ what, intent }: Act): string => `${what} ${intent}`;
+
+/** Whether the request itself was rejected, so that a retry helps only after something has changed. */
+export function isRefusal(error: unknown): error is KubeError | TerminalError {
+  if (error instanceof TerminalError || keepsFailing(error)) return true;
+  if (!(error instanceof KubeError) || error.status < 400) return false;
+  // An unhealthy API server or an unreachable webhook has not evaluated the request. But the eviction of a pod under
+  // two budgets is refused with a 500.
+  if (error.code === "ServerError")
+    return error.message.includes("more than one PodDisruptionBudget");
+  // An API server that has just started does not know the roles yet, and forbids everything to everybody.
+  if (error.code === "Forbidden" && /RBAC: .*not found/.test(error.message)) return false;
+  return !PASSING.has(error.code);
+}
+
+/** The server's message and the next step. */
+export const wordsOf = (error: KubeError | TerminalError): string =>
+  error instanceof KubeError ? `${error.message}. ${adviceOn(error)}` : error.message;
+
+const PASSING: ReadonlySet<string> = new Set(["Unauthorized", "Conflict", "TooManyRequests"]);

@@ -1,0 +1,193 @@
+/**
+ * Checks with a dry run that the API server would accept the objects of a spec, before anything is changed. The first
+ * members' objects are tried one by one, up to the first refusal. A new network must also fit into the quotas as a
+ * whole. Success is cached. A refusal is retried with backoff, because a quota or a StorageClass may be fixed without a
+ * change of the spec. Bound: 1,000 networks.
+ */
+import { LRUCache } from "lru-cache";
+import type { Manifest } from "../../api/manifest.ts";
+import { intentHash, intentOf } from "../../desired/intent-hash.ts";
+import { templateOf } from "../../desired/member-template.ts";
+import { podOf, specimensOf } from "../../desired/specimen.ts";
+import { TerminalError } from "../../kube/controller/controller.ts";
+import { isConflict, isNotFound, KubeError } from "../../kube/errors.ts";
+import type { KubeHttp } from "../../kube/http.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import { driftOf, FIELD_MANAGER, hasEditor } from "../../observe/drift.ts";
+import { contextOf, type Gathered, type GatherOptions } from "../../observe/observe.ts";
+import { QuotaTrial } from "../../observe/quota-check.ts";
+import type { WatchedKind } from "../../observe/stores.ts";
+import type { Facts, MemberFacts } from "../../plan/facts.ts";
+import { isUnbegun, isUnmade } from "../../plan/validation/spec-checks.ts";
+import { refuseStranger } from "../network/apply.ts";
+import { type Attempts, isRefusal, wordsOf } from "./action-backoff.ts";
+
+export interface SpecTrialOptions {
+  readonly http: Pick<KubeHttp, "get" | "list" | "tryApply" | "tryCreate">;
+  readonly attempts: Attempts;
+}
+
+const MAX_REMEMBERED = 1_000;
+/** The subject of the quota check, which covers all members. */
+const QUOTAS = "quotas";
+
+export class SpecTrial {
+  readonly #options: SpecTrialOptions;
+  readonly #quotas: QuotaTrial;
+  /** By network: the intents that the server last accepted. */
+  readonly #taken = new LRUCache<string, string>({ max: MAX_REMEMBERED });
+  /** By network: the last subject that was tried. If it was refused, it is tried first next time. */
+  readonly #asked = new LRUCache<string, string>({ max: MAX_REMEMBERED });
+
+  constructor(options: SpecTrialOptions) {
+    this.#options = options;
+    this.#quotas = new QuotaTrial(options.http);
+  }
+
+  /** Why the server would refuse the spec; undefined if it would not, or nothing is to change. */
+  async refusalOf(
+    options: Pick<GatherOptions, "operator">,
+    gathered: Gathered,
+  ): Promise<string | undefined> {
+    const manifests = manifestsToTry(options, gathered);
+    const { facts } = gathered;
+    const { uid, generation } = facts.network;
+    // The quota check depends on the whole spec, not only on the first members.
+    const intent = intentHash([isUnbegun(facts) ? generation : 0, ...manifests.map(intentOf)]);
+    try {
+      await this.#findNewClasses(gathered);
+      if (manifests.length === 0 || this.#taken.get(uid) === intent) return undefined;
+      const act = { what: `dry run for network ${gathered.key}`, intent };
+      await this.#options.attempts.run(act, () => this.#try(gathered, manifests));
+      // A missing pod is tried until it exists, because a quota can fill up at any time.
+      if (manifests.length > 1) this.#taken.set(uid, intent);
+      return undefined;
+    } catch (error) {
+      if (isRefusal(error)) return wordsOf(error);
+      throw error;
+    }
+  }
+
+  /** The classes of full nodes that are added to a running network. */
+  async #findNewClasses({ key, facts }: Gathered): Promise<void> {
+    if (isUnbegun(facts)) return;
+    const names = facts.members
+      .filter(isUnmade)
+      .map(({ member }) => templateOf(facts.network.spec, member).storage.className);
+    for (const name of new Set(names.filter((each) => each !== ""))) {
+      const act = { what: `find a StorageClass for network ${key}`, intent: name };
+      await this.#options.attempts.run(act, () => this.#findClass(name));
+    }
+  }
+
+  async #try(gathered: Gathered, manifests: readonly Manifest[]): Promise<void> {
+    const { facts } = gathered;
+    const { uid } = facts.network;
+    const isReplacing = !isUnbegun(facts) && manifests.length > 1;
+    const questions: readonly Question[] = isUnbegun(facts) ? [...manifests, QUOTAS] : manifests;
+    const last = this.#asked.get(uid);
+    const isLast = (question: Question) => Number(placeOf(question) === last);
+    for (const question of questions.toSorted((a, b) => isLast(b) - isLast(a))) {
+      this.#asked.set(uid, placeOf(question));
+      if (question === QUOTAS) await this.#quotas.findRoom(facts);
+      else if (question.kind === "Pod") await this.#askForPod(question, isReplacing);
+      else if (!isEdited(gathered, question)) {
+        await this.#findClass(question.spec?.["storageClassName"]);
+        // Check the owner first: a dry run merged into someone else's object would give a misleading error.
+        await refuseStranger(this.#options.http, question);
+        await this.#ask(question);
+      }
+    }
+  }
+
+  /** A replacement pod needs no more quota than is used now. */
+  async #askForPod(pod: Manifest, isReplacing: boolean): Promise<void> {
+    try {
+      await this.#options.http.tryCreate(KINDS.Pod, pod);
+    } catch (error) {
+      const words = error instanceof KubeError ? error.message : "";
+      if (isReplacing && words.includes("exceeded quota")) return;
+      if (words.includes("does not support dry run")) return;
+      throw error;
+    }
+  }
+
+  /** The server accepts a claim of a class that does not exist, which then stays Pending. */
+  async #findClass(name: unknown): Promise<void> {
+    if (typeof name !== "string") return;
+    try {
+      await this.#options.http.get({ kind: KINDS.StorageClass, name });
+    } catch (error) {
+      // Without permission to read the class, the claim's own events must show the problem.
+      if (error instanceof KubeError && error.code === "Forbidden") return;
+      if (!isNotFound(error)) throw error;
+      throw new TerminalError(
+        `storage.className: StorageClass ${name} does not exist; create it or name another. A group of full nodes gets another when you remove it from the spec and add it again`,
+      );
+    }
+  }
+
+  async #ask(manifest: Manifest): Promise<void> {
+    const kind = KINDS[manifest.kind as WatchedKind];
+    const asOwner = { fieldManager: FIELD_MANAGER, force: true, attempts: 1 };
+    try {
+      await this.#options.http.tryApply(kind, manifest, asOwner);
+    } catch (error) {
+      // Neither says anything about the object: the second comes from a webhook without dry-run support.
+      if (isConflict(error)) return;
+      if (error instanceof KubeError && error.message.includes("does not support dry run")) return;
+      throw error;
+    }
+  }
+}
+
+type Question = Manifest | typeof QUOTAS;
+
+/** A dry run of a StatefulSet that someone has edited may fail on what they added. That says nothing of the spec. */
+function isEdited({ live }: Gathered, manifest: Manifest): boolean {
+  const statefulSet = live.statefulSets.get(manifest.metadata.name);
+  if (manifest.kind !== "StatefulSet" || statefulSet === undefined) return false;
+  return hasEditor(driftOf(manifest, statefulSet));
+}
+
+const placeOf = (question: Question): string =>
+  question === QUOTAS ? question : `${question.kind} ${question.metadata.name}`;
+
+/**
+ * The objects that are about to be created or changed: all those of a first member, or the first workload that differs.
+ * Otherwise the missing pod of a workload, so that the server explains why it is missing.
+ */
+function manifestsToTry(
+  options: Pick<GatherOptions, "operator">,
+  gathered: Gathered,
+): readonly Manifest[] {
+  const { facts, workloads } = gathered;
+  if (isUnbegun(facts)) {
+    const members = facts.members.map(({ member }) => member);
+    return specimensOf(contextOf(options, gathered), members);
+  }
+  // No pod is made, so no rule about pods may keep the members from stopping.
+  if (facts.network.spec.suspend) return [];
+  const workloadOf = (subject: MemberFacts | undefined) =>
+    workloads.get(subject?.member.name ?? "");
+  const next = workloadOf(facts.members.find(needsTrial));
+  if (next !== undefined) return [next.statefulSet, podOf(next.statefulSet)];
+  const podless = workloadOf(facts.members.find((each) => isPodless(facts, each)));
+  return podless === undefined ? [] : [podOf(podless.statefulSet)];
+}
+
+/** Not if the member's pod was created from this template: then only a first-start flag is being removed. */
+function needsTrial({ wanted, workload, pod }: MemberFacts): boolean {
+  if (wanted === undefined || wanted.intent === workload?.intent) return false;
+  return (workload?.intent ?? "") === "" || pod?.templateHash !== wanted.templateHash;
+}
+
+/** A StatefulSet has its next pod within a second or two. */
+const PODLESS_MS = 10_000;
+
+/** Whether the member has a StatefulSet, and has had no pod for longer than a new one takes. */
+export function isPodless({ nowMs }: Facts, { pod, workload, node }: MemberFacts): boolean {
+  if (pod !== undefined || workload?.observed !== true) return false;
+  const ready = node?.status.conditions?.find(({ type }) => type === "Ready");
+  return ready?.reason === "NoPod" && nowMs - Date.parse(ready.lastTransitionTime) >= PODLESS_MS;
+}

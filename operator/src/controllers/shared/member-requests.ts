@@ -1,0 +1,209 @@
+/**
+ * Sends a validator's request to the chain: `register`, `ready`, `exit` or `rotate`. The treasury pays. A request is
+ * sent once even if the operator restarts: it first checks whether the chain has already applied it, and whether a
+ * payment of the treasury is pending. The chain also rejects duplicates.
+ */
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import {
+  admissionOf,
+  exitPayload,
+  readyPayload,
+  registerPayload,
+  rotatePayload,
+} from "@timecoin/protocol/crypto/member-request";
+import {
+  type KeyPair,
+  keyHashOf,
+  publicKeyOf,
+  signWithSeed,
+} from "@timecoin/protocol/crypto/pure-keys";
+import { CodedError, type ErrorCode } from "@timecoin/protocol/types/errors";
+import { bondOfTier, type Tier } from "@timecoin/protocol/types/tiers";
+import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { type Asking, backOf, prepareTransfer } from "@timecoin/sdk/send-transfer";
+import type { z } from "zod";
+import type { GenesisFacts } from "../../desired/context.ts";
+import type { MemberSeeds } from "../../observe/key-custody.ts";
+import { ListSchema } from "../../observe/validator-list.ts";
+import type { Standing } from "../../plan/facts.ts";
+import { standingOf } from "../../plan/membership/members.ts";
+import type { RequestKind } from "../../plan/membership/scaling.ts";
+import { ScaleRefusal } from "./scale-refusal.ts";
+import type { Treasury } from "./treasury.ts";
+import { coinsOf, SPENDABLE_COINS } from "./treasury-coins.ts";
+
+export interface MemberRequest {
+  readonly kind: RequestKind | "Rotate";
+  /** For Rotate: the seed of the new key. */
+  readonly newSeed?: Uint8Array;
+  /** 64 hex digits. */
+  readonly publicKey: string;
+  readonly seeds: MemberSeeds & { readonly validatorSeed: Uint8Array };
+  readonly treasury: Treasury;
+  /** For `register`: the key of an earlier treasury, which may be the admission key. */
+  readonly firstTreasury?: KeyPair | undefined;
+  /** For `register`. Without it: Bronze. */
+  readonly tier?: Tier;
+  /** For `register`: the member's name, and the admission that the spec has for it, as 128 hex digits. */
+  readonly newcomer?: { readonly name: string; readonly admission: string | undefined };
+  readonly genesis: GenesisFacts;
+  /** What the plan knew about the validator and the set. If the chain has changed since, nothing is sent. */
+  readonly ruledOn?: { readonly standing: Standing; readonly setChanges: number | undefined };
+}
+
+/** The states in which each request is valid. */
+const BEFORE: Readonly<Record<MemberRequest["kind"], readonly Standing[]>> = {
+  Register: ["New"],
+  Begin: ["Registered"],
+  Exit: ["Registered", "Voting"],
+  Rotate: ["Voting"],
+};
+
+/**
+ * The id of the transaction; undefined if none is due, or the node does not respond.
+ * @throws ScaleRefusal if the treasury or the chain refuses.
+ */
+export async function sendRequest(
+  client: RpcClient,
+  request: MemberRequest,
+): Promise<string | undefined> {
+  try {
+    return await sendIfDue(client, request);
+  } catch (error) {
+    const refusal = refusalIn(error, request.treasury);
+    if (refusal !== undefined) throw refusal;
+    if (error instanceof CodedError || error instanceof RemoteError) return undefined;
+    throw error;
+  }
+}
+
+const GONE: ReadonlySet<Standing> = new Set(["New", "Left", "Ejected"]);
+
+/**
+ * Confirms with a node that the validator has no vote, because its objects are about to be deleted. False if its
+ * registration may be in flight.
+ */
+export async function isWithoutVote(
+  client: RpcClient,
+  {
+    publicKey,
+    genesis,
+    treasury,
+  }: Omit<MemberRequest, "kind" | "seeds" | "treasury"> & {
+    /** Its address; undefined if there is none, so that nothing was ever paid. */
+    readonly treasury: string | undefined;
+  },
+): Promise<boolean> {
+  const list = await ask(client, "getvalidators", { publicKey }, ListSchema);
+  const standing = standingOf(list, publicKey, genesis);
+  if (!GONE.has(standing)) return false;
+  if (standing !== "New" || treasury === undefined) return true;
+  return !(await coinsOf(client, treasury)).hasPending;
+}
+
+async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<string | undefined> {
+  const { kind, publicKey, treasury, genesis } = request;
+  const list = await ask(client, "getvalidators", { publicKey }, ListSchema);
+  const standing = standingOf(list, publicKey, genesis);
+  if (!BEFORE[kind].includes(standing)) return undefined;
+  const { ruledOn = { standing, setChanges: list.setChanges } } = request;
+  if (ruledOn.standing !== standing || ruledOn.setChanges !== list.setChanges) return undefined;
+  if (kind === "Rotate" && list.members.some(({ formerKey }) => formerKey === publicKey))
+    return undefined;
+  const { address, key } = treasury;
+  const { hasPending, maxFeeFor } = await coinsOf(client, address);
+  if (hasPending) return undefined;
+  const asking = askingFor(request, list);
+  const { hex, txid } = await prepareTransfer({
+    client,
+    key,
+    to: address,
+    amount: backOf(asking),
+    leastFee: 0n,
+    maxFee: maxFeeFor(asking.locked),
+    mostCoins: SPENDABLE_COINS,
+    salt: 0n,
+    genesis: undefined,
+    asking,
+    // These are the network's own nodes, and a returned bond has no transaction to verify.
+    isNodeTrusted: true,
+  });
+  await client.call("sendrawtransaction", { hex });
+  return txid;
+}
+
+/**
+ * 64 bytes; undefined if anyone may join the chain.
+ * @throws ScaleRefusal if no treasury has the admission key, and the spec has no admission.
+ */
+function admissionFor(
+  { seeds, treasury, firstTreasury, genesis, newcomer }: MemberRequest,
+  admissionKey: string | undefined,
+): Uint8Array | undefined {
+  if (admissionKey === undefined) return undefined;
+  const keys = {
+    publicKey: publicKeyOf(seeds.validatorSeed),
+    nodeKey: publicKeyOf(seeds.nodeSeed),
+  };
+  const own = [treasury.key, firstTreasury].find(
+    (key) => key !== undefined && toHex(key.publicKey) === admissionKey,
+  );
+  if (own !== undefined) return admissionOf(signerOf(own.seed), fromHex(genesis.hash, 32), keys);
+  if (newcomer?.admission !== undefined) return fromHex(newcomer.admission, 64);
+  const command = `time-cli validator admit ${toHex(keys.publicKey)} ${toHex(keys.nodeKey)} --admission-key FILE --genesis FILE`;
+  const words = `${newcomer?.name} needs an admission. Put into validators.membership.admissions what the holder of the admission key gets from: ${command}`;
+  throw new ScaleRefusal("AwaitingAdmission", words);
+}
+
+function askingFor(request: MemberRequest, list: z.output<typeof ListSchema>): Asking {
+  const { kind, seeds, newSeed, treasury, tier = "Bronze" } = request;
+  const validator = signerOf(seeds.validatorSeed);
+  if (kind === "Register") {
+    const node = signerOf(seeds.nodeSeed);
+    const owner = keyHashOf(treasury.key.publicKey);
+    const admission = admissionFor(request, list.admissionKey);
+    return {
+      locked: bondOfTier(tier, BigInt(list.validatorBond.satoshi)),
+      payloadFor: (place) => registerPayload(validator, node, { ...place, owner, tier, admission }),
+    };
+  }
+  if (newSeed !== undefined)
+    return {
+      locked: 0n,
+      payloadFor: (place) => rotatePayload(validator, signerOf(newSeed), place),
+    };
+  if (kind === "Begin") {
+    return {
+      locked: 0n,
+      payloadFor: ({ headHash, ...place }) =>
+        readyPayload(validator, { ...place, blockHash: headHash }),
+    };
+  }
+  return {
+    locked: 0n,
+    payloadFor: ({ genesisHash, firstInput }) => exitPayload(validator, genesisHash, firstInput),
+  };
+}
+
+const signerOf = (seed: Uint8Array) => ({
+  publicKey: publicKeyOf(seed),
+  sign: (message: Uint8Array) => signWithSeed(seed, message),
+});
+
+const POOR: ReadonlySet<ErrorCode> = new Set([
+  "FUNDS_INSUFFICIENT",
+  "FUNDS_FRAGMENTED",
+  "FEE_TOO_HIGH",
+]);
+/** Another transaction was first: the next reconcile sees what came of it. */
+const PASSING: ReadonlySet<string> = new Set(["TX_CONFLICT", "TX_KNOWN", "TX_INPUT_MISSING"]);
+
+function refusalIn(error: unknown, { address }: Treasury): ScaleRefusal | undefined {
+  if (error instanceof CodedError && POOR.has(error.code)) {
+    const words = `the treasury cannot pay (${error.message}). Pay to ${address}`;
+    return new ScaleRefusal("TreasuryEmpty", words);
+  }
+  if (!(error instanceof RemoteError) || PASSING.has(error.code)) return undefined;
+  if (!error.code.startsWith("TX_")) return undefined;
+  return new ScaleRefusal("ChainRefused", `${error.code}: ${error.message}. ${error.action}`);
+}

@@ -1,0 +1,83 @@
+/** The dependencies of all controllers: built once by the composition root, or by a test on the fake API server. */
+import type { Logger } from "pino";
+import type { Clock } from "../../kube/clock.ts";
+import type { EventInput } from "../../kube/events.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { GenesisReader } from "../../observe/genesis-reader.ts";
+import { KeyCustody } from "../../observe/key-custody.ts";
+import { Losses } from "../../observe/losses.ts";
+import { NamespaceReader } from "../../observe/namespace-facts.ts";
+import type { GatherOptions } from "../../observe/observe.ts";
+import type { Decision } from "../../plan/plan.ts";
+import { Patience } from "../../status/debouncer.ts";
+import { Attempts } from "./action-backoff.ts";
+import { Journal } from "./action-log.ts";
+import { SpecTrial } from "./dry-run.ts";
+import { LatencyFailures } from "./latency-failures.ts";
+import { RepairPace } from "./repair-pace.ts";
+import { Streaks } from "./streaks.ts";
+
+export interface NetworkObserver {
+  /** A network was planned: for metrics. */
+  planned(key: string, decision: Decision): void;
+  forgotten(key: string): void;
+}
+
+/** What differs between a process and a test. */
+export interface GivenOptions
+  extends Omit<GatherOptions, "custody" | "genesisReader" | "namespaces"> {
+  readonly events: { record(event: EventInput): void };
+  readonly observer: NetworkObserver;
+  readonly operatorClass: string;
+  /** The one namespace that is served; undefined for all. */
+  readonly watchNamespace?: string | undefined;
+  /** Bytes of a cryptographic source. */
+  readonly randomBytes: (sizeBytes: number) => Uint8Array;
+  /** Defaults to the pure JavaScript verifier. Tests pass the native one, which is 30 times faster. */
+  readonly isPossessed?: ConstructorParameters<typeof GenesisReader>[0];
+}
+
+export interface ReconcileOptions extends GivenOptions, GatherOptions {
+  readonly journal: Journal;
+  readonly attempts: Attempts;
+  readonly streaks: Streaks;
+  readonly specTrial: SpecTrial;
+  readonly patience: Patience;
+  readonly latencyFailures: LatencyFailures;
+  readonly pace: RepairPace;
+  readonly losses: Losses;
+}
+
+export interface ReconcileClocks {
+  /** Paces the retries of refused actions. */
+  readonly pauses: Clock;
+  /** Paces key reads and drift repairs. */
+  readonly memory: Clock;
+}
+
+export function reconcileOptionsOf(
+  given: GivenOptions,
+  { logger, pauses, memory }: ReconcileClocks & { readonly logger: Logger },
+): ReconcileOptions {
+  const { http, randomBytes } = given;
+  const attempts = new Attempts({ clock: pauses, logger });
+  const journal = new Journal(logger);
+  return {
+    ...given,
+    events: journal.alsoLogging(given.events),
+    journal,
+    attempts,
+    streaks: new Streaks(pauses),
+    custody: new KeyCustody({ http, randomBytes, clock: memory }),
+    genesisReader: new GenesisReader(given.isPossessed),
+    namespaces: new NamespaceReader({ http, reflectors: given.reflectors, clock: memory }),
+    specTrial: new SpecTrial({ http, attempts }),
+    patience: new Patience(),
+    latencyFailures: new LatencyFailures(pauses),
+    pace: new RepairPace(memory),
+    losses: new Losses(given.reflectors),
+  };
+}
+
+/** The network as the API server sent it; the subject of Events. */
+export type NetworkObject = KubeObject;

@@ -1,0 +1,132 @@
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { clientOf } from "../../../test/kube-harness.ts";
+import { Crash, OperatorBench } from "../../../test/operator-bench.ts";
+import { restoreCopy } from "../../../test/restored-copy.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import { FIELD_MANAGER } from "../../observe/drift.ts";
+import { objectIn } from "../../observe/object-facts.ts";
+
+const OLD = {
+  template: {
+    metadata: { labels: { team: "old" } },
+    scheduling: { nodeSelector: { disk: "ssd" } },
+  },
+  expose: { rpc: { annotations: { balancer: "old" } } },
+};
+
+let bench: OperatorBench;
+
+beforeEach(async () => {
+  bench = await OperatorBench.start();
+  bench.applyNetwork({ spec: OLD });
+  await bench.converge();
+});
+afterEach(() => bench.close());
+
+async function restore(): Promise<void> {
+  for (const kind of ["StatefulSet", "Service"] as const)
+    for (const name of bench.names(kind)) await restoreCopy(bench, kind, name);
+}
+
+const templates = () =>
+  JSON.stringify(
+    bench.names("StatefulSet").map((name) => bench.object("StatefulSet", name)?.spec?.["template"]),
+  );
+const podUids = () => bench.names("Pod").map((name) => bench.object("Pod", name)?.metadata.uid);
+const service = () => bench.object("Service", "demo-rpc");
+
+async function dropFields(): Promise<void> {
+  bench.applyNetwork();
+  await bench.settle();
+  await bench.converge();
+}
+
+it("adopts a restored network without a restart, and then removes what leaves the spec", async () => {
+  const pods = podUids();
+  await restore();
+  await bench.converge();
+  expect(podUids()).toEqual(pods);
+  expect(templates()).toMatch(/"team".*"disk"|"disk".*"team"/);
+  await dropFields();
+  expect(templates()).not.toMatch(/"team"|"disk"/);
+  expect(service()?.metadata.annotations).not.toHaveProperty("balancer");
+});
+
+it("removes from the pods what has left the spec since the backup", async () => {
+  await restore();
+  await dropFields();
+  expect(templates()).not.toMatch(/"team"|"disk"/);
+});
+
+/** As an operator that took no fields over has left it: current, and with a field that only the restorer has. */
+async function adoptAsBefore(): Promise<void> {
+  await dropFields();
+  const current = bench.object("StatefulSet", "demo-val-0");
+  await restoreCopy(bench, "StatefulSet", "demo-val-0", (copy) => {
+    const template = objectIn(copy.spec, "template");
+    const spec = { ...objectIn(template, "spec"), nodeSelector: { disk: "ssd" } };
+    return { ...copy, spec: { ...copy.spec, template: { ...template, spec } } };
+  });
+  const {
+    name = "",
+    namespace = "",
+    labels,
+    annotations,
+    ownerReferences,
+  } = current?.metadata ?? {};
+  const metadata = {
+    name,
+    namespace,
+    ...JSON.parse(JSON.stringify({ labels, annotations, ownerReferences })),
+  };
+  const intent = {
+    apiVersion: "apps/v1",
+    kind: "StatefulSet",
+    metadata,
+    spec: current?.spec ?? {},
+  };
+  await clientOf(bench.fake).apply(KINDS.StatefulSet, intent, { fieldManager: FIELD_MANAGER });
+}
+
+it.each([1, 2, 3])(
+  "finishes an earlier adoption, also if the operator dies after %i writes",
+  async (writes) => {
+    await adoptAsBefore();
+    expect(templates()).toContain('"disk"');
+    bench.writesLeft = writes;
+    await bench.pass().catch((error: unknown) => expect(error).toBeInstanceOf(Crash));
+    bench.restart();
+    await bench.pass();
+    await bench.converge();
+    expect(templates()).not.toContain('"disk"');
+  },
+);
+
+it("leaves what others write, and what they had added to a Service", async () => {
+  const spec = { loadBalancerSourceRanges: ["10.0.0.0/8"] };
+  await bench.patchForeign("Service", "demo-rpc", { metadata: { annotations: { a: "b" } }, spec });
+  await restore();
+  const sidecar = {
+    apiVersion: "apps/v1",
+    kind: "StatefulSet",
+    metadata: { name: "demo-val-0", namespace: service()?.metadata.namespace ?? "" },
+    spec: { template: { metadata: { annotations: { mesh: "on" } } } },
+  };
+  await clientOf(bench.fake).apply(KINDS.StatefulSet, sidecar, { fieldManager: "injector" });
+  await bench.converge();
+  expect(service()).toMatchObject({ metadata: { annotations: { a: "b" } }, spec });
+  expect(templates()).toContain('"mesh":"on"');
+});
+
+it("leaves the class that admission gave to an Ingress", async () => {
+  bench.applyNetwork({ spec: { expose: { rpc: { ingress: { host: "rpc.example.org" } } } } });
+  await bench.settle();
+  await bench.converge();
+  await restoreCopy(bench, "Ingress", "demo-rpc", (copy) => ({
+    ...copy,
+    spec: { ...copy.spec, ingressClassName: "nginx" },
+  }));
+  await bench.pass();
+  await bench.converge();
+  expect(bench.object("Ingress", "demo-rpc")?.spec?.["ingressClassName"]).toBe("nginx");
+});

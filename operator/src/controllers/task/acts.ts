@@ -1,0 +1,140 @@
+/** Does the one act that steps.ts has chosen. Each may be done again: what is there already counts as done. */
+import { reservationName } from "../../api/keys/reservation.ts";
+import type { TimeCoinTask } from "../../api/task/task.ts";
+import { memberManifests } from "../../desired/desired.ts";
+import { LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
+import { claimName, keysName, withNextKey } from "../../desired/names.ts";
+import { TerminalError } from "../../kube/controller/controller.ts";
+import { isAlreadyExists, isConflict, isNotFound } from "../../kube/errors.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import { FIELD_MANAGER } from "../../observe/drift.ts";
+import { wipe } from "../../observe/key-custody.ts";
+import { contextOf, type Gathered } from "../../observe/observe.ts";
+import type { MemberFacts } from "../../plan/facts.ts";
+import { nextKeyFault } from "../../plan/keys/next-key.ts";
+import { deleteClaim } from "../network/membership/roster-steps.ts";
+import { refuseOldRuling } from "../network/permits/evict.ts";
+import { sendRequest } from "../shared/member-requests.ts";
+import type { ReconcileOptions } from "../shared/options.ts";
+import { openTreasury } from "../shared/treasury.ts";
+import type { Act } from "./steps.ts";
+import { backupClaim, workerPod } from "./worker-pod.ts";
+
+const unless =
+  (...passing: readonly ((error: unknown) => boolean)[]) =>
+  (error: unknown): undefined => {
+    if (!passing.some((is) => is(error))) throw error;
+  };
+
+/** Returns what is worth an Event. */
+export async function perform(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  task: TimeCoinTask,
+  act: Act,
+): Promise<string | undefined> {
+  const { http } = options;
+  const context = contextOf(options, gathered);
+  const { name: network, namespace } = context.network;
+  if (act.kind === "RemoveWorker") {
+    const { name, uid } = act.worker;
+    await http.evict({ namespace, name }, { uid }).catch(unless(isNotFound, isConflict));
+    return undefined;
+  }
+  if (act.kind === "NoteHash") return await noteHash(options, task, act.lastHash);
+  const { member } = act.subject;
+  const name = claimName(network, member.name);
+  switch (act.kind) {
+    case "MakeKey": {
+      const next = withNextKey(member);
+      const seeds = await options.custody.seedsOf(context.network, member);
+      seeds?.validatorSeed?.fill(0);
+      const isMade = seeds && (await options.custody.create(context, next, seeds.nodeSeed));
+      return isMade === true
+        ? `made Secret ${keysName(network, next)} with the new key`
+        : undefined;
+    }
+    case "Rotate":
+      return await rotate(options, gathered, act.subject);
+    case "MakeBackupClaim": {
+      const claim = backupClaim(context, task, member);
+      const made = await http
+        .create(KINDS.PersistentVolumeClaim, claim)
+        .catch(unless(isAlreadyExists));
+      return made && `made claim ${claim.metadata.name} for the backup`;
+    }
+    case "DeleteClaim":
+      refuseOldRuling(options, gathered, member.name);
+      await deleteClaim(options, { namespace, name, uid: task.status.plan?.deletesClaim ?? "" });
+      return `deleted claim ${name}`;
+    case "MakeClaim": {
+      const { claim } = memberManifests(context, member, "");
+      await http.apply(KINDS.PersistentVolumeClaim, claim, { fieldManager: FIELD_MANAGER });
+      return `made claim ${name}, empty`;
+    }
+    case "CheckBackup":
+    case "StartWorker": {
+      const config = gathered.workloads.get(member.name)?.config;
+      if (config === undefined) throw new TerminalError(`the key of ${member.name} is missing`);
+      const { identity } = act.subject;
+      const publicKey = identity.state === "Present" ? identity.identity.publicKey : undefined;
+      const isCheck = act.kind === "CheckBackup";
+      const pod = workerPod(context, task, { ...act, member, config, publicKey, isCheck });
+      const made = await http.create(KINDS.Pod, pod).catch(unless(isAlreadyExists));
+      return made && `started pod ${pod.metadata.name}`;
+    }
+  }
+}
+
+async function noteHash({ http }: ReconcileOptions, task: TimeCoinTask, hash: string) {
+  const { namespace, spec } = task;
+  const name = spec.backup?.claimName ?? "";
+  const metadata = { annotations: { [LAST_HASH_ANNOTATION]: hash } };
+  await http.mergePatch({ kind: KINDS.PersistentVolumeClaim, namespace, name }, { metadata });
+  return `noted on claim ${name} that the last block of its backup has the hash ${hash}`;
+}
+
+/** The new key is read back from its Secret before the chain hears of it, so the chain never has a key that is nowhere. */
+async function rotate(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  subject: MemberFacts,
+): Promise<string | undefined> {
+  const { member, identity } = subject;
+  const { custody, collector } = options;
+  const { network, genesis } = gathered.facts;
+  const context = contextOf(options, gathered);
+  const client = collector.clientOf(gathered.key);
+  if (client === undefined || genesis.state !== "Present" || identity.state !== "Present") return;
+  const { publicKey = "" } = identity.identity;
+  const next = withNextKey(member);
+  const known = await custody.identityOf(network, next);
+  if (known.state !== "Present") return;
+  const key = { genesisHash: genesis.genesis.hash, fingerprint: known.identity.keyHash };
+  if (options.reflectors.TimeCoinKeyReservation.store.get(reservationName(key)) !== undefined)
+    throw new TerminalError(
+      `somebody else has the key in Secret ${keysName(network.name, next)}: kubectl get tckey ${reservationName(key)}`,
+    );
+  const treasury = await openTreasury(options, context);
+  const seeds = await Promise.all([member, next].map((each) => custody.seedsOf(network, each)));
+  try {
+    const [old, fresh] = seeds;
+    if (old?.validatorSeed === undefined || fresh?.validatorSeed === undefined) return undefined;
+    // The reads above take time. What has become of the Secret meanwhile, the next pass says.
+    const now = await custody.identityOf(network, next, 0);
+    const isSame = now.state === "Present" && now.identity.keyHash === key.fingerprint;
+    if (!isSame || nextKeyFault(gathered.facts, subject, now) !== undefined) return undefined;
+    const txid = await sendRequest(client, {
+      kind: "Rotate",
+      publicKey,
+      seeds: { ...old, validatorSeed: old.validatorSeed },
+      newSeed: fresh.validatorSeed,
+      treasury,
+      genesis: genesis.genesis,
+    });
+    return txid && `told the chain of the new key of ${member.name}: transaction ${txid}`;
+  } finally {
+    for (const each of seeds) if (each !== undefined) wipe(each);
+    treasury.key.seed.fill(0);
+  }
+}

@@ -1,0 +1,201 @@
+/** The plan of a task that has not begun, in the words that a person approves; or why it has none. Pure. */
+
+import { tierOfGroup } from "../../api/groups/group-spec.ts";
+import type { TaskPlan, TaskSpec } from "../../api/task/task.ts";
+import { counted, noSuchMember } from "../../api/wording.ts";
+import { LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
+import { claimName, keysName, withNextKey } from "../../desired/names.ts";
+import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "../../plan/facts.ts";
+import { healthOf, quorateVerdict, validAnswer } from "../../plan/health/health.ts";
+import { canEverStopOne, toleratedFaults } from "../../plan/health/quorum.ts";
+import { rpcWarnings } from "../../plan/permits/task-progress.ts";
+import { isMeantDown, isStanding } from "../../plan/permits/tasks.ts";
+import { backupFault, type Findings } from "./findings.ts";
+import { recoveryOf } from "./recovery-plan.ts";
+import { refused, type TaskState, unsafe, waiting } from "./states.ts";
+
+type Proposal = Omit<TaskPlan, "genesisHash"> | TaskState;
+
+/**
+ * A network at rest is asked so often. A plan must not change only because the answers grow older meanwhile.
+ * Before data is deleted, `whyNotStop` judges the chain again without this patience.
+ */
+const ROUND_MS = 5_000;
+
+interface Scene {
+  readonly facts: Facts;
+  readonly spec: TaskSpec;
+  readonly findings: Findings;
+  readonly subject: MemberFacts;
+}
+
+export function proposalOf(facts: Facts, spec: TaskSpec, findings: Findings): Proposal {
+  if (spec.action === "RecoverQuorum") return recoveryOf(facts);
+  const { network } = facts;
+  const subject = facts.members.find(({ member }) => member.name === spec.member);
+  const names = facts.members.map(({ member }) => member.name);
+  if (subject === undefined) return refused(noSuchMember(network.name, spec.member ?? "", names));
+  const fault = backupFault(spec, findings);
+  if (fault !== undefined) return refused(fault);
+  const { total } = healthOf(facts);
+  if (takesVote(facts, spec, subject) && !canEverStopOne(total)) {
+    const other = spec.action === "Snapshot" ? ", or name a full node, or set spec.suspend" : "";
+    return refused(`${counted(total, "validator")} cannot spare one. Add validators first${other}`);
+  }
+  const propose = { RotateKey: rotationOf, Snapshot: snapshotOf, Restore: restoreOf }[spec.action];
+  return propose({ facts, spec, findings, subject });
+}
+
+/** Whether the chain would miss the member while the task holds it. */
+function takesVote(facts: Facts, { action }: TaskSpec, subject: MemberFacts): boolean {
+  if (!isVoter(subject) || subject.answer?.isStateLost === true || isMeantDown(facts, subject))
+    return false;
+  if (action === "Snapshot") return true;
+  return subject.pod?.running === true && !(action === "Restore" && isStanding(facts));
+}
+
+function rotationOf({ facts, findings, subject }: Scene): Proposal {
+  const { listed, own, treasuryFault } = findings;
+  const { member, standing, identity } = subject;
+  const { name } = member;
+  if (!isValidator(subject)) return refused(`${name} is a full node, and has no validator key`);
+  if (standing === "Unknown") return waiting("too few members report the validator set");
+  if (standing !== "Voting") return refused(`${name} does not vote, or leaves`);
+  if (listed === undefined || identity.state !== "Present")
+    return waiting(`the key of ${name} is not known`);
+  if (listed.formerKey !== undefined) return refused(rotatedBefore(name));
+  const next = withNextKey(member);
+  const before = keysName(facts.network.name, member);
+  const after = keysName(facts.network.name, next);
+  const { keys, membership } = facts.network.spec.validators;
+  if (keys.source === "Import" || membership.mode === "Manual") return refused(byHand(after));
+  if (own === undefined) return waiting(`${name} must answer first`);
+  if (own.nextKey === undefined)
+    return refused(`the image of ${name} is too old to hold two keys. Upgrade the network first`);
+  if (treasuryFault !== undefined)
+    return waiting(`the treasury pays for the change of the key. ${treasuryFault}`);
+  return {
+    members: [name],
+    keyNumber: next.keyNumber,
+    steps: [
+      `Make Secret ${after} with a new validator key. The node key stays, and so does Secret ${before}.`,
+      `Stop ${name}, and start it with both keys.`,
+      `Tell the chain of the new key. The treasury pays the fee. ${name} signs without a gap.`,
+    ],
+    risks: [
+      `${name} is restarted twice: now, and after the task to drop the old key.`,
+      "The change cannot be taken back. The key cannot change again while evidence against the old one counts.",
+      ...(listed.from === 0 ? rewardRisks(facts, subject) : []),
+    ],
+  };
+}
+
+/** Bronze founders of a Devnet have no owner, so they earn for the address of their first key. */
+function rewardRisks({ network }: Facts, { member: { name, group } }: MemberFacts): string[] {
+  const { chain, validators } = network.spec;
+  if (chain.profile !== "Devnet" || tierOfGroup(validators, group) !== "Bronze") return [];
+  return [
+    `The rewards of ${name} keep going to the address of its first key, in Secret ${keysName(network.name, { name })}. Whoever has that key can spend them, and without it they are lost.`,
+  ];
+}
+
+const byHand = (secret: string) =>
+  `the operator makes no key under Import, and sends no request under Manual. Make Secret ${secret} with a new validator.json and the same node.json. Then run time-cli validator rotate --skip-node-check. The operator gives the member its new key`;
+
+const rotatedBefore = (name: string) =>
+  `${name} has changed its key before. The chain allows the next change once evidence against the old key counts no more`;
+
+function snapshotOf({ facts, spec, findings, subject: { member, claim } }: Scene): Proposal {
+  const { name } = member;
+  if (findings.lastHash !== undefined)
+    return refused(
+      `claim ${spec.backup?.claimName} holds a backup already. Name another one. If you have emptied it, remove its annotation ${LAST_HASH_ANNOTATION}`,
+    );
+  if ((claim?.signsFor ?? "") === "") return waiting(`${name} has no data yet`);
+  if (findings.backup === "NoClass")
+    return refused(`StorageClass ${spec.backup?.storageClassName} does not exist`);
+  return {
+    members: [name],
+    steps: [
+      `Stop ${name}.`,
+      `Copy its chain into claim ${spec.backup?.claimName}, and check the copy. No key and no sign state is copied.`,
+      `Start ${name}.`,
+    ],
+    risks: [`${name} is down while the copy is made and checked.`, ...rpcWarnings(facts, [name])],
+  };
+}
+
+function restoreOf(scene: Scene): Proposal {
+  const { facts, spec, findings, subject } = scene;
+  const { member, claim } = subject;
+  const { name } = member;
+  const { source = "Peers", backup } = spec;
+  const { othersWithAllBlocks: copies = 0 } = findings;
+  if (findings.backup === "Missing") return waiting(`claim ${backup?.claimName} is not there`);
+  if (source !== "Backup" && copies === 0)
+    return unsafe(
+      `no other member that is ready has shown all blocks, so the old ones might be lost. Start such a member, or restore ${name} from a backup`,
+    );
+  if (source === "PeerSnapshot" && facts.network.status.chain?.trustedBlock === undefined)
+    return waiting("too few validators agree on a recent block");
+  const health = healthOf(facts);
+  // So many that one of them is honest.
+  const needed = toleratedFaults(health.total) + 1;
+  const deletesClaim = spec.newClaim === true ? claim?.uid : undefined;
+  if (deletesClaim !== undefined && copies < needed)
+    return unsafe(
+      `the claim of ${name} may hold the only copy of a block: ${counted(needed, "other member")} must be ready and have all blocks, and ${counted(copies, "does", "do")}. A Restore without newClaim sets the old chain aside instead`,
+    );
+  const keepsClaim = claim !== undefined && deletesClaim === undefined;
+  const isEmpty = keepsClaim && validAnswer(facts, subject, STALE_MS)?.height === 0;
+  const isSpare = copies >= needed && quorateVerdict(facts, health, ROUND_MS).status === "True";
+  const fields = {
+    ...(deletesClaim === undefined ? {} : { deletesClaim }),
+    ...(isEmpty ? { isEmpty } : {}),
+    ...(keepsClaim && !isEmpty && !isSpare ? { keepsOldChain: true } : {}),
+  };
+  return { members: [name], ...fields, ...restoreWords(scene, fields) };
+}
+
+function restoreWords(
+  { facts, spec: { source = "Peers", backup }, subject, findings }: Scene,
+  { deletesClaim, isEmpty, keepsOldChain }: Partial<TaskPlan>,
+): Pick<TaskPlan, "steps" | "risks"> {
+  const { member, claim } = subject;
+  const { name } = member;
+  const data = `claim ${claimName(facts.network.name, name)}`;
+  const keepsClaim = claim !== undefined && deletesClaim === undefined;
+  const fill = {
+    Backup: `Copy the backup in claim ${backup?.claimName} there, verify it, and start ${name}. It takes newer blocks from the other members, if they have them.`,
+    Peers: `Start ${name}. It takes every block from the other members.`,
+    PeerSnapshot: `Start ${name}. It takes the newest state from the other members, and no old blocks. Where they have no snapshot yet, it takes every block.`,
+  }[source];
+  const lostState = `${name} does not know what its key has signed. It signs again ten blocks after it has caught up. If a third of the validators wait like this, the chain stands.`;
+  const oldChain =
+    keepsOldChain === true
+      ? [
+          `${name} may have the only copy of a block. So its chain is set aside on its claim, in a folder chain.before-restore-N. If nobody else has its newest block, the chain stands until you put that folder back.`,
+          `While the chain stands, ${name} is stopped even if the others cannot spare it.`,
+        ]
+      : [`The blocks that ${name} has now are deleted for good.`];
+  return {
+    steps: [
+      ...(source === "Backup" ? [`Check the backup in claim ${backup?.claimName}.`] : []),
+      `Stop ${name}.`,
+      keepsClaim
+        ? `Replace the chain on ${data}. All else on it stays, a sign state too.`
+        : `${claim === undefined ? "Make" : "Delete and make again"} ${data}, empty.`,
+      fill,
+    ],
+    risks: [
+      ...(claim === undefined || isEmpty === true ? [] : oldChain),
+      ...(isValidator(subject) && !keepsClaim ? [lostState] : []),
+      ...(source === "Backup" && findings.lastHash === undefined
+        ? [
+            `Claim ${backup?.claimName} has no annotation ${LAST_HASH_ANNOTATION}, so only signatures prove the backup. Validators that left long ago could have made them. A backup without old blocks may be refused.`,
+          ]
+        : []),
+      `${name} does not serve until it has caught up.`,
+    ],
+  };
+}

@@ -1,0 +1,79 @@
+/**
+ * The plan for a chain that stands because too many validators have lost their sign states (docs/adr/0051). It ends the
+ * wait of as few of them as a quorum needs. There is no plan while anybody may know a block that the others lack. Pure.
+ */
+
+import type { TaskPlan } from "../../api/task/task.ts";
+import { counted, shareOf } from "../../api/wording.ts";
+import { type Facts, isVoter, type MemberFacts } from "../../plan/facts.ts";
+import { healthOf, quorateVerdict, validAnswer } from "../../plan/health/health.ts";
+import { toleratedFaults } from "../../plan/health/quorum.ts";
+import { provenOf } from "../../plan/health/trusted-block.ts";
+import { refused, type TaskState, unsafe, waiting } from "./states.ts";
+
+/** Three rounds of questions to a large network. */
+const ANSWER_MS = 15_000;
+
+const namesOf = (members: readonly MemberFacts[]) => members.map(({ member }) => member.name);
+
+export function recoveryOf(facts: Facts): Omit<TaskPlan, "genesisHash"> | TaskState {
+  const { members, chain } = facts;
+  const health = healthOf(facts);
+  const answerOf = (each: MemberFacts) =>
+    each.pod?.running === true ? validAnswer(facts, each, ANSWER_MS) : undefined;
+  const silent = members.filter((each) => answerOf(each) === undefined);
+  if (silent.length > 0) {
+    return unsafe(
+      `no answer from ${namesOf(silent).join(", ")}, which may know more blocks or votes. Start each with its data. Where a claim is lost for good, run a Restore task for it first`,
+    );
+  }
+  const voters = members.filter(isVoter);
+  const lost = voters.filter((each) => answerOf(each)?.isStateLost === true);
+  const lacking = health.needed - (health.total - lost.length);
+  if (lacking <= 0)
+    return refused("enough validators have their sign states, so there is nothing to recover");
+  // The last block counts as fresh for some seconds after the loss.
+  if (quorateVerdict(facts, health).status === "True") return waiting("blocks are still decided");
+  if (chain === undefined) return waiting("too few members report the validator set");
+  if (chain.others > 0)
+    return unsafe(
+      `the chain has ${counted(chain.others, "external validator")}, whose votes nobody here can ask for`,
+    );
+  const top = Math.max(...members.map((each) => answerOf(each)?.height ?? 0));
+  const { decidedHeight: decided = 0 } = provenOf(facts);
+  if (decided > top) {
+    return unsafe(
+      `block ${decided} was decided, and the members have blocks only up to ${top}. To go on would rewrite the chain. Bring back a claim or a backup with that block, or begin a new chain`,
+    );
+  }
+  const behind = voters.filter((each) => answerOf(each)?.height !== top);
+  if (behind.length > 0) return waiting(`${namesOf(behind).join(", ")} must catch up first`);
+  return planFor(namesOf(lost.slice(0, lacking)), { top, total: health.total, lost: lost.length });
+}
+
+function planFor(
+  members: string[],
+  { top, total, lost }: Readonly<Record<"top" | "total" | "lost", number>>,
+): Omit<TaskPlan, "genesisHash"> {
+  const names = members.join(", ");
+  const next = top + 1;
+  const fork =
+    members.length <= toleratedFaults(total)
+      ? `If all validators are honest, no other block ${next} can be decided than one that was: every quorum needs a validator that has kept its votes.`
+      : `Blocks from ${next} on may have been decided and lost. They would be decided anew, with other payments, and a node outside that has the old ones would halt. Ask such nodes for their height first.`;
+  return {
+    members,
+    signedUpTo: top,
+    steps: [
+      `${shareOf(lost, total, "validator", ["has lost its sign state", "have lost their sign states"])}. All members answer, and the newest block is ${top}.`,
+      `Stop ${names}.`,
+      `Give each your word that its key has signed nothing that counts above height ${top}.`,
+      `Start ${names}. Any other validator without its sign state waits ten blocks, as usual.`,
+    ],
+    risks: [
+      `The keys of ${names} may have voted at height ${next} before the loss. One that votes otherwise now is ejected for good, and loses a part of its bond.`,
+      fork,
+      "If an old pod of these validators still runs on a worker that is cut off, its key signs twice. Make sure that the machine is off.",
+    ],
+  };
+}

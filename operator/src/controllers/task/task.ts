@@ -1,0 +1,228 @@
+/**
+ * One pass over one TimeCoinTask (docs/adr/0050). Before it begins: make its plan, and wait for the approval and for
+ * the network's permit. Then save the plan. Only in later passes: take the next step. The task and its network are
+ * read from the API server, because a step that a cache has not seen yet must not be taken again.
+ */
+
+import { isDeepStrictEqual } from "node:util";
+import { API_VERSION, parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";
+import { rfc3339 } from "../../api/rfc3339.ts";
+import {
+  finalStatusOf,
+  isApproved,
+  parseTask,
+  TASK_KIND,
+  type TaskSpec,
+  type TaskStatus,
+  type TimeCoinTask,
+} from "../../api/task/task.ts";
+import { intentHash } from "../../desired/intent-hash.ts";
+import type { Reconcile, Source } from "../../kube/controller/controller.ts";
+import { keyOf } from "../../kube/controller/store.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import { readIfThere } from "../../kube/read-if-there.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { GenesisReader } from "../../observe/genesis-reader.ts";
+import { type Gathered, gather } from "../../observe/observe.ts";
+import { isRestored, keepRecord } from "../../observe/run-record.ts";
+import { neededCaches, type Reflectors } from "../../observe/stores.ts";
+import type { Facts } from "../../plan/facts.ts";
+import { withLastingSuspension } from "../../plan/lifecycle/lifecycle.ts";
+import { whyNotAdopted } from "../../plan/permits/tasks.ts";
+import { isRefusal, wordsOf } from "../shared/action-backoff.ts";
+import { applyStatus } from "../shared/apply-status.ts";
+import { keepFinalStatus } from "../shared/final-status.ts";
+import type { ReconcileOptions } from "../shared/options.ts";
+import { perform } from "./acts.ts";
+import { type Findings, findingsOf } from "./findings.ts";
+import { proposalOf } from "./proposal.ts";
+import { endRestoredTask } from "./restored.ts";
+import {
+  givenUp,
+  isOver,
+  refused,
+  running,
+  statusOf,
+  type TaskState,
+  taskKstatus,
+  waiting,
+} from "./states.ts";
+import { nextStep, type Scene } from "./steps.ts";
+
+const FOLLOW_MS = 1_000;
+/** A person may take days to approve. The approval itself brings a pass at once. */
+const UNBEGUN_MS = 3_000;
+/** Somebody who has mended what a step was refused for does not wait longer than this. */
+const RETRY_MS = 20_000;
+
+/** No pass before the caches are filled: a member would seem to have no pod. */
+export const taskSources = (reflectors: Reflectors): Source[] =>
+  neededCaches(reflectors).map((reflector) => ({
+    reflector,
+    keysOf: (object) => (reflector === reflectors.TimeCoinTask ? [keyOf(object)] : []),
+  }));
+
+export function taskReconcile(given: ReconcileOptions): Reconcile {
+  // As for the standby: what this reader remembers of a genesis is never restored.
+  const options = { ...given, genesisReader: new GenesisReader(given.isPossessed) };
+  const { http, reflectors, clock } = options;
+  return async (key) => {
+    const found = reflectors.TimeCoinTask.store.get(key);
+    if (found === undefined || found.metadata.deletionTimestamp !== undefined) return {};
+    if (isRestored(found)) {
+      await endRestoredTask(options, found);
+      return {};
+    }
+    const stored = await keepRecord(options, KINDS.TimeCoinTask, found);
+    const cached = parseTask(stored);
+    if (cached === undefined) {
+      await afterEnd(options, stored);
+      return {};
+    }
+    const { name, namespace } = cached;
+    const object = await readIfThere(http, { kind: KINDS.TimeCoinTask, namespace, name });
+    const task = parseTask(object);
+    if (object === undefined || task === undefined) return {};
+    const state =
+      "spec" in task
+        ? await stateOf(options, task, object)
+        : refused(`this operator cannot read ${task.faults}`);
+    if (state === undefined) return { requeueAfterMs: UNBEGUN_MS };
+    const status = statusOf(task, state, rfc3339(clock.epochMs()));
+    if (!isDeepStrictEqual(status, task.status)) {
+      const metadata = { name, namespace, resourceVersion: object.metadata.resourceVersion ?? "" };
+      const intent = { apiVersion: API_VERSION, kind: TASK_KIND, metadata, status };
+      await applyStatus(http, KINDS.TimeCoinTask, intent);
+      announce(options, object, task.status, state);
+    }
+    if (isOver(state)) return {};
+    return { requeueAfterMs: status.startTime === undefined ? UNBEGUN_MS : FOLLOW_MS };
+  };
+}
+
+async function afterEnd(options: ReconcileOptions, object: KubeObject): Promise<void> {
+  const status = finalStatusOf(object);
+  const complete = status?.conditions?.find(({ type }) => type === "Complete");
+  if (status === undefined || complete === undefined) return;
+  const kstatus = taskKstatus(complete);
+  await keepFinalStatus(options, { kind: KINDS.TimeCoinTask, object, status, kstatus });
+}
+
+/** Undefined where this operator has nothing to say now. */
+async function stateOf(
+  options: ReconcileOptions,
+  task: TimeCoinTask,
+  regarding: KubeObject,
+): Promise<TaskState | undefined> {
+  const { namespace, spec, status } = task;
+  const { name } = spec.networkRef;
+  const waits = status.startTime === undefined ? waiting : running;
+  const parsed = parseNetwork(
+    await readIfThere(options.http, { kind: KINDS.TimeCoinNetwork, namespace, name }),
+  );
+  if (parsed.network?.deleting !== false)
+    return waits(`namespace ${namespace} has no TimeCoinNetwork ${name}`);
+  if (parsed.network.spec.operatorClass !== options.operatorClass) return undefined;
+  if (!parsed.ok) return waits(`network ${name} cannot be read: ${parsed.reason}`);
+  // A new operator asks the members before it judges.
+  if (!options.collector.hasAsked(`${namespace}/${name}`)) return undefined;
+  const gathered = await gather(options, withLastingSuspension(parsed.network), "Everything");
+  const { facts } = gathered;
+  if (facts.genesis.state !== "Present") return waits(`network ${name} has no usable genesis`);
+  const genesisHash = facts.genesis.genesis.hash;
+  const findings = await findingsOf(options, gathered, task);
+  const { plan, startTime } = status;
+  if (startTime === undefined || plan === undefined)
+    return beginning(facts, task, { findings, genesisHash });
+  if (plan.genesisHash !== genesisHash) return refused(`network ${name} runs another chain now`);
+  if (!hasPermit(facts.network, task) || facts.network.spec.paused)
+    return running(`it waits for its permit: ${whyNoPermit(facts, task)}`);
+  return await takeStep(options, gathered, { facts, task, plan, findings }, regarding);
+}
+
+const hasPermit = ({ status }: TimeCoinNetwork, { uid }: TimeCoinTask) => status.task?.uid === uid;
+
+function whyNoPermit(facts: Facts, task: TimeCoinTask): string {
+  const told = (type: string) =>
+    facts.network.status.conditions?.find((each) => each.type === type) ??
+    ({ status: "Unknown", reason: "", message: "it has no status yet" } as const);
+  const conditions = { Accepted: told("Accepted"), Progressing: told("Progressing") };
+  return (
+    whyNotAdopted(facts, task, conditions) ??
+    `network ${facts.network.name} is about to give this task the permit to stop members`
+  );
+}
+
+function beginning(
+  facts: Facts,
+  task: TimeCoinTask,
+  { findings, genesisHash }: { readonly findings: Findings; readonly genesisHash: string },
+): TaskState {
+  const proposal = proposalOf(facts, task.spec, findings);
+  if ("reason" in proposal) return proposal;
+  const plan = { genesisHash, ...proposal };
+  // With the UID: an approval that is copied into another task approves nothing.
+  const planHash = intentHash([task.uid, plan]);
+  const fields = { plan, planHash };
+  if (!isApproved(task.spec, planHash)) {
+    const other =
+      task.spec.approvedPlan === undefined ? "" : "spec.approvedPlan is not this plan. ";
+    const message = `${other}Read status.plan. To approve it, set spec.approvedPlan to ${planHash}`;
+    return { reason: "AwaitingApproval", message, fields };
+  }
+  if (!hasPermit(facts.network, task) || facts.network.spec.paused)
+    return { ...waiting(whyNoPermit(facts, { ...task, status: fields })), fields };
+  return running(plan.steps.join(" "), {
+    ...fields,
+    startTime: rfc3339(facts.nowMs),
+    step: firstStep(task.spec),
+  });
+}
+
+const firstStep = ({ action, backup }: TaskSpec) =>
+  action === "RotateKey" || backup !== undefined ? "Preparing" : "Stopping";
+
+async function takeStep(
+  options: ReconcileOptions,
+  gathered: Gathered,
+  scene: Scene,
+  regarding: KubeObject,
+): Promise<TaskState> {
+  const { act, ...state } = nextStep(scene);
+  if (act === undefined) return state;
+  const { task } = scene;
+  const what = `${act.kind} of task ${task.namespace}/${task.name}`;
+  try {
+    const note = await options.attempts.run({ what, intent: task.uid, maxPauseMs: RETRY_MS }, () =>
+      perform(options, gathered, task, act),
+    );
+    if (note !== undefined)
+      options.events.record({
+        regarding,
+        type: "Normal",
+        reason: act.kind,
+        action: "RunTask",
+        note,
+      });
+    return state;
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+    if (task.spec.action === "Snapshot" && act.kind === "StartWorker")
+      return givenUp(wordsOf(error));
+    const message = `${wordsOf(error)}. It is tried again. To give up, delete task ${task.name}`;
+    return { reason: "Failed", message };
+  }
+}
+
+const BAD_NEWS: ReadonlySet<string> = new Set(["Unsafe", "Failed", "Refused"]);
+
+function announce(
+  { events }: ReconcileOptions,
+  regarding: KubeObject,
+  { conditions = [] }: TaskStatus,
+  { reason, message: note }: TaskState,
+): void {
+  if (conditions.some((each) => each.type === "Complete" && each.reason === reason)) return;
+  const type = BAD_NEWS.has(reason) ? "Warning" : "Normal";
+  events.record({ regarding, type, reason, action: "RunTask", note });
+}

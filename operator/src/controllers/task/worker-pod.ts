@@ -1,0 +1,158 @@
+/**
+ * The pod that works on the claim of a stopped member, and the claim of a backup. The pod runs one command of the
+ * member's image. It has no port and no role, so no Service and no disruption budget counts it.
+ */
+
+import type { JsonMap, Manifest } from "../../api/manifest.ts";
+import { API_VERSION } from "../../api/network.ts";
+import { TASK_KIND, type TimeCoinTask } from "../../api/task/task.ts";
+import { CHECK_REQUESTS } from "../../desired/check-pod.ts";
+import { claim } from "../../desired/claim.ts";
+import type { BuildContext } from "../../desired/context.ts";
+import { GENESIS_KEY } from "../../desired/genesis-config-map.ts";
+import { jobMetadata, NO_SIDECAR } from "../../desired/job-metadata.ts";
+import { VALIDATOR_KEY_FILE } from "../../desired/keys-secret.ts";
+import {
+  BACKUP_LABEL,
+  CONFIG_ANNOTATION,
+  NOT_BACKED_UP,
+  networkLabels,
+  TASK_LABEL,
+} from "../../desired/labels.ts";
+import { pinnedImageOf } from "../../desired/member-image.ts";
+import { templateOf } from "../../desired/member-template.ts";
+import { claimName, genesisName, keysName, type Member } from "../../desired/names.ts";
+import { CONFIG_FILE, CONFIG_FOLDER, DATA_FOLDER, GENESIS_FILE } from "../../desired/paths.ts";
+import { CONFIG_SOURCE, CONTAINER_SECURITY, podBasics } from "../../desired/pod-template.ts";
+import { pruneProtected } from "../../desired/prune-protection.ts";
+import { schedulingOf } from "../../desired/scheduling.ts";
+
+const BACKUP_FOLDER = "/backup";
+/** The kubelet puts what is written there into the pod's status. */
+const REPORT_FILE = "/dev/termination-log";
+
+/** With a part of the UID: a task that is applied again must not meet the pod of the deleted one. */
+export const workerName = ({ name, uid }: TimeCoinTask, member: Member): string =>
+  `${name}-${uid.slice(0, 8)}-${member.name}`;
+
+export const checkerName = ({ name, uid }: TimeCoinTask): string =>
+  `${name}-${uid.slice(0, 8)}-check`;
+
+interface Work {
+  readonly member: Member;
+  /** The member's configuration file. */
+  readonly config: string;
+  /** Of its validator key, as hex; undefined for a full node. */
+  readonly publicKey: string | undefined;
+  /** The pod only checks the backup. It has an empty folder in the place of the member's claim. */
+  readonly isCheck: boolean;
+  /** What is noted on the claim of the backup. */
+  readonly lastHash: string | undefined;
+}
+
+function argsOf({ spec: { action, backup }, status }: TimeCoinTask, { isCheck, publicKey }: Work) {
+  if (action === "RecoverQuorum")
+    return ["init", "--config", CONFIG_FILE, "--signed-up-to", `${status.plan?.signedUpTo}`];
+  const command = action === "Snapshot" ? "save" : backup === undefined ? "drop" : "restore";
+  const copy =
+    backup === undefined ? [] : ["--genesis-file", GENESIS_FILE, "--backup", BACKUP_FOLDER];
+  const keep = status.plan?.keepsOldChain === true ? ["--keep-old"] : [];
+  const folders = ["--data-dir", DATA_FOLDER, "--report-file", REPORT_FILE];
+  if (isCheck) return ["chain", "check", ...folders, ...copy];
+  const key = command === "restore" && publicKey !== undefined ? ["--public-key", publicKey] : [];
+  return ["chain", command, ...folders, ...copy, ...keep, ...key];
+}
+
+/** A variable and no flag, because an older image would refuse a flag that it does not know. */
+const envOf = ({ spec }: TimeCoinTask, { lastHash: value }: Work): JsonMap =>
+  spec.action === "Restore" && value !== undefined
+    ? { env: [{ name: "TIMED_LAST_HASH", value }] }
+    : {};
+
+/** Only `timed init` reads a key. */
+function volumesOf(network: string, { spec }: TimeCoinTask, work: Work): readonly JsonMap[] {
+  const { member, isCheck } = work;
+  const key = { key: VALIDATOR_KEY_FILE, path: `keys/${VALIDATOR_KEY_FILE}` };
+  const sources = [
+    CONFIG_SOURCE,
+    { configMap: { name: genesisName(network), items: [{ key: GENESIS_KEY, path: GENESIS_KEY }] } },
+    ...(spec.action === "RecoverQuorum"
+      ? [{ secret: { name: keysName(network, member), items: [key] } }]
+      : []),
+  ];
+  const { backup } = spec;
+  const own = { persistentVolumeClaim: { claimName: claimName(network, member.name) } };
+  return [
+    { name: "etc", projected: { defaultMode: 0o440, sources } },
+    { name: "data", ...(isCheck ? { emptyDir: {} } : own) },
+    ...(backup ? [{ name: "backup", persistentVolumeClaim: { claimName: backup.claimName } }] : []),
+  ];
+}
+
+export function workerPod(context: BuildContext, task: TimeCoinTask, work: Work): Manifest {
+  const { member, config, isCheck } = work;
+  const { network } = context;
+  const { name, uid, spec } = task;
+  const template = templateOf(network.spec, member);
+  const metadata = jobMetadata(network.spec, template.metadata, NO_SIDECAR);
+  // A new volume may be made where a worker runs, and the member must be able to follow.
+  const scheduling = schedulingOf(network.name, member, template);
+  // A check runs while the member does, so rules that keep members apart could leave it no node.
+  const { affinity: _, topologySpreadConstraints: __, ...anywhere } = scheduling;
+  const backup = { name: "backup", mountPath: BACKUP_FOLDER, readOnly: spec.action !== "Snapshot" };
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: {
+      name: isCheck ? checkerName(task) : workerName(task, member),
+      namespace: network.namespace,
+      labels: {
+        ...metadata.labels,
+        ...networkLabels(network.name),
+        ...NOT_BACKED_UP,
+        [TASK_LABEL]: uid,
+      },
+      annotations: { ...metadata.annotations, [CONFIG_ANNOTATION]: config },
+      ownerReferences: [{ apiVersion: API_VERSION, kind: TASK_KIND, name, uid, controller: true }],
+    },
+    spec: {
+      ...podBasics(context),
+      ...(isCheck ? anywhere : scheduling),
+      restartPolicy: "Never",
+      containers: [
+        {
+          name: "timed",
+          image: pinnedImageOf(network, member.name),
+          imagePullPolicy: network.spec.image.pullPolicy,
+          args: argsOf(task, work),
+          ...envOf(task, work),
+          resources: { ...template.resources, ...(isCheck ? { requests: CHECK_REQUESTS } : {}) },
+          securityContext: CONTAINER_SECURITY,
+          terminationMessagePolicy: "FallbackToLogsOnError",
+          volumeMounts: [
+            { name: "etc", mountPath: CONFIG_FOLDER, readOnly: true },
+            { name: "data", mountPath: DATA_FOLDER },
+            ...(spec.backup === undefined ? [] : [backup]),
+          ],
+        },
+      ],
+      volumes: volumesOf(network.name, task, work),
+    },
+  };
+}
+
+/** As large as the member's. It has no owner and none of the network's labels, so nothing removes it. */
+export function backupClaim(
+  context: BuildContext,
+  { spec }: TimeCoinTask,
+  member: Member,
+): Manifest {
+  const { name: network, namespace } = context.network;
+  const { claimName: name = "", storageClassName } = spec.backup ?? {};
+  const own = claim(context, member, "");
+  return pruneProtected({
+    ...own,
+    metadata: { name, namespace, labels: { [BACKUP_LABEL]: network } },
+    spec: { ...own.spec, ...(storageClassName === undefined ? {} : { storageClassName }) },
+  });
+}

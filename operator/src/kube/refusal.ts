@@ -1,0 +1,33 @@
+/**
+ * Distinguishes refusals from transient failures, and adds the next step. The API server returns 403 for quotas,
+ * limits, volumes and RBAC alike, so the advice depends on its message.
+ */
+import type { KubeError } from "./errors.ts";
+
+const RESOURCES = "spec.template.resources";
+
+export function adviceOn({ code, message, action }: KubeError): string {
+  if (code !== "Forbidden") return action;
+  const fields = fieldsDemandedIn(message);
+  if (fields.length > 0)
+    return `The ResourceQuota demands it of every pod: set ${fields.join(" and ")}.`;
+  if (message.includes("exceeded quota"))
+    return `Raise the quota, or ask for less in ${RESOURCES} or spec.template.storage.size.`;
+  if (/usage per (Container|Pod)|limit to request ratio/.test(message))
+    return `A LimitRange of the namespace forbids it: change ${RESOURCES}.`;
+  if (message.includes("usage per PersistentVolumeClaim"))
+    return "A LimitRange of the namespace forbids it: change spec.template.storage.size.";
+  if (message.includes("resize"))
+    return "This volume cannot be resized: set spec.template.storage.size back.";
+  if (/cannot \w+ resource/.test(message))
+    return "Compare the operator's Role with the one in the chart of its own version.";
+  return action;
+}
+
+/** From "must specify limits.cpu for: timed; memory for: istio-proxy,timed". The spec has no field for a sidecar. */
+function fieldsDemandedIn(message: string): readonly string[] {
+  const [, demands = ""] = message.split("must specify ");
+  return [...demands.matchAll(/((?:limits\.|requests\.)?(?:cpu|memory)) for: ([\w,-]+)/g)]
+    .filter(([, , containers = ""]) => containers.split(",").includes("timed"))
+    .map(([, name = ""]) => `${RESOURCES}.${name.includes(".") ? name : `requests.${name}`}`);
+}

@@ -1,0 +1,334 @@
+/**
+ * Probes the nodes of all networks in the background, at most 32 of each network at a time, so that no worker waits for
+ * them. A response carries the time of its request and is kept until the same pod sends another; the plan decides by
+ * its age. A Relaxed network is probed every 5 s, and an Attentive one every second. Arbiter also probes /safe-to-stop.
+ * After each round the validator list is read from one member if it may have changed. Bound: the members of the tracked
+ * networks.
+ */
+import { Agent } from "node:http";
+import type { RpcClient } from "@timecoin/sdk/rpc-client";
+import pLimit from "p-limit";
+import { type Clock, sleep } from "../kube/clock.ts";
+import { type FinalityFacts, SIGNING_WINDOW } from "../plan/facts.ts";
+import {
+  askFinality,
+  askSafeToStop,
+  askStatus,
+  type NodeAnswer,
+  type ProbeTarget,
+  rpcClientOf,
+  type SafetyAnswer,
+} from "./node-probe.ts";
+import { type KnownList, readList, signersTold, tellersOf } from "./validator-list.ts";
+
+export interface CollectorTarget extends ProbeTarget {
+  readonly rpcPort: number;
+  readonly member: string;
+  readonly podUID: string;
+}
+
+export type Attention = "Relaxed" | "Attentive" | "Arbiter";
+
+export interface CollectedAnswer {
+  readonly podUID: string;
+  /** Monotonic: when the request was sent. */
+  readonly askedAtMs: number;
+  /** Epoch: when the response came. */
+  readonly receivedAtMs: number;
+  readonly status: NodeAnswer | undefined;
+  readonly safety: SafetyAnswer | undefined;
+  /** Monotonic: when a response of this pod last showed it signing one of the last heights. */
+  readonly signedAtMs: number | undefined;
+  /** The chain's height when this pod first responded. */
+  readonly firstHeight: number | undefined;
+  /** Monotonic: since when every response of this pod has shown no peer. */
+  readonly aloneSinceMs?: number | undefined;
+  readonly finality: FinalityFacts | undefined;
+}
+
+/** How the collector speaks to nodes; tests give their own. */
+export interface NodeProbe {
+  status(target: ProbeTarget, budgetMs: number): Promise<NodeAnswer | undefined>;
+  safety(target: ProbeTarget, budgetMs: number): Promise<SafetyAnswer | undefined>;
+  finality(target: ProbeTarget, budgetMs: number): Promise<FinalityFacts | undefined>;
+  /** A client for the node's JSON-RPC. */
+  rpc(target: CollectorTarget): RpcClient;
+}
+
+export interface CollectorOptions {
+  readonly clock: Clock;
+  readonly probe: NodeProbe;
+  /** Called after a round that may change a decision. */
+  readonly onNews: (networkKey: string) => void;
+}
+
+interface Tracked {
+  targets: readonly CollectorTarget[];
+  attention: Attention;
+  /** The member whose finality is read, too. */
+  witness?: string | undefined;
+  /** By member, each as soon as it comes. */
+  readonly answers: Map<string, CollectedAnswer>;
+  /** The chain's list of validators as it was known last. */
+  list: KnownList | undefined;
+  askedAtMs: number;
+  asking: boolean;
+  /** A round has ended, so a missing response is meaningful. */
+  hasAsked: boolean;
+}
+
+const CONCURRENCY = 32;
+const TICK_MS = 250;
+const PERIOD_MS: Readonly<Record<Attention, number>> = {
+  Relaxed: 5_000,
+  Attentive: 1_000,
+  Arbiter: 1_000,
+};
+/**
+ * Each round costs all members a response and the operator a reconcile, while a large network needs its CPU to start.
+ */
+const ATTENTIVE_MS_PER_MEMBER = 80;
+
+/** Example: an attentive network of 12 is asked every second, one of 50 every four seconds. */
+function periodMsOf({ attention, targets }: Tracked): number {
+  const bySizeMs = attention === "Attentive" ? ATTENTIVE_MS_PER_MEMBER * targets.length : 0;
+  return Math.min(PERIOD_MS.Relaxed, Math.max(PERIOD_MS[attention], bySizeMs));
+}
+
+/**
+ * A starved node is slow but alive, so it gets long to respond. But the arbiter accepts no response older than 2 s, and
+ * a round lasts as long as its slowest member. So its timeout is shorter, or one hanging member would make all other
+ * responses too old.
+ */
+const BUDGET_MS: Readonly<Record<Attention, number>> = {
+  Relaxed: 5_000,
+  Attentive: 5_000,
+  Arbiter: 1_500,
+};
+
+/** Two rounds of a network at rest. */
+const CURRENT_MS = 2 * PERIOD_MS.Relaxed;
+
+const RPC_MS = 3_000;
+
+/** Probes over HTTP. */
+export function httpProbe(): NodeProbe {
+  const agent = new Agent({ keepAlive: true, maxSockets: CONCURRENCY * 2, timeout: 30_000 });
+  return {
+    status: (target, budgetMs) => askStatus(target, { agent, budgetMs }),
+    safety: (target, budgetMs) => askSafeToStop(target, { agent, budgetMs }),
+    finality: (target, budgetMs) => askFinality(target, { agent, budgetMs }),
+    rpc: ({ address, rpcPort }) => rpcClientOf({ address, port: rpcPort }, RPC_MS),
+  };
+}
+
+export class NodeCollector {
+  readonly #options: CollectorOptions;
+  readonly #networks = new Map<string, Tracked>();
+
+  constructor(options: CollectorOptions) {
+    this.#options = options;
+  }
+
+  /** The pods to ask from now on, for a network. */
+  track(networkKey: string, targets: readonly CollectorTarget[]): void {
+    const known = this.#networks.get(networkKey);
+    if (known !== undefined) {
+      known.targets = targets;
+      return;
+    }
+    this.#networks.set(networkKey, {
+      targets,
+      attention: "Attentive",
+      answers: new Map(),
+      list: undefined,
+      askedAtMs: Number.NEGATIVE_INFINITY,
+      asking: false,
+      hasAsked: false,
+    });
+  }
+
+  /** False for a network whose running members this process has not asked yet. */
+  hasAsked(networkKey: string): boolean {
+    const known = this.#networks.get(networkKey);
+    return known !== undefined && (known.hasAsked || known.targets.length === 0);
+  }
+
+  /** Sets how closely the network is probed, and whose finality is read. */
+  attend(networkKey: string, attention: Attention, witness?: string): void {
+    const known = this.#networks.get(networkKey);
+    if (known === undefined) return;
+    known.attention = attention;
+    known.witness = witness;
+  }
+
+  forget(networkKey: string): void {
+    this.#networks.delete(networkKey);
+  }
+
+  /**
+   * Forgets each network whose validator list no current response confirms. A new leader needs this: the previous one
+   * may have changed the validators while this operator could not reach them.
+   */
+  forgetOutdated(): void {
+    const sinceMs = this.#options.clock.monotonicMs() - CURRENT_MS;
+    for (const [key, tracked] of this.#networks) {
+      const [teller] = tellersIn(tracked, sinceMs);
+      if (teller?.status.membersHash !== tracked.list?.hash) this.forget(key);
+    }
+  }
+
+  /** The last response of a member's pod; undefined if that very pod was not asked yet. */
+  answerOf(networkKey: string, member: string, podUID: string): CollectedAnswer | undefined {
+    const answer = this.#networks.get(networkKey)?.answers.get(member);
+    return answer?.podUID === podUID ? answer : undefined;
+  }
+
+  /** The chain's validator list; undefined while too few members agree on it. */
+  listOf(networkKey: string): KnownList | undefined {
+    return this.#networks.get(networkKey)?.list;
+  }
+
+  /** The signers of the last blocks, as each member reports them. A response older than `maxAgeMs` names nobody. */
+  signedRecently(networkKey: string, maxAgeMs: number): readonly (readonly string[])[] {
+    const answers = this.#networks.get(networkKey)?.answers.values() ?? [];
+    return signersTold([...answers], this.#options.clock.monotonicMs() - maxAgeMs);
+  }
+
+  /** A client for the member with the most blocks, among those that agree on the validators. Undefined while too few agree. */
+  clientOf(networkKey: string): RpcClient | undefined {
+    const tracked = this.#networks.get(networkKey);
+    const [teller] = tracked === undefined ? [] : tellersIn(tracked);
+    return teller === undefined ? undefined : this.#options.probe.rpc(teller.target);
+  }
+
+  /** A client for each member that runs, by its name. */
+  clientsOf(networkKey: string): ReadonlyMap<string, RpcClient> {
+    const { targets = [] } = this.#networks.get(networkKey) ?? {};
+    return new Map(targets.map((target) => [target.member, this.#options.probe.rpc(target)]));
+  }
+
+  /** Asks until `signal` aborts. Never rejects. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options;
+    const rounds = new Set<Promise<void>>();
+    while (!signal.aborted) {
+      for (const [key, tracked] of this.#networks) {
+        const dueMs = tracked.askedAtMs + periodMsOf(tracked);
+        if (tracked.asking || clock.monotonicMs() < dueMs) continue;
+        const round = this.askRound(key);
+        rounds.add(round);
+        void round.finally(() => rounds.delete(round));
+      }
+      await sleep(clock, TICK_MS, signal);
+    }
+    await Promise.all(rounds);
+  }
+
+  /** Asks all members of a network once. */
+  async askRound(key: string): Promise<void> {
+    const tracked = this.#networks.get(key);
+    if (tracked === undefined || tracked.asking) return;
+    tracked.asking = true;
+    tracked.askedAtMs = this.#options.clock.monotonicMs();
+    const { attention, witness, targets, answers } = tracked;
+    // One limit for each network, so that the unresponsive members of one cannot starve another.
+    const limited = pLimit(CONCURRENCY);
+    const first = await Promise.all(
+      targets.map(async (target) => {
+        const answer = await limited(() => this.#ask(target, attention, witness));
+        return keep(answers, target.member, answer);
+      }),
+    );
+    const members = new Set(tracked.targets.map(({ member }) => member));
+    for (const member of answers.keys()) if (!members.has(member)) answers.delete(member);
+    const isFirst = !tracked.hasAsked;
+    if (isFirst) await this.#readList(tracked);
+    tracked.asking = false;
+    tracked.hasAsked = true;
+    if (attention !== "Relaxed" || first.includes(true)) this.#options.onNews(key);
+    // The next round does not wait for it: the arbiter needs young responses.
+    if (!isFirst) await this.#readList(tracked);
+  }
+
+  /** At rest, the list is read only if its hash has changed. */
+  async #readList(tracked: Tracked): Promise<void> {
+    const [teller] = tellersIn(tracked);
+    if (teller === undefined) return;
+    const isKnown = teller.status.membersHash === tracked.list?.hash;
+    if (isKnown && tracked.attention === "Relaxed") return;
+    tracked.list = (await readList(this.#options.probe.rpc(teller.target), teller)) ?? tracked.list;
+  }
+
+  async #ask(target: CollectorTarget, attention: Attention, witness?: string): Promise<Answer> {
+    const { clock, probe } = this.#options;
+    const askedAtMs = clock.monotonicMs();
+    const budgetMs = BUDGET_MS[attention];
+    const [status, safety, finality] = await Promise.all([
+      probe.status(target, budgetMs),
+      attention === "Arbiter" ? probe.safety(target, budgetMs) : undefined,
+      target.member === witness ? probe.finality(target, budgetMs) : undefined,
+    ]);
+    return {
+      podUID: target.podUID,
+      askedAtMs,
+      receivedAtMs: clock.epochMs(),
+      status,
+      safety,
+      finality,
+    };
+  }
+}
+
+const tellersIn = ({ targets, answers }: Tracked, sinceMs = Number.NEGATIVE_INFINITY) =>
+  tellersOf(targets, ({ member, podUID }) => {
+    const answer = answers.get(member);
+    return answer?.podUID === podUID && answer.askedAtMs >= sinceMs ? answer.status : undefined;
+  });
+
+type Answer = Omit<CollectedAnswer, "signedAtMs" | "firstHeight" | "aloneSinceMs">;
+
+/**
+ * Stores a response; a pod that did not respond keeps its last one. True for a pod's first response, which should
+ * trigger a reconcile even at rest.
+ */
+function keep(answers: Map<string, CollectedAnswer>, member: string, answer: Answer): boolean {
+  const last = answers.get(member);
+  const known = last?.podUID === answer.podUID ? last : undefined;
+  if (answer.status === undefined && known !== undefined) return false;
+  const isSigning = answer.status !== undefined && signs(answer.status, answers);
+  const signedAtMs = isSigning ? answer.askedAtMs : known?.signedAtMs;
+  const firstHeight = known?.firstHeight ?? (answer.status && chainHeight(answer.status, answers));
+  const aloneSinceMs = answer.status?.isAlone && (known?.aloneSinceMs ?? answer.askedAtMs);
+  answers.set(member, { ...answer, signedAtMs, firstHeight, aloneSinceMs });
+  return answer.status !== undefined && known?.status === undefined;
+}
+
+/** The member's own height, or the median of all if that is higher. One Byzantine member cannot move the median. */
+function chainHeight(own: NodeAnswer, answers: ReadonlyMap<string, CollectedAnswer>): number {
+  const heights = [...answers.values()]
+    .flatMap(({ status }) => (status?.genesisHash === own.genesisHash ? [status.height] : []))
+    .toSorted((a, b) => a - b);
+  return Math.max(own.height, heights[Math.floor((heights.length - 1) / 2)] ?? 0);
+}
+
+/** How much older than the newest block a member's last block may be: a slow machine responds late. */
+const BEHIND_MS = 10_000;
+
+/**
+ * Whether it signed one of its last heights and is level with the chain. That is compared by block time, because a fast
+ * chain advances many heights during one round of probes.
+ */
+function signs(
+  { genesisHash, height, lastSignedHeight, lastCommitAtMs }: NodeAnswer,
+  answers: ReadonlyMap<string, CollectedAnswer>,
+): boolean {
+  if (lastSignedHeight === undefined || lastCommitAtMs === undefined) return false;
+  const newestMs = [...answers.values()]
+    .filter(({ status }) => status?.genesisHash === genesisHash)
+    .map(({ status }) => status?.lastCommitAtMs ?? 0);
+  return (
+    lastSignedHeight > height - SIGNING_WINDOW &&
+    lastCommitAtMs >= Math.max(0, ...newestMs) - BEHIND_MS
+  );
+}

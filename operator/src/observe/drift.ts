@@ -1,0 +1,286 @@
+/**
+ * Drift: fields that the operator applied and someone else has since changed or removed. Whoever changes a field takes
+ * it from its owner in `metadata.managedFields`, so values are never compared. Defaults, injected sidecars, another
+ * spelling of a quantity and fields that others add are not drift, except for RIVALS. One apply takes the fields back,
+ * so the same drift is never found twice (docs/adr/0028).
+ */
+import type { JsonMap, Manifest } from "../api/manifest.ts";
+import { INTENT_ANNOTATION } from "../desired/labels.ts";
+import { hasTrust, withoutTrust } from "../desired/pod-template.ts";
+import { isJsonObject } from "../kube/errors.ts";
+import type { JsonObject, KubeObject } from "../kube/types.ts";
+import { listIn, nodeContainerIn, objectIn, textIn } from "./object-facts.ts";
+import { rivalFields } from "./rival-fields.ts";
+
+/** The prefix of the field managers of all operator versions. */
+const MANAGER_PREFIX = "timecoin-operator";
+export const FIELD_MANAGER = "timecoin-operator";
+export const STATUS_MANAGER = "timecoin-operator-status";
+
+export interface Drift {
+  /** E.g. `spec.template.spec.containers[timed].image`; "" if the whole object was replaced. */
+  readonly field: string;
+  /** Who has the field now; undefined if nobody has. */
+  readonly manager: string | undefined;
+}
+
+/** The fields of `intent` that the operator no longer owns in the live object. */
+export function driftOf(intent: Manifest, live: KubeObject): readonly Drift[] {
+  const entries = (live.metadata.managedFields ?? []).filter(isJsonObject);
+  const isOurs = (entry: JsonObject) => entry["manager"] === FIELD_MANAGER;
+  const ours = entries.find((entry) => isOurs(entry) && entry["operation"] === "Apply");
+  const others = entries.filter((entry) => !isOurs(entry) && entry["subresource"] !== "status");
+  const lost = lostPaths(withoutIdentity(intent), ours?.["fieldsV1"], []);
+  return [
+    ...lost.map((path) => ({ field: fieldOf(path), manager: managerOf(path, others) })),
+    ...rivalFields(intent, live).map((fields) => driftAt(live, fields)),
+    ...addedCommand(live),
+  ];
+}
+
+/** By live object, the intent that it was last found to keep. A store replaces an object, and never changes one. */
+const keptIntents = new WeakMap<KubeObject, Manifest>();
+
+/**
+ * Whether `driftOf` finds anything. With 1,000 pods, asking again in each reconcile took an eighth of the operator's
+ * CPU time.
+ */
+export function hasDrift(intent: Manifest, live: KubeObject): boolean {
+  if (keptIntents.get(live) === intent) return false;
+  if (driftOf(intent, live).length > 0) return true;
+  keptIntents.set(live, intent);
+  return false;
+}
+
+const COMMAND = [
+  "f:spec",
+  "f:template",
+  "f:spec",
+  "f:containers",
+  'k:{"name":"timed"}',
+  "f:command",
+];
+
+/** The operator leaves the node's command to the image. One that someone adds makes the pod run something else. */
+function addedCommand({ metadata }: KubeObject): readonly Drift[] {
+  const entries = (metadata.managedFields ?? []).filter(isJsonObject);
+  const manager = managerOf(
+    COMMAND,
+    entries.filter((entry) => entry["manager"] !== FIELD_MANAGER),
+  );
+  return manager === undefined ? [] : [{ field: fieldOf(COMMAND), manager }];
+}
+
+/**
+ * The merge patch that removes such a command from a StatefulSet; undefined if it has none. A merge patch replaces a
+ * list as a whole, so this one repeats the other containers, and holds only for the version that was read.
+ */
+export function withoutCommand(live: KubeObject): JsonObject | undefined {
+  if (addedCommand(live).length === 0) return undefined;
+  const pod = objectIn(objectIn(live.spec, "template"), "spec");
+  const containers = listIn(pod, "containers").map((container) => {
+    const { command: _, ...rest } = container;
+    return container["name"] === "timed" ? rest : container;
+  });
+  const { resourceVersion } = live.metadata;
+  return { metadata: { resourceVersion }, spec: { template: { spec: { containers } } } };
+}
+
+/** Other managers' fields in a StatefulSet's pod template. They are not drift, but may keep a member from running. */
+export function additionsTo({ metadata }: KubeObject): readonly string[] {
+  return (metadata.managedFields ?? [])
+    .filter(isJsonObject)
+    .filter((entry) => !textIn(entry, "manager").startsWith(MANAGER_PREFIX))
+    .flatMap((entry) => {
+      const path = ["fieldsV1", "f:spec", "f:template", "f:spec"];
+      const owned = path.reduce((parent, field) => objectIn(parent, field), entry);
+      const fields = Object.keys(owned).flatMap((key) =>
+        key.startsWith("f:") ? [key.slice(2)] : [],
+      );
+      return fields.length === 0
+        ? []
+        : [`${textIn(entry, "manager")} has written ${fields.join(", ")}`];
+    });
+}
+
+/** The drift of a field that is known to differ, in an object that is never applied. */
+export function driftAt(live: KubeObject, fields: readonly string[]): Drift {
+  const path = fields.map((field) => `f:${field}`);
+  const entries = (live.metadata.managedFields ?? []).filter(isJsonObject);
+  return { field: fieldOf(path), manager: managerOf(path, entries) };
+}
+
+/** Whether someone else has one of the fields. A field that is new in the intent has no manager yet. */
+export const hasEditor = (drift: readonly Drift[]): boolean =>
+  drift.some(({ manager }) => manager !== undefined);
+
+/**
+ * The merge patch for an edit that an apply cannot undo, because the API server refuses our fields beside the
+ * editor's. Examples: a Service with a renumbered port would have two ports of one name, and only a LoadBalancer may
+ * have source ranges. The patch replaces lists as a whole, and removes what the managers in `drift` added to the spec.
+ */
+export function withoutEdit(
+  intent: Manifest,
+  live: KubeObject,
+  drift: readonly Drift[],
+): JsonObject {
+  const spec = (live.metadata.managedFields ?? [])
+    .filter(isJsonObject)
+    .filter((entry) => drift.some(({ manager }) => manager === entry["manager"]))
+    .map((entry) => objectIn(objectIn(entry, "fieldsV1"), "f:spec"))
+    .reduce(withoutAdded, objectIn(intent, "spec"));
+  return { spec };
+}
+
+/** `wanted`, and null for each field that only `owned` has. */
+function withoutAdded(wanted: JsonObject, owned: JsonObject): JsonObject {
+  const names = Object.keys(owned).flatMap((key) => (key.startsWith("f:") ? [key.slice(2)] : []));
+  const fields = names.map((name) => {
+    const value = wanted[name] ?? null;
+    return [name, isJsonObject(value) ? withoutAdded(value, objectIn(owned, `f:${name}`)) : value];
+  });
+  return { ...wanted, ...Object.fromEntries(fields) };
+}
+
+/** Whether the intent hash itself has drifted. Then a different hash does not mean a new intent. */
+export const hasLostIntent = (drift: readonly Drift[]): boolean =>
+  drift.some(({ field }) =>
+    ["metadata", "metadata.annotations", `metadata.annotations.${INTENT_ANNOTATION}`].includes(
+      field,
+    ),
+  );
+
+/** Whether the operator ever applied the object: then it is ours, whatever labels it has lost. */
+export const isApplied = (live: KubeObject): boolean =>
+  (live.metadata.managedFields ?? []).some(
+    (entry) => isJsonObject(entry) && entry["manager"] === FIELD_MANAGER,
+  );
+
+/** The names under which other versions of the operator have applied the object, or its status. */
+export const formerManagersOf = (
+  live: KubeObject | undefined,
+  subresource?: "status",
+): readonly string[] =>
+  (live?.metadata.managedFields ?? [])
+    .filter(isJsonObject)
+    .filter((entry) => entry["operation"] === "Apply" && entry["subresource"] === subresource)
+    .map((entry) => textIn(entry, "manager"))
+    .filter((manager) => manager !== (subresource === "status" ? STATUS_MANAGER : FIELD_MANAGER))
+    .filter((manager) => manager.startsWith(MANAGER_PREFIX));
+
+/** The fields that identify an object have no manager. */
+function withoutIdentity({ apiVersion: _a, kind: _k, metadata, ...rest }: Manifest): JsonMap {
+  const { name: _n, namespace: _s, ...others } = metadata;
+  return { ...rest, metadata: others };
+}
+
+/** Keys of FieldsV1: `f:name` for a field, `k:{"name":"timed"}` for the item of a list with keys. */
+type Path = readonly string[];
+
+/**
+ * The topmost paths of `value` that are missing in `owned`. A node of FieldsV1 without children is owned
+ * as a whole; one with "." alone is an item or a map whose fields are all lost.
+ */
+function lostPaths(value: unknown, owned: unknown, path: Path): readonly Path[] {
+  if (isEmpty(value)) return [];
+  if (!isJsonObject(owned)) return [path];
+  if (Object.keys(owned).length === 0) return [];
+  if (Array.isArray(value)) {
+    return value.flatMap((item: unknown) => {
+      const key = Object.keys(owned).find((each) => isKeyOf(each, item));
+      return key === undefined
+        ? [[...path, itemKey(item)]]
+        : lostPaths(item, owned[key], [...path, key]);
+    });
+  }
+  if (!isJsonObject(value)) return [path];
+  return Object.entries(value).flatMap(([name, field]) =>
+    lostPaths(field, owned[`f:${name}`], [...path, `f:${name}`]),
+  );
+}
+
+/** Nothing to own: the API server keeps no empty lists and maps, nor what is not there. */
+const isEmpty = (value: unknown): boolean =>
+  value === undefined ||
+  value === null ||
+  (typeof value === "object" && Object.keys(value).length === 0);
+
+/** Whether `k:{...}` names this item. A key field that the item leaves to its default may be anything. */
+function isKeyOf(key: string, item: unknown): boolean {
+  if (key.startsWith("v:")) return key.slice(2) === JSON.stringify(item);
+  if (!key.startsWith("k:") || !isJsonObject(item)) return false;
+  const fields: unknown = JSON.parse(key.slice(2));
+  return (
+    isJsonObject(fields) &&
+    Object.entries(fields).every(([name, value]) => (item[name] ?? value) === value)
+  );
+}
+
+const itemKey = (item: unknown): string =>
+  `k:${JSON.stringify(isJsonObject(item) ? { name: item["name"] } : item)}`;
+
+/** The path as people write it. */
+function fieldOf(path: Path): string {
+  const parts = path.map((part) => {
+    if (part.startsWith("f:")) return `.${part.slice(2)}`;
+    const key: unknown = JSON.parse(part.slice(2));
+    const values = isJsonObject(key) ? Object.values(key) : [key];
+    return `[${values.join(",")}]`;
+  });
+  return parts.join("").replace(/^\./, "");
+}
+
+/** The last of `others` that wrote at `path` or below. */
+function managerOf(path: Path, others: readonly JsonObject[]): string | undefined {
+  const writers = others.filter((entry) => {
+    const at = path.reduce<unknown>(
+      (node, part) => (isJsonObject(node) ? node[part] : undefined),
+      entry["fieldsV1"],
+    );
+    return at !== undefined;
+  });
+  const [last] = writers.toSorted((a, b) => (String(a["time"]) < String(b["time"]) ? 1 : -1));
+  return typeof last?.["manager"] === "string" ? last["manager"] : undefined;
+}
+
+/**
+ * Whether the pod was created from a template that someone edited and the operator has since repaired. Its annotations
+ * would not show that. A first pod is exempt: `--init` and `--trust` are removed from the template while it runs.
+ */
+export function isStray(pod: KubeObject, statefulSet: KubeObject): boolean {
+  const { updateRevision, observedGeneration } = statefulSet.status ?? {};
+  const revision = pod.metadata.labels?.["controller-revision-hash"];
+  if (revision === undefined || typeof updateRevision !== "string") return false;
+  if (observedGeneration !== statefulSet.metadata.generation) return false;
+  return revision !== updateRevision && !isFirstPodOf(pod, statefulSet);
+}
+
+/**
+ * Whether the pod matches the template except for `--init` or `--trust`. Only here are values compared. That cannot
+ * loop, because the next pod is not a first one. A webhook may have changed the registry, pinned a digest or added
+ * variables.
+ */
+function isFirstPodOf(pod: KubeObject, { spec }: KubeObject): boolean {
+  const actual = nodeContainerIn(pod.spec) ?? {};
+  const wanted = nodeContainerIn(objectIn(objectIn(spec, "template"), "spec")) ?? {};
+  const variables = listIn(wanted, "env").map(({ name }) => name);
+  const programOf = (container: JsonObject, ...more: readonly string[]) =>
+    JSON.stringify([
+      textIn(container, "image").replaceAll(/^.*\/|@.*$/g, ""),
+      [container["command"], withoutTrust(container["args"]), more].flat(),
+      listIn(container, "env").filter(({ name }) => variables.includes(name)),
+    ]);
+  const more = hasTrust(actual["args"]) ? [] : ["--init"];
+  return programOf(actual) === programOf(wanted, ...more);
+}
+
+/**
+ * Whether someone has set the node's image on the pod itself. The pod's creator also owns the arguments, and changes by
+ * an admission webhook are attributed to the creator.
+ */
+export const hasEditedImage = ({ metadata }: KubeObject): boolean =>
+  (metadata.managedFields ?? []).filter(isJsonObject).some((entry) => {
+    const path = ["fieldsV1", "f:spec", "f:containers", 'k:{"name":"timed"}'];
+    const owned = path.reduce((parent, field) => objectIn(parent, field), entry);
+    return "f:image" in owned && !("f:args" in owned);
+  });

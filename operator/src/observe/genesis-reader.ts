@@ -1,0 +1,252 @@
+/**
+ * Reads genesis ConfigMaps. Checking the proofs in one costs milliseconds for each validator, and an
+ * immutable ConfigMap never changes under its UID, so what was read is kept by UID. The last genesis of a
+ * network is remembered with its text, so that one that is deleted can be put back. Bound: 200 networks.
+ */
+
+import { createHash } from "node:crypto";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { LRUCache } from "lru-cache";
+import { z } from "zod";
+import type { TimeCoinNetwork } from "../api/network.ts";
+import { durationMs } from "../api/quantity.ts";
+import type { GenesisFacts } from "../desired/context.ts";
+import { FIRST_CLAIMS_KEY, FIRST_MEMBERS_KEY, GENESIS_KEY } from "../desired/genesis-config-map.ts";
+import { ROSTER_ANNOTATION } from "../desired/labels.ts";
+import { claimName } from "../desired/names.ts";
+import { firstRoster, parseRoster } from "../desired/roster.ts";
+import type { KubeObject } from "../kube/types.ts";
+import type { GenesisState } from "../plan/facts.ts";
+import { isShared } from "../plan/keys/external-validators.ts";
+import { claimFactsOf } from "./object-facts.ts";
+
+const MAX_KEPT = 200;
+
+type Network = Pick<TimeCoinNetwork, "namespace" | "name" | "spec" | "status">;
+
+export interface SeenGenesis extends Pick<GenesisFacts, "hash" | "firstClaims" | "firstMembers"> {
+  readonly text: string;
+  /** The annotation with the roster; undefined if nobody has joined or left. */
+  readonly rosterText: string | undefined;
+}
+
+/** The genesis settings that the operator itself depends on, named as in spec.chain. */
+type Terms = Readonly<Record<"profile" | "faultInjection" | "emptyBlockInterval", string>>;
+
+type Parsed =
+  | Extract<GenesisState, { readonly state: "Invalid" }>
+  | {
+      readonly state: "Present";
+      readonly genesis: GenesisFacts;
+      readonly terms: Terms;
+      readonly file: {
+        readonly sha256: string;
+        /** The hash of the same file with a byte order mark, which the copy drops. */
+        readonly markedSha256: string;
+        readonly emptyBlockIntervalMs: number;
+      };
+    };
+
+const termsOf = (profile: string, hasFaults: boolean, emptyBlockIntervalMs: number): Terms => ({
+  profile,
+  faultInjection: String(hasFaults),
+  emptyBlockInterval: `${emptyBlockIntervalMs}ms`,
+});
+
+/**
+ * A network that is applied again may contradict its retained genesis. One that has already run from this genesis is
+ * accepted: an earlier operator accepted it, and its spec.chain is immutable by now.
+ */
+function mismatchOf(
+  { spec: { chain }, status }: Network,
+  { genesis, terms, file }: Extract<Parsed, { readonly state: "Present" }>,
+): string | undefined {
+  if (status.chain?.genesisHash === genesis.hash) return undefined;
+  const { faultInjection = false, emptyBlockInterval } = chain.genesis.create;
+  const { from } = chain.genesis;
+  if (from !== undefined && from.sha256 !== file.sha256 && from.sha256 !== file.markedSha256)
+    return `its SHA-256 is ${file.sha256}, and spec.chain.genesis.from says ${from.sha256}. ${mendOf({ status })}`;
+  const wanted =
+    from === undefined
+      ? termsOf(chain.profile, faultInjection, durationMs(emptyBlockInterval))
+      : { ...terms, profile: chain.profile };
+  const field = (Object.keys(terms) as (keyof Terms)[]).find((key) => terms[key] !== wanted[key]);
+  if (field === undefined) return undefined;
+  return `it has ${field} ${terms[field]}, and spec.chain says ${wanted[field]}. ${mendOf({ status })}`;
+}
+
+/** What to do if the genesis and the spec disagree. */
+function mendOf({ status }: Pick<Network, "status">): string {
+  const mend =
+    status.chain === undefined
+      ? "Correct the spec"
+      : "spec.chain is fixed by now. Restore the genesis that belongs to it";
+  return `${mend}. To begin a new chain, delete the network, its genesis and its claims, and apply it again`;
+}
+
+/**
+ * A recreated chain has the id and the keys of its predecessor, so a backup of the old genesis matches the spec too.
+ * The genesis is refused if most claims name another one. plan/validation/checks.ts reports a minority of wrong claims.
+ */
+function otherChainOf(
+  { name: network }: Network,
+  { hash, validators }: GenesisFacts,
+  claims: Found["claims"],
+): string | undefined {
+  const chains = validators
+    .flatMap(({ name }) => claims.get(claimName(network, name)) ?? [])
+    .map((claim) => claimFactsOf(claim).signsFor)
+    .filter((chain) => chain !== "");
+  const others = chains.filter((chain) => chain !== hash);
+  if (2 * others.length <= chains.length) return undefined;
+  return `it is that of chain ${hash}, and most claims of its validators hold the data of chain ${others[0]}. Delete this ConfigMap, and restore the genesis of the claims`;
+}
+
+/**
+ * The genesis with this network's first members. If a restored one does not name them, they are the validators that the
+ * spec does not list as external.
+ */
+function asSeenBy(
+  network: Network,
+  { genesis, file }: Extract<Parsed, { readonly state: "Present" }>,
+): GenesisFacts {
+  if (genesis.firstMembers === undefined && !isShared(network)) return genesis;
+  const { from, create } = network.spec.chain.genesis;
+  const external = new Set(create.externalValidators?.map(({ publicKey }) => publicKey));
+  const firstMembers =
+    genesis.firstMembers ??
+    genesis.validators.filter(({ publicKey }) => from === undefined && !external.has(publicKey));
+  const { emptyBlockIntervalMs } = file;
+  return { ...genesis, firstMembers, emptyBlockIntervalMs, roster: firstRoster(firstMembers) };
+}
+
+export const sha256Of = (text: string): string => createHash("sha256").update(text).digest("hex");
+
+/** The validators of a genesis, by their public halves. */
+export const validatorsIn = ({ validators }: Genesis): GenesisFacts["validators"] =>
+  validators.map(({ name, publicKey, nodeKey }) => ({
+    name,
+    publicKey: toHex(publicKey),
+    nodeID: nodeIdOf(nodeKey),
+  }));
+
+/** The network's existing objects. */
+interface Found {
+  readonly configMap: KubeObject | undefined;
+  /** By name. */
+  readonly claims: ReadonlyMap<string, KubeObject>;
+  /** Replaces a lost roster. */
+  readonly foundRoster?: string;
+}
+
+const placeOf = ({ namespace, name }: Pick<Network, "namespace" | "name">) =>
+  `${namespace}/${name}`;
+
+/** Verifies a validator's proof of possession. */
+type PossessionCheck = Parameters<typeof parseGenesis>[1];
+
+export class GenesisReader {
+  readonly #isPossessed: PossessionCheck;
+  readonly #kept = new LRUCache<string, Parsed>({ max: MAX_KEPT });
+
+  readonly #last = new LRUCache<string, SeenGenesis>({ max: MAX_KEPT });
+
+  constructor(isPossessed?: PossessionCheck) {
+    this.#isPossessed = isPossessed;
+  }
+
+  /** The state of the network's genesis, given its ConfigMap or the lack of one. */
+  read(network: Network, { configMap, claims, foundRoster }: Found): GenesisState {
+    if (configMap === undefined) {
+      const remembered = this.lastOf(network)?.hash;
+      const [claimWithData] =
+        [...claims].find(([, claim]) => claimFactsOf(claim).signsFor !== "") ?? [];
+      return {
+        state: "Missing",
+        claimWithData,
+        ...(remembered === undefined ? {} : { remembered }),
+      };
+    }
+    const uid = configMap.metadata.uid ?? "";
+    const kept = this.#kept.get(uid);
+    const state = kept ?? parsedState(uid, configMap.data ?? {}, this.#isPossessed);
+    if (kept === undefined && configMap["immutable"] === true) this.#kept.set(uid, state);
+    if (state.state !== "Present") return state;
+    if (state.genesis.chainId !== network.spec.chain.id) {
+      const reason = `it is of chain ${state.genesis.chainId}, and spec.chain.id is ${network.spec.chain.id}. ${mendOf(network)}`;
+      return { state: "Invalid", uid, reason };
+    }
+    const reason = mismatchOf(network, state) ?? otherChainOf(network, state.genesis, claims);
+    if (reason !== undefined) return { state: "Invalid", uid, reason };
+    const own = asSeenBy(network, state);
+    const { hash, firstClaims, firstMembers } = own;
+    const text = configMap.data?.[GENESIS_KEY] ?? "";
+    const rosterText = this.#rosterText(network, hash, configMap) ?? foundRoster;
+    this.#last.set(placeOf(network), { text, hash, firstClaims, firstMembers, rosterText });
+    const genesis = { ...own, roster: parseRoster(rosterText) ?? own.roster };
+    const isDeleting = configMap.metadata.deletionTimestamp !== undefined;
+    const hasData = [...claims.values()].some((claim) => claimFactsOf(claim).signsFor === hash);
+    return { state: "Present", genesis, hasData, ...(isDeleting ? { deleting: true } : {}) };
+  }
+
+  /** The roster annotation, or its last valid value if someone removed or corrupted it. */
+  #rosterText(network: Network, hash: string, { metadata }: KubeObject): string | undefined {
+    const text = metadata.annotations?.[ROSTER_ANNOTATION];
+    if (parseRoster(text) !== undefined) return text;
+    const last = this.lastOf(network);
+    return last?.hash === hash ? last.rosterText : undefined;
+  }
+
+  /** Prevents the network's genesis from being restored. */
+  forget(network: Pick<Network, "namespace" | "name">): void {
+    this.#last.delete(placeOf(network));
+  }
+
+  /** The genesis that a network of this name had when it was read last. */
+  lastOf(network: Pick<Network, "namespace" | "name">): SeenGenesis | undefined {
+    return this.#last.get(placeOf(network));
+  }
+}
+
+/** A genesis from before 0.2 names no first claims, so no sign state is initialized for it. */
+const FirstClaims = z.record(z.string(), z.string()).catch({});
+
+function firstClaimsOf(text: string | undefined): GenesisFacts["firstClaims"] {
+  try {
+    return FirstClaims.parse(JSON.parse(text ?? "{}"));
+  } catch {
+    return {}; // not JSON: nobody's first claim is known
+  }
+}
+
+function parsedState(
+  uid: string,
+  data: NonNullable<KubeObject["data"]>,
+  isPossessed: PossessionCheck,
+): Parsed {
+  const parsed = parseGenesis(data[GENESIS_KEY] ?? "", isPossessed);
+  if (!parsed.ok) return { state: "Invalid", uid, reason: parsed.reason };
+  const { chainId, profile, parameters } = parsed.value;
+  const validators = validatorsIn(parsed.value);
+  const { emptyBlockIntervalMs } = parameters;
+  return {
+    state: "Present",
+    file: {
+      sha256: sha256Of(data[GENESIS_KEY] ?? ""),
+      markedSha256: sha256Of(`\uFEFF${data[GENESIS_KEY] ?? ""}`),
+      emptyBlockIntervalMs,
+    },
+    terms: termsOf(profile, parameters.faultInjection, emptyBlockIntervalMs),
+    genesis: {
+      uid,
+      hash: toHex(genesisHashOf(parsed.value)),
+      chainId,
+      validators,
+      firstMembers: parseRoster(data[FIRST_MEMBERS_KEY])?.validators,
+      roster: firstRoster(validators),
+      firstClaims: firstClaimsOf(data[FIRST_CLAIMS_KEY]),
+    },
+  };
+}

@@ -1,0 +1,194 @@
+/**
+ * Reads the key Secrets, by name and never by list. Only public keys are cached, briefly and by the network's UID, so a
+ * deleted or replaced key is noticed at the next read. Seeds stay in memory only during one call.
+ */
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { formatSeed, loadSeed } from "@timecoin/protocol/crypto/key-file";
+import { generateKeyPair, keyHashOf, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { decodeText, encodingOf } from "@timecoin/protocol/types/user-text";
+import { LRUCache } from "lru-cache";
+import type { BuildContext, Identity } from "../desired/context.ts";
+import {
+  type KeyFiles,
+  keysSecret,
+  NODE_KEY_FILE,
+  VALIDATOR_KEY_FILE,
+} from "../desired/keys-secret.ts";
+import { keysName, type Member } from "../desired/names.ts";
+import type { Clock } from "../kube/clock.ts";
+import { isAlreadyExists } from "../kube/errors.ts";
+import type { KubeHttp } from "../kube/http.ts";
+import { KINDS } from "../kube/kinds.ts";
+import { readIfThere } from "../kube/read-if-there.ts";
+import type { KubeObject } from "../kube/types.ts";
+import type { IdentityFacts } from "../plan/facts.ts";
+import { YOUNG_KEY_MS } from "./key-age.ts";
+import { isLeftover } from "./object-facts.ts";
+
+export interface KeyCustodyOptions {
+  readonly http: Pick<KubeHttp, "get" | "create">;
+  readonly clock: Clock;
+  /** Bytes of a cryptographic source. */
+  readonly randomBytes: (sizeBytes: number) => Uint8Array;
+}
+
+export interface MemberSeeds {
+  readonly validatorSeed: Uint8Array | undefined;
+  readonly nodeSeed: Uint8Array;
+}
+
+type Place = { readonly name: string; readonly namespace: string; readonly uid: string };
+type Loaded =
+  | {
+      readonly ok: true;
+      readonly seeds: MemberSeeds;
+      readonly identity: Identity;
+      readonly deleting: boolean;
+    }
+  | { readonly ok: false; readonly reason: string };
+
+const MAX_REMEMBERED = 10_000;
+
+export class KeyCustody {
+  readonly #options: KeyCustodyOptions;
+  readonly #remembered = new LRUCache<
+    string,
+    { readonly facts: IdentityFacts; readonly readMs: number; readonly version: string }
+  >({ max: MAX_REMEMBERED });
+
+  constructor(options: KeyCustodyOptions) {
+    this.#options = options;
+  }
+
+  /** The member's identity by its Secret; at most `maxAgeMs` old. */
+  async identityOf(
+    network: Place,
+    member: Member,
+    maxAgeMs = YOUNG_KEY_MS,
+  ): Promise<IdentityFacts> {
+    const key = `${network.uid}/${keysName(network.name, member)}`;
+    const known = this.#remembered.get(key);
+    const nowMs = this.#options.clock.monotonicMs();
+    if (known !== undefined && nowMs - known.readMs < maxAgeMs) {
+      return known.facts;
+    }
+    const secret = await this.#read(network, member);
+    // Otherwise a later call with a larger `maxAgeMs` would still see a lost key.
+    this.#remembered.delete(key);
+    if (secret === undefined) return { state: "Missing" };
+    // Deriving the public keys is the costly part, and a Secret that has not changed has the same ones.
+    const version = `${secret.metadata.uid}/${secret.metadata.resourceVersion}`;
+    if (known?.version === version) {
+      this.#remembered.set(key, { ...known, readMs: nowMs });
+      return known.facts;
+    }
+    const loaded = loadedFrom(secret, { network, member });
+    if (!loaded.ok) return { state: "Damaged", reason: loaded.reason };
+    wipe(loaded.seeds);
+    const { identity, deleting } = loaded;
+    const createdAt = secret.metadata.creationTimestamp;
+    const facts = {
+      state: "Present",
+      identity,
+      createdAt,
+      ...(deleting ? { deleting } : {}),
+    } as const;
+    this.#remembered.set(key, { facts, readMs: nowMs, version });
+    return facts;
+  }
+
+  /** Returns whether it created the Secret. A rotation passes the `nodeSeed` to keep, which is wiped afterwards. */
+  async create(context: BuildContext, member: Member, nodeSeed?: Uint8Array): Promise<boolean> {
+    const { randomBytes, http } = this.#options;
+    const seeds = {
+      validatorSeed: member.role === "Validator" ? randomBytes(32) : undefined,
+      nodeSeed: nodeSeed ?? randomBytes(32),
+    };
+    const secret = keysSecret(context, member, {
+      files: filesOf(seeds),
+      identity: identityOfSeeds(seeds),
+    });
+    try {
+      await http.create(KINDS.Secret, secret);
+      return true;
+    } catch (error) {
+      if (isAlreadyExists(error)) return false;
+      throw error;
+    } finally {
+      wipe(seeds);
+    }
+  }
+
+  /** The member's seeds, read now. The caller wipes them. Undefined if missing or damaged. */
+  async seedsOf(network: Place, member: Member): Promise<MemberSeeds | undefined> {
+    const secret = await this.#read(network, member);
+    const loaded = secret && loadedFrom(secret, { network, member });
+    return loaded?.ok === true ? loaded.seeds : undefined;
+  }
+
+  async #read(network: Place, member: Member) {
+    const name = keysName(network.name, member);
+    const ref = { kind: KINDS.Secret, namespace: network.namespace, name };
+    return await readIfThere(this.#options.http, ref);
+  }
+}
+
+/** Overwrites the seeds with zeros. */
+export function wipe({ validatorSeed, nodeSeed }: MemberSeeds): void {
+  validatorSeed?.fill(0);
+  nodeSeed.fill(0);
+}
+
+export function filesOf({ validatorSeed, nodeSeed }: MemberSeeds): KeyFiles {
+  return {
+    ...(validatorSeed === undefined ? {} : { validator: formatSeed(validatorSeed) }),
+    node: formatSeed(nodeSeed),
+  };
+}
+
+export function identityOfSeeds({ validatorSeed, nodeSeed }: MemberSeeds): Identity {
+  const nodeKey = generateKeyPair(nodeSeed).publicKey;
+  if (validatorSeed === undefined) {
+    return { publicKey: undefined, keyHash: toHex(keyHashOf(nodeKey)), nodeID: nodeIdOf(nodeKey) };
+  }
+  const { publicKey } = generateKeyPair(validatorSeed);
+  return {
+    publicKey: toHex(publicKey),
+    keyHash: toHex(keyHashOf(publicKey)),
+    nodeID: nodeIdOf(nodeKey),
+  };
+}
+
+function loadedFrom(
+  secret: KubeObject,
+  { network, member }: { readonly network: Place; readonly member: Member },
+): Loaded {
+  const deleting = secret.metadata.deletionTimestamp !== undefined || isLeftover(secret, network);
+  const node = fileIn(secret, NODE_KEY_FILE);
+  if (!node.ok) return node;
+  if (member.role === "FullNode") {
+    const seeds = { validatorSeed: undefined, nodeSeed: node.seed };
+    return { ok: true, seeds, identity: identityOfSeeds(seeds), deleting };
+  }
+  const validator = fileIn(secret, VALIDATOR_KEY_FILE);
+  if (!validator.ok) return validator;
+  const seeds = { validatorSeed: validator.seed, nodeSeed: node.seed };
+  return { ok: true, seeds, identity: identityOfSeeds(seeds), deleting };
+}
+
+type LoadedFile =
+  | { readonly ok: true; readonly seed: Uint8Array }
+  | { readonly ok: false; readonly reason: string };
+
+/** The key file of this name in a Secret. */
+export function fileIn(secret: KubeObject, file: string): LoadedFile {
+  const encoded = secret.data?.[file];
+  if (encoded === undefined) return { ok: false, reason: `has no ${file}` };
+  const bytes = Buffer.from(encoded, "base64");
+  // Members mount the file as it is, and an older image reads no UTF-16.
+  if (encodingOf(bytes) !== "utf-8")
+    return { ok: false, reason: `${file}: is UTF-16; save it as UTF-8` };
+  const parsed = loadSeed(decodeText(bytes), file);
+  return parsed.ok ? { ok: true, seed: parsed.value.seed } : { ok: false, reason: parsed.reason };
+}

@@ -1,0 +1,205 @@
+/**
+ * One request to a node's operations port, bounded in time and size. A missing, late, oversized or malformed response
+ * yields undefined: for the plan that is a fact, not an error. Parsing is lenient, because nodes may be older or newer
+ * than the operator.
+ */
+import { type Agent, type ClientRequest, type IncomingMessage, request } from "node:http";
+import {
+  boundedArray,
+  createRpcClient,
+  type Fetch,
+  type RpcClient,
+} from "@timecoin/sdk/rpc-client";
+import { z } from "zod";
+import { type FinalityFacts } from "../plan/facts.ts";
+
+export interface NodeAnswer {
+  readonly genesisHash: string;
+  readonly height: number;
+  /** Of the block at that height. */
+  readonly blockHash?: string | undefined;
+  /** Epoch milliseconds by the node's clock; undefined before the first block. */
+  readonly lastCommitAtMs: number | undefined;
+  readonly lastSignedHeight: number | undefined;
+  /** It is far behind, so the blocks that it commits are old ones. */
+  readonly isCatchingUp?: true;
+  /** It does not know what its key has signed. */
+  readonly isStateLost: boolean;
+  /** The validator key that it holds beside its own; null for none. Undefined from a node that is too old to hold two. */
+  readonly nextKey?: string | null | undefined;
+  readonly isCaughtUp?: boolean;
+  /** It has no link to any peer. */
+  readonly isAlone?: true;
+  /** The most complete hash that it has of the validator list; undefined from a node that is too old to report one. */
+  readonly membersHash?: string | undefined;
+  /** Validators in any of the last certificates. */
+  readonly signedRecently?: readonly string[];
+  readonly faults?: readonly { readonly id: string; readonly endsAtMs: number }[] | undefined;
+}
+
+export interface SafetyAnswer {
+  readonly safe: boolean;
+  readonly reason: string;
+}
+
+export interface ProbeTarget {
+  readonly address: string;
+  readonly port: number;
+}
+
+export interface ProbeOptions {
+  readonly agent: Agent;
+  readonly budgetMs: number;
+}
+
+const MAX_ANSWER_BYTES = 256 * 1024;
+/**
+ * The largest honest response is `listunspent` with 10,000 coins of the treasury: 2.8 MB. `getvalidators` with 1,024
+ * members has 0.7 MB. The operator asks for no block.
+ */
+const MAX_RPC_BYTES = 3 * 1024 * 1024;
+/** Far more than a node takes. */
+const MAX_FAULTS = 1_000;
+
+/** A healthy member of a fast chain is some blocks behind now and then. */
+const NEAR_BLOCKS = 10;
+
+const StatusSchema = z.object({
+  genesisHash: z.string(),
+  height: z.int().min(0),
+  blockHash: z
+    .string()
+    .regex(/^[0-9a-f]{64}$/)
+    .optional()
+    .catch(undefined),
+  lastCommitAtMs: z.number().nullish(),
+  validators: z
+    .object({
+      membersHash: z.string().optional(),
+      listHash: z.string().optional(),
+      signedRecently: boundedArray(z.string(), 256).catch([]),
+    })
+    .optional(),
+  faults: boundedArray(z.object({ id: z.string(), endsAtMs: z.number() }), MAX_FAULTS).optional(),
+  self: z.object({
+    lastSignedHeight: z.int().min(0).nullish(),
+    signState: z.string().nullish(),
+    nextPublicKey: z.string().nullish(),
+  }),
+  peers: z.object({ connected: z.int() }).optional().catch(undefined),
+  sync: z.object({ state: z.string(), targetHeight: z.number().optional() }).optional(),
+});
+
+const SafetySchema = z.object({ reason: z.string().max(500).catch("no reason given") });
+
+/** The node's /status. */
+export async function askStatus(
+  target: ProbeTarget,
+  options: ProbeOptions,
+): Promise<NodeAnswer | undefined> {
+  const answer = await ask(target, "/status", options);
+  if (answer?.status !== 200) return undefined;
+  const parsed = StatusSchema.safeParse(parseJson(answer.body));
+  if (!parsed.success) return undefined;
+  const { genesisHash, height, blockHash, lastCommitAtMs, self, validators } = parsed.data;
+  return {
+    genesisHash,
+    height,
+    blockHash,
+    lastCommitAtMs: lastCommitAtMs ?? undefined,
+    // 0 is how a node says that it knows of none.
+    lastSignedHeight: self.lastSignedHeight || undefined,
+    ...((parsed.data.sync?.targetHeight ?? 0) > height + NEAR_BLOCKS ? { isCatchingUp: true } : {}),
+    ...(parsed.data.peers?.connected === 0 ? { isAlone: true } : {}),
+    isStateLost: self.signState === "lost",
+    nextKey: self.nextPublicKey,
+    isCaughtUp: parsed.data.sync?.state === "caughtUp",
+    membersHash: validators?.listHash ?? validators?.membersHash,
+    signedRecently: validators?.signedRecently ?? [],
+    faults: parsed.data.faults,
+  };
+}
+
+/** The node's /safe-to-stop: 200 or 409; anything else is no response. */
+export async function askSafeToStop(
+  target: ProbeTarget,
+  options: ProbeOptions,
+): Promise<SafetyAnswer | undefined> {
+  const answer = await ask(target, "/safe-to-stop", options);
+  if (answer?.status === 200) return { safe: true, reason: "" };
+  if (answer?.status !== 409) return undefined;
+  const parsed = SafetySchema.safeParse(parseJson(answer.body));
+  return { safe: false, reason: parsed.success ? parsed.data.reason : "no reason given" };
+}
+
+/** The counters of finality in the node's /metrics. */
+export async function askFinality(
+  target: ProbeTarget,
+  options: ProbeOptions,
+): Promise<FinalityFacts | undefined> {
+  const answer = await ask(target, "/metrics", options);
+  if (answer?.status !== 200) return undefined;
+  const valueOf = (part: string) => metricIn(answer.body, `timecoin_finality_seconds_${part}`);
+  const counters = { transactions: valueOf("count"), waitedMs: Math.round(1_000 * valueOf("sum")) };
+  return FinalitySchema.safeParse(counters).data;
+}
+
+/** The first sample of a metric in the text of /metrics; 0 if there is none yet. */
+export const metricIn = (text: string, name: string): number =>
+  Number(new RegExp(`^${name}(?:\\{.*\\})? (\\S+)`, "m").exec(text)?.[1] ?? 0);
+
+const FinalitySchema = z.object({ transactions: z.int().min(0), waitedMs: z.int().min(0) });
+
+/** The global `fetch` would load a second HTTP client. Each call has a connection of its own. */
+const leanFetch: Fetch = async (url, { body, ...options }) => ({
+  body: await responseTo(request(url, { ...options, agent: false }), body),
+});
+
+/** A client for the JSON-RPC of a node. */
+export function rpcClientOf({ address, port }: ProbeTarget, timeoutMs: number): RpcClient {
+  const host = address.includes(":") ? `[${address}]` : address;
+  const options = { fetch: leanFetch, timeoutMs, maxAnswerBytes: MAX_RPC_BYTES };
+  return createRpcClient(`http://${host}:${port}/`, options);
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined; // a truncated response counts as none
+  }
+}
+
+interface RawAnswer {
+  readonly status: number;
+  readonly body: string;
+}
+
+async function ask(
+  { address, port }: ProbeTarget,
+  path: string,
+  { agent, budgetMs }: ProbeOptions,
+): Promise<RawAnswer | undefined> {
+  const signal = AbortSignal.timeout(budgetMs);
+  const chunks: Buffer[] = [];
+  let sizeBytes = 0;
+  try {
+    const response = await responseTo(request({ host: address, port, path, agent, signal }));
+    for await (const chunk of response as AsyncIterable<Buffer>) {
+      sizeBytes += chunk.length;
+      if (sizeBytes > MAX_ANSWER_BYTES) return undefined;
+      chunks.push(chunk);
+    }
+    return { status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString("utf8") };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Sends the request. After `101 Switching Protocols` Node emits only `close`, and heeds no signal any more. */
+const responseTo = (call: ClientRequest, body?: string): Promise<IncomingMessage> =>
+  new Promise((resolve, reject) => {
+    call.on("response", resolve).on("error", reject);
+    call.on("close", () => reject(new Error("closed without a response")));
+    call.end(body);
+  });

@@ -1,0 +1,36 @@
+import { expect, it } from "vitest";
+import { nodeFactsOf, podFactsOf, runsAnything } from "./object-facts.ts";
+
+it("does not take an injected sidecar for the node", () => {
+  const containers = [
+    { name: "proxy", image: "proxy:9", state: { running: {} } },
+    { name: "timed", image: "timed:1", state: { waiting: { reason: "CrashLoopBackOff" } } },
+  ];
+  const status = { containerStatuses: containers };
+  const pod = { apiVersion: "v1", kind: "Pod", metadata: {}, spec: { containers }, status };
+  expect(podFactsOf(pod)).toMatchObject({ running: false, image: "timed:1" });
+  expect(runsAnything(pod)).toBe(true);
+});
+
+const ended = (exitCode: number) => ({ terminated: { exitCode } });
+
+it.each([
+  [{ running: {} }, ended(72), 0],
+  [ended(72), ended(72), 0],
+  [ended(1), ended(72), 2],
+  [{ running: {} }, ended(70), 2],
+])(
+  "does not count an exit for lack of trust as a crash: %j after %j",
+  (state, lastState, restarts) => {
+    const status = { containerStatuses: [{ name: "timed", state, lastState, restartCount: 2 }] };
+    const pod = { apiVersion: "v1", kind: "Pod", metadata: {}, status };
+    expect(podFactsOf(pod).restarts).toBe(restarts);
+  },
+);
+
+it("parses each version of a TimeCoinNode once", () => {
+  const node = { apiVersion: "timecoin.dev/v1alpha1", kind: "TimeCoinNode", metadata: {} };
+  expect(nodeFactsOf(node)).toBe(nodeFactsOf(node));
+  const deleted = { ...node, metadata: { deletionTimestamp: "2026-01-01T00:00:00Z" } };
+  expect([node, deleted].map((each) => nodeFactsOf(each)?.deleting)).toEqual([false, true]);
+});

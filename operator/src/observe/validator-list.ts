@@ -1,0 +1,116 @@
+/**
+ * Reads the chain's validator list from one member. It is accepted only if more than a third of the members report the
+ * same hash, so a Byzantine or isolated member cannot change it. At rest it is not requested, because /status shows
+ * whether it has changed.
+ */
+import {
+  listDigest,
+  type MemberTimes,
+  membersDigest,
+} from "@timecoin/protocol/crypto/members-digest";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { MAX_MEMBERS } from "@timecoin/protocol/types/limits";
+import { ask, boundedArray, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { z } from "zod";
+import { SIGNING_WINDOW } from "../plan/facts.ts";
+import { toleratedFaults } from "../plan/health/quorum.ts";
+import type { NodeAnswer } from "./node-probe.ts";
+
+const height = z.int().min(0);
+
+/** As far as the operator reads it; nodes may be newer. */
+export const ListSchema = z.object({
+  height,
+  members: boundedArray(
+    z.object({
+      publicKey: z.string(),
+      formerKey: z.string().optional(),
+      signsFrom: height.optional(),
+      from: height.optional(),
+      until: height.optional(),
+      convictedAt: height.optional(),
+    }),
+    MAX_MEMBERS,
+  ),
+  validatorBond: z.object({ satoshi: z.string().regex(/^\d{1,20}$/) }),
+  admissionKey: z.string().optional(),
+  minValidators: height,
+  setChanges: height,
+  maxSetChanges: height,
+  nextEpoch: height,
+});
+
+export interface KnownList extends z.output<typeof ListSchema> {
+  /** The hash of the members; as in the nodes' status. */
+  readonly hash: string;
+  readonly genesisHash: string;
+}
+
+interface Teller<Target> {
+  readonly target: Target;
+  readonly status: NodeAnswer;
+}
+
+/** The members that have the list on which more than a third agree, the one with the most blocks first. */
+export function tellersOf<Target>(
+  targets: readonly Target[],
+  statusOf: (target: Target) => NodeAnswer | undefined,
+): readonly Teller<Target>[] {
+  const byList = new Map<string, Teller<Target>[]>();
+  for (const target of targets) {
+    const status = statusOf(target);
+    if (status?.membersHash === undefined) continue;
+    const key = `${status.genesisHash} ${status.membersHash}`;
+    byList.set(key, [...(byList.get(key) ?? []), { target, status }]);
+  }
+  const [most = []] = [...byList.values()].toSorted((a, b) => b.length - a.length);
+  if (most.length <= toleratedFaults(targets.length)) return [];
+  return most.toSorted((a, b) => b.status.height - a.status.height);
+}
+
+/**
+ * For each response, the validators in its last certificates. A response from before `sinceMs` names nobody, nor does
+ * that of a lagging member, whose certificates are old. The chain's height is the one that more than a third have
+ * reached.
+ */
+export function signersTold(
+  answers: readonly { readonly status: NodeAnswer | undefined; readonly askedAtMs: number }[],
+  sinceMs: number,
+): readonly (readonly string[])[] {
+  const heights = answers.map(({ status }) => status?.height ?? 0).toSorted((a, b) => b - a);
+  const behind = (heights[toleratedFaults(answers.length)] ?? 0) - SIGNING_WINDOW;
+  return answers.map(({ status, askedAtMs }) =>
+    status === undefined || askedAtMs < sinceMs || status.height <= behind
+      ? []
+      : (status.signedRecently ?? []),
+  );
+}
+
+/** The list as this member has it; undefined if it does not respond, or the list has just changed. */
+export async function readList(
+  client: RpcClient,
+  { status }: Teller<unknown>,
+): Promise<KnownList | undefined> {
+  const list = await answerOrNothing(ask(client, "getvalidators", {}, ListSchema));
+  const { membersHash: hash = "", genesisHash } = status;
+  return list !== undefined && isHashOf(list.members, hash)
+    ? { ...list, hash, genesisHash }
+    : undefined;
+}
+
+/**
+ * Older nodes report only the hash without former keys. A Byzantine member cannot choose that one, because the members
+ * must agree on the hash.
+ */
+export const isHashOf = (members: readonly MemberTimes[], hash: string | undefined): boolean =>
+  hash === listDigest(members) || hash === membersDigest(members);
+
+/** The result of an RPC call; undefined if the node does not respond, or returns an error. */
+export async function answerOrNothing<T>(answer: Promise<T>): Promise<T | undefined> {
+  try {
+    return await answer;
+  } catch (error) {
+    if (error instanceof RemoteError || error instanceof CodedError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,71 @@
+/**
+ * Computes the validators' disruption budget (desired/budgets.ts), that is, which members a drain may evict. An idle
+ * validator (ready, but not signing while the others decide blocks) may always be evicted. Otherwise it would block
+ * every drain and every rollout, including its own repair.
+ */
+import type { ValidatorBudgetInput } from "../../desired/budgets.ts";
+import {
+  type Facts,
+  hasStoppedAtHeight,
+  isStopped,
+  isValidator,
+  isVoter,
+  type MemberFacts,
+  RECENT_MS,
+  runsRetiredKey,
+} from "../facts.ts";
+import { isIdle } from "../health/failing.ts";
+import { type Health, quorateVerdict, signersOf } from "../health/health.ts";
+import { isAtRisk } from "../keys/at-risk.ts";
+import { stopRuleOf } from "../membership/gap.ts";
+
+const nameOf = ({ member }: MemberFacts): string => member.name;
+
+export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInput {
+  const { needed, signing } = health;
+  const rule = stopRuleOf(facts, health, health.reserve);
+  // On a halted chain, the last certificates name validators that may have failed since.
+  const othersSigning = quorateVerdict(facts, health).status === "True" ? health.othersSigning : 0;
+  const validators = facts.members.filter(isVoter);
+  const withoutVote = facts.members.filter(
+    (each) => isValidator(each) && !isVoter(each) && each !== rule.joiner,
+  );
+  const kept = validators.filter((each) => isAtRisk(facts, each)).map(nameOf);
+  const others = validators.filter((each) => !kept.includes(nameOf(each)));
+  const isDeciding = signersOf(health) >= needed;
+  const idle = others
+    .filter(
+      (each) =>
+        isStopped(facts, each) ||
+        hasStoppedAtHeight(each) ||
+        runsRetiredKey(each) ||
+        (isDeciding && isIdle(facts, health, each)),
+    )
+    .map(nameOf);
+  // During creation, members count before they are ready. Otherwise the budget would be written twice for each of them.
+  const isStarting = facts.network.status.conditions?.some(
+    ({ type, reason }) => type === "Progressing" && reason === "Creating",
+  );
+  // Stricter than the status, because an eviction cannot be undone.
+  const signs = (each: MemberFacts) =>
+    signing.has(nameOf(each)) && (each.answer?.signedAgeMs ?? 0) <= RECENT_MS;
+  const readyNotSigning = others.filter(
+    (each) =>
+      (isStarting === true || each.pod?.ready === true) &&
+      !signs(each) &&
+      !idle.includes(nameOf(each)),
+  ).length;
+  const keptSigning = kept.filter((name) => signing.has(name)).length;
+  return {
+    active: validators.length + Number(rule.joiner !== undefined),
+    needed: rule.needed - othersSigning,
+    readyNotSigning,
+    kept,
+    keptSigning,
+    idle,
+    withoutVote: withoutVote.map(nameOf),
+    stoppedFullNodes: facts.members
+      .filter((each) => !isValidator(each) && hasStoppedAtHeight(each) && !isAtRisk(facts, each))
+      .map(nameOf),
+  };
+}

@@ -1,0 +1,153 @@
+/**
+ * Finds failing members, which make the network not Ready. A restart takes seconds, so a member is reported only after
+ * a grace period.
+ */
+
+import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
+import { isHeldByTask } from "../../api/task/task-permit.ts";
+import {
+  type Facts,
+  isStopped,
+  isValidator,
+  isVoter,
+  type MemberFacts,
+  STALE_MS,
+  type Standing,
+} from "../facts.ts";
+import { isAtRisk } from "../keys/at-risk.ts";
+import { type Health, validAnswer } from "./health.ts";
+import { hasNoPeers } from "./no-peers.ts";
+
+const PATIENCE_MS = 30_000;
+
+/** What a pod waits for while an image is pulled or a volume is attached. */
+const PREPARING: ReadonlySet<string> = new Set(["ContainerCreating", "PodInitializing"]);
+
+/** The chain does not depend on these members. Progressing reports what they wait for. */
+const COMING_OR_GOING: ReadonlySet<Standing> = new Set(["New", "Registered", "Leaving", "Left"]);
+
+/** One sentence for each member that fails. */
+export function failures(facts: Facts, health: Health, among = facts.members): readonly string[] {
+  return among
+    .filter(
+      (member) =>
+        isFailing(facts, health, member) ||
+        failsStill(facts, health, member) ||
+        cannotJoin(facts, health, member),
+    )
+    .map((member) => whatFails(facts, member));
+}
+
+/** Once a failure is reported, a new pod or container gets no new grace period: it must work first. */
+function failsStill(facts: Facts, health: Health, subject: MemberFacts): boolean {
+  const isTold = facts.network.status.conditions?.some(({ reason }) => reason === "MemberFailing");
+  if (isTold !== true || isStopped(facts, subject) || COMING_OR_GOING.has(subject.standing))
+    return false;
+  // A large network reports a failure for two more minutes. Each step of a rollout would restart that time.
+  const hasTurn = facts.network.status.disruptions?.some(
+    ({ member }) => member === subject.member.name,
+  );
+  if (hasTurn === true && health.total > FAST_VALIDATORS) return false;
+  const wasDown = subject.node?.status.conditions?.some(({ status }) => status === "False");
+  return wasDown === true && Number.isFinite(failingSinceMs(facts, health, subject));
+}
+
+/** From this many restarts on it is a crash loop, even if the container is running at the moment. */
+const LOOP_RESTARTS = 2;
+
+/** As long as a rollout gives a member for its image and its volume. */
+const PREPARING_MS = 600_000;
+
+/** A newcomer may take long to catch up, so it fails only if its pod cannot run. */
+function cannotJoin(facts: Facts, health: Health, subject: MemberFacts): boolean {
+  const { standing, pod } = subject;
+  if (standing !== "New" && standing !== "Registered") return false;
+  if (pod?.ready === true || isStopped(facts, subject)) return false;
+  const waitedMs = facts.nowMs - failingSinceMs(facts, health, subject);
+  const isOnItsWay =
+    pod !== undefined &&
+    pod.restarts < LOOP_RESTARTS &&
+    (pod.waiting === "" || (PREPARING.has(pod.waiting) && waitedMs < PREPARING_MS));
+  return !isOnItsWay && waitedMs >= PATIENCE_MS;
+}
+
+export function isFailing(facts: Facts, health: Health, subject: MemberFacts): boolean {
+  if (isStopped(facts, subject)) return false;
+  if (COMING_OR_GOING.has(subject.standing) || isTakingItsTurn(facts, subject)) return false;
+  return facts.nowMs - failingSinceMs(facts, health, subject) >= PATIENCE_MS;
+}
+
+/** It is ready and, if it has a vote, signs. */
+export const takesPart = ({ signing }: Health, subject: MemberFacts): boolean =>
+  subject.pod?.ready === true && (!isVoter(subject) || signing.has(subject.member.name));
+
+/** A member that the rollout replaces may take as long for its image as its permit says. */
+function isTakingItsTurn({ network, nowMs }: Facts, { member, pod }: MemberFacts): boolean {
+  const permit = network.status.disruptions?.find((each) => each.member === member.name);
+  if (permit === undefined || nowMs > Date.parse(permit.deadline)) return false;
+  return PREPARING.has(pod?.waiting ?? "");
+}
+
+/** Whether a validator has been ready for a while without signing. False if it does not respond: it may still sign. */
+export function isIdle(facts: Facts, health: Health, subject: MemberFacts): boolean {
+  if (subject.pod?.ready !== true) return false;
+  return facts.nowMs - failingSinceMs(facts, health, subject) >= PATIENCE_MS;
+}
+
+/** Since when the member has been failing; Infinity if it is not, or if that is unknown. */
+function failingSinceMs(facts: Facts, { signing }: Health, subject: MemberFacts): number {
+  const { nowMs } = facts;
+  const { member, pod, node } = subject;
+  if (pod?.ready === true) {
+    // A validator that does not respond to the operator may still be signing.
+    const hasAnswered = validAnswer(facts, subject, STALE_MS) !== undefined;
+    const isIdle = isValidator(subject) && hasAnswered && !signing.has(member.name);
+    return isIdle ? (pod.readyTurnedAtMs ?? nowMs) : Number.POSITIVE_INFINITY;
+  }
+  // Prefer the pod's own timestamp. If the pod is gone or terminating, use that of the TimeCoinNode.
+  const turnedAtMs = pod?.deleting === false ? pod.readyTurnedAtMs : undefined;
+  const told = node?.status.conditions?.find(({ type }) => type === "Ready");
+  const toldAtMs = told?.status === "False" ? Date.parse(told.lastTransitionTime) : nowMs;
+  return turnedAtMs ?? toldAtMs;
+}
+
+/** Whether its pod will not start without help: it is unschedulable, lacks its image, or crashes. */
+export const isStuck = ({ pod }: MemberFacts): boolean =>
+  pod?.deleting === false && !pod.running && pod.waiting !== "" && !PREPARING.has(pod.waiting);
+
+/** A container in a crash loop may be ready between crashes, but not for this long. */
+const RECOVERED_MS = 60_000;
+
+/** Whether its container is down after a crash, or has only just started after one of several. */
+export function crashes({ nowMs }: Facts, { pod }: MemberFacts): boolean {
+  if (pod?.crash === undefined || pod.deleting) return false;
+  return !pod.running || (pod.restarts >= LOOP_RESTARTS && nowMs - pod.crash.atMs < RECOVERED_MS);
+}
+
+/** What is wrong with the member, and whose edit may be the cause. */
+export function whatFails(facts: Facts, subject: MemberFacts): string {
+  const { name } = subject.member;
+  if (isHeldByTask(facts.network, name))
+    return `${name} is stopped for task ${facts.network.status.task?.name}`;
+  const additions = subject.workload?.additions;
+  // Do not advise deleting the StatefulSet if that would delete a pod with data at risk.
+  if (additions === undefined || isAtRisk(facts, subject)) return symptomOf(facts, subject);
+  return `${symptomOf(facts, subject)}, and ${additions} in the pod template of its StatefulSet. If that is the cause, delete the StatefulSet: the operator recreates it`;
+}
+
+function symptomOf(facts: Facts, subject: MemberFacts): string {
+  const { member, pod } = subject;
+  if (pod === undefined) return `${member.name} has no pod`;
+  if (pod.crash !== undefined && !pod.halted && crashes(facts, subject)) {
+    const next =
+      pod.crash.cause === "STORE_CORRUPT"
+        ? "run a Restore task with source Peers (docs/operations/backup.md#restore-a-member)"
+        : `read kubectl logs --previous ${pod.name}`;
+    return `${member.name} has crashed with ${pod.crash.cause}: ${next}`;
+  }
+  if (hasNoPeers(facts, subject)) return `${member.name} has no peers`;
+  if (pod.ready) return `${member.name} is ready but does not sign`;
+  if (pod.halted) return `${member.name} has halted permanently`;
+  if (pod.noNode !== "") return `${member.name} finds no node (${pod.noNode})`;
+  return `${member.name} is not ready${pod.waiting === "" ? "" : ` (${pod.waiting})`}`;
+}

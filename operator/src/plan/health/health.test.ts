@@ -1,0 +1,215 @@
+import { describe, expect, it } from "vitest";
+import {
+  CHAIN,
+  GENESIS_HASH,
+  HEIGHT,
+  healthyFacts,
+  podOf,
+  withMembers,
+  withStatus,
+} from "../../../test/facts-fixture.ts";
+import { networkStatus } from "../../status/network-status.ts";
+import { nodeStatus } from "../../status/node-status.ts";
+import type { AnswerFacts, Facts } from "../facts.ts";
+import { plan } from "../plan.ts";
+import { healthOf, standsStill } from "./health.ts";
+import { canEverStopOne, neededBeside, quorumOf, reserveOf, toleratedFaults } from "./quorum.ts";
+
+function withAnswers(
+  count: number,
+  change: (answer: AnswerFacts) => AnswerFacts | undefined,
+): Facts {
+  return withMembers(healthyFacts(), (member, i) =>
+    i < count && member.answer !== undefined
+      ? { ...member, answer: change(member.answer) }
+      : member,
+  );
+}
+
+function withQuorate(facts: Facts, status: "True" | "False"): Facts {
+  const lastTransitionTime = "2026-11-22T09:00:00Z";
+  const condition = { type: "Quorate", status, reason: "", message: "", lastTransitionTime };
+  return withStatus(facts, { chain: { genesisHash: GENESIS_HASH }, conditions: [condition] });
+}
+
+describe("quorum", () => {
+  it.each([
+    { n: 1, quorum: 1, faults: 0, reserve: 0, beside: 1, possible: false },
+    { n: 3, quorum: 3, faults: 0, reserve: 0, beside: 3, possible: false },
+    { n: 4, quorum: 3, faults: 1, reserve: 0, beside: 3, possible: true },
+    { n: 6, quorum: 5, faults: 1, reserve: 0, beside: 5, possible: true },
+    { n: 7, quorum: 5, faults: 2, reserve: 1, beside: 6, possible: true },
+    { n: 100, quorum: 67, faults: 33, reserve: 1, beside: 68, possible: true },
+  ])("of $n validators", ({ n, quorum, faults, reserve, beside, possible }) => {
+    expect(quorumOf(n)).toBe(quorum);
+    expect(toleratedFaults(n)).toBe(faults);
+    expect(reserveOf(n)).toBe(reserve);
+    expect(neededBeside(n)).toBe(beside);
+    expect(canEverStopOne(n)).toBe(possible);
+  });
+});
+
+describe("Quorate", () => {
+  it("is True while enough members report fresh blocks", () => {
+    const { Quorate, Ready, FaultTolerant } = plan(healthyFacts()).verdicts;
+    expect([Quorate.reason, Ready.reason, FaultTolerant.reason]).toEqual([
+      "CommitsFresh",
+      "Ready",
+      "ReserveHeld",
+    ]);
+  });
+
+  it("is Unknown where fewer than a quorum answer, and too few of them tell of a fresh block", () => {
+    expect(plan(withAnswers(2, () => undefined)).verdicts.Quorate.reason).toBe("CommitsFresh");
+    const { Quorate, FaultTolerant } = plan(withAnswers(3, () => undefined)).verdicts;
+    expect(Quorate).toMatchObject({ status: "Unknown", reason: "ProbesUnanswered" });
+    expect(FaultTolerant.status).toBe("Unknown");
+  });
+
+  it("is False where no block was decided for too long", () => {
+    const { Quorate, Ready } = plan(
+      withAnswers(4, (answer) => ({ ...answer, commitAgeMs: 60_000 })),
+    ).verdicts;
+    expect(Quorate).toMatchObject({ status: "False", reason: "NoRecentCommit" });
+    expect(Ready.reason).toBe("NoRecentCommit");
+  });
+
+  it("says who waits for want of a sign state, and what to do where no block can come", () => {
+    const stands = (lost: number): string => {
+      let left = lost;
+      const facts = withAnswers(4, (answer) => {
+        left -= 1;
+        return { ...answer, commitAgeMs: 60_000, isStateLost: left >= 0 };
+      });
+      return plan(facts).verdicts.Quorate.message;
+    };
+    expect(stands(0)).not.toContain("sign states");
+    expect(stands(1)).toContain("the sign state of val-0 is lost");
+    expect(stands(1)).not.toContain("restore the claims");
+    expect(stands(2)).toContain("the sign states of val-0, val-1 are lost");
+    expect(stands(2)).toContain("the other 2 cannot decide any: restore the claims");
+  });
+
+  it("does not believe f members alone that there are fresh blocks", () => {
+    const facts = withAnswers(3, (answer) => ({ ...answer, commitAgeMs: 60_000 }));
+    expect(plan(facts).verdicts.Quorate.reason).toBe("NoRecentCommit");
+  });
+
+  it("does not count answers about another chain", () => {
+    const facts = withAnswers(3, (answer) => ({ ...answer, genesisHash: "00" }));
+    expect(plan(facts).verdicts.Quorate.reason).toBe("ProbesUnanswered");
+  });
+
+  it("is True of a chain that goes on though its genesis is lost", () => {
+    const status = { chain: { genesisHash: GENESIS_HASH, height: 1 } };
+    const lost: Facts = { ...healthyFacts({ status }), genesis: { state: "Missing" } };
+    const { Quorate, Ready } = plan(lost).verdicts;
+    expect(Quorate.reason).toBe("CommitsFresh");
+    expect(Ready.reason).toBe("GenesisMismatch");
+  });
+
+  it("is reported late where it was True, and at once where it becomes True", () => {
+    const standing = (commitAgeMs: number, before: "True" | "False") => {
+      const facts = withAnswers(4, (answer) => ({ ...answer, commitAgeMs }));
+      return plan(withQuorate(facts, before)).verdicts.Quorate.status;
+    };
+    expect([standing(20_000, "True"), standing(60_000, "True")]).toEqual(["True", "False"]);
+    expect([standing(20_000, "False"), standing(500, "False")]).toEqual(["False", "True"]);
+  });
+
+  it("counts no validator in the margin whose pod is not ready and has been silent for half a minute", () => {
+    const toldOf = (ready: boolean) => {
+      const facts = withMembers(healthyFacts(), (member, index) =>
+        index === 0 && member.pod !== undefined && member.answer !== undefined
+          ? {
+              ...member,
+              pod: { ...member.pod, ready },
+              answer: { ...member.answer, ageMs: 31_000 },
+            }
+          : member,
+      );
+      const decision = plan(facts);
+      const [first] = facts.members.map((member) => nodeStatus(facts, member, decision));
+      const signing = first?.conditions?.find(({ type }) => type === "Signing");
+      return [networkStatus(facts, decision).quorum?.margin, signing?.reason];
+    };
+    expect(toldOf(true)).toEqual([1, "SignedRecently"]);
+    expect(toldOf(false)).toEqual([0, "Unanswered"]);
+  });
+
+  it("leaves no negative margin beside it", () => {
+    const facts = withAnswers(3, (answer) => ({ ...answer, signedAgeMs: undefined }));
+    const decision = plan(facts);
+    expect(decision.verdicts.Quorate.status).toBe("True");
+    expect(networkStatus(facts, decision).quorum).toMatchObject({ signing: 3, margin: 0 });
+  });
+});
+
+describe("FaultTolerant", () => {
+  it("names the node that holds too many validators", () => {
+    const facts = withMembers(healthyFacts(), (member) => ({
+      ...member,
+      pod: podOf("demo", member.member.name, { nodeName: "one" }),
+    }));
+    const { FaultTolerant, Ready } = plan(facts).verdicts;
+    expect(FaultTolerant.reason).toBe("DomainTooLarge");
+    expect(FaultTolerant.message).toContain("node one runs 4 of 4");
+    expect(Ready.status).toBe("True");
+  });
+
+  it("has no reserve where one of four does not sign", () => {
+    const facts = withAnswers(1, (answer) => ({ ...answer, signedAgeMs: undefined }));
+    expect(plan(facts).verdicts.FaultTolerant.reason).toBe("NoReserve");
+  });
+
+  it("says that three tolerate nothing", () => {
+    const validators = { replicas: 3, allowNoFaultTolerance: true };
+    const { FaultTolerant } = plan(healthyFacts({ spec: { validators } })).verdicts;
+    expect(FaultTolerant.reason).toBe("TooFewValidators");
+  });
+});
+
+it("a chain that decides blocks does not stand still, though its status says so for a minute", () => {
+  const told = {
+    type: "Quorate",
+    status: "False",
+    reason: "NoRecentCommit",
+    message: "",
+    lastTransitionTime: "2026-11-22T09:59:15Z",
+  } as const;
+  const facts = healthyFacts({ status: { conditions: [told] } });
+  expect(standsStill(facts, healthOf(facts))).toBe(false);
+});
+
+it("the height in the status is one that no single validator can raise", () => {
+  const heightWith = (liars: number) => {
+    const facts = withAnswers(liars, (answer) => ({ ...answer, height: 9_000_000 }));
+    return networkStatus(facts, plan(facts)).chain?.height;
+  };
+  expect([heightWith(1), heightWith(2)]).toEqual([HEIGHT, 9_000_000]);
+});
+
+describe("one member of a chain with external validators", () => {
+  function shared(change: Partial<AnswerFacts>): Facts {
+    const from = { configMapRef: { name: "given" }, sha256: "0".repeat(64) };
+    const chain = { id: "demo-1", profile: "Testnet", genesis: { from } } as const;
+    const facts = withMembers(
+      healthyFacts({ spec: { chain, validators: { replicas: 1 } } }),
+      (each) => ({ ...each, answer: each.answer && { ...each.answer, ...change } }),
+    );
+    return { ...facts, chain: { ...CHAIN, others: 3, othersSigning: 3 } };
+  }
+
+  it("does not take old blocks for new ones while it catches up", () => {
+    expect(plan(shared({})).verdicts.Quorate.status).toBe("True");
+    expect(plan(shared({ isCatchingUp: true })).verdicts.Quorate).toMatchObject({
+      status: "Unknown",
+      message: expect.stringContaining("val-0 must catch up"),
+    });
+  });
+
+  it("is left to a drain only while the others decide blocks", () => {
+    const needed = (commitAgeMs: number) => plan(shared({ commitAgeMs })).budget.needed;
+    expect([needed(500), needed(20_000)]).toEqual([0, 3]);
+  });
+});

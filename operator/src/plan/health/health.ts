@@ -1,0 +1,297 @@
+/**
+ * The health of the chain: who signs, whether blocks are decided, and whether a fault is tolerated. It is derived from
+ * the members' own responses. A report of fresh blocks counts once so many members make it that one of them must be
+ * honest.
+ */
+
+import type { Verdict } from "../../api/condition.ts";
+import { counted, shareOf } from "../../api/wording.ts";
+import {
+  type Facts,
+  isValidator,
+  isVoter,
+  type MemberFacts,
+  SIGNING_WINDOW,
+  STALE_MS,
+} from "../facts.ts";
+import { emptyBlockMsOf, isShared, othersOf } from "../keys/external-validators.ts";
+import { crowdedRegion } from "../membership/regions.ts";
+import { quorumOf, reserveOf, toleratedFaults } from "./quorum.ts";
+
+export interface Health {
+  /** Validators of the chain, including external ones. */
+  readonly total: number;
+  readonly needed: number;
+  readonly reserve: number;
+  /** Names of the validators that were seen to sign within the last STALE_MS. */
+  readonly signing: ReadonlySet<string>;
+  /** External validators that sign. */
+  readonly othersSigning: number;
+  /** Members that vote and have responded. */
+  readonly answered: number;
+  /** Highest height that a member reported; undefined while none responds. */
+  readonly height: number | undefined;
+}
+
+/** The genesis hash that responses must have. If the genesis is lost, the status still has it. */
+const chainHash = ({ genesis, network }: Facts): string | undefined =>
+  genesis.state === "Present" ? genesis.genesis.hash : network.status.chain?.genesisHash;
+
+/** The response, if it is recent enough and about this chain. */
+export function validAnswer(facts: Facts, { answer }: MemberFacts, maxAgeMs: number) {
+  if (answer === undefined || answer.ageMs > maxAgeMs) return undefined;
+  return answer.genesisHash === chainHash(facts) ? answer : undefined;
+}
+
+/** The validators that signed one of the last heights, by responses at most `maxAgeMs` old. */
+export function signingMembers(facts: Facts, maxAgeMs: number): ReadonlySet<string> {
+  const height = highestHeight(facts, maxAgeMs) ?? 0;
+  const signing = facts.members.filter(isVoter).filter((member) => {
+    const signed = validAnswer(facts, member, maxAgeMs)?.lastSignedHeight;
+    return signed !== undefined && signed > height - SIGNING_WINDOW;
+  });
+  return new Set(signing.map(({ member }) => member.name));
+}
+
+function highestHeight(facts: Facts, maxAgeMs: number): number | undefined {
+  const heights = facts.members
+    .map((member) => validAnswer(facts, member, maxAgeMs)?.height)
+    .filter((height) => height !== undefined);
+  return heights.length === 0 ? undefined : Math.max(...heights);
+}
+
+const nameOf = ({ member }: MemberFacts): string => member.name;
+
+/**
+ * An unready pod that has not responded for this long no longer counts as signing. Ready reports it after the same
+ * time.
+ */
+const SILENT_UNREADY_MS = 30_000;
+
+/** The member's last response, if it is recent enough to show whether the member signs. */
+export const signingAnswer = (facts: Facts, member: MemberFacts) =>
+  validAnswer(facts, member, member.pod?.ready === false ? SILENT_UNREADY_MS : STALE_MS);
+
+function signs(facts: Facts, member: MemberFacts): boolean {
+  const answer = signingAnswer(facts, member);
+  if (answer?.signedAgeMs === undefined || answer.isStateLost) return false;
+  return answer.signedAgeMs <= STALE_MS;
+}
+
+export function healthOf(facts: Facts): Health {
+  const validators = facts.members.filter(isVoter);
+  const othersSigning = facts.chain?.othersSigning ?? 0;
+  const total = validators.length + othersOf(facts);
+  return {
+    total,
+    needed: quorumOf(total),
+    reserve: reserveOf(total, facts.network.spec.disruption.reserve),
+    signing: new Set(validators.filter((each) => signs(facts, each)).map(nameOf)),
+    othersSigning,
+    answered: validators.filter((member) => validAnswer(facts, member, STALE_MS) !== undefined)
+      .length,
+    height: highestHeight(facts, STALE_MS),
+  };
+}
+
+/** The number of signing validators, including external ones. */
+export const signersOf = ({ signing, othersSigning }: Health): number =>
+  signing.size + othersSigning;
+
+/** How many votes there are beyond those needed. */
+export interface QuorumFigures {
+  readonly signing: number;
+  /** Never below 0 while blocks are decided: each of them proves a quorum. */
+  readonly margin: number;
+}
+
+export function quorumFigures(health: Health, quorate: Verdict): QuorumFigures {
+  const { needed } = health;
+  const seen = signersOf(health);
+  const count = quorate.status === "True" ? Math.max(seen, needed) : seen;
+  return { signing: count, margin: count - needed };
+}
+
+/** How long a block may be overdue before Quorate changes from True. */
+const PATIENCE_MS = 30_000;
+
+/**
+ * The condition Quorate as it is reported: with a grace period if it was True. The arbiter uses `quorateState`, which
+ * has none. A reported halt stays while the unresponsive validators alone are no quorum. Example: of 50 validators, 34
+ * must respond before a halt is reported, and it becomes Unknown if fewer than 17 do. So members that respond
+ * intermittently do not make it flap.
+ */
+export function toldQuorate(facts: Facts, health: Health): Verdict {
+  const before = facts.network.status.conditions?.find(({ type }) => type === "Quorate");
+  const verdict = quorateVerdict(facts, health, before?.status === "True" ? PATIENCE_MS : 0);
+  const { answered, needed, total } = health;
+  const standsAsBefore =
+    before?.reason === "NoRecentCommit" &&
+    verdict.reason === "ProbesUnanswered" &&
+    total - answered < needed;
+  if (!standsAsBefore) return verdict;
+  const message = `no block is decided, and only ${shareOf(answered, total, "validator", ["responds", "respond"])}${whyPodsWait(facts)}${whoWaits(facts)}`;
+  return { status: "False", reason: "NoRecentCommit", message };
+}
+
+/** How long a healthy chain may take for a block. */
+export const blockLimitMs = (facts: Facts): number => 2 * emptyBlockMsOf(facts) + 3_000;
+
+/** Whether blocks are decided. `graceMs`: how long a block may be overdue. */
+export function quorateVerdict(facts: Facts, health: Health, patienceMs = 0): Verdict {
+  const { answered, needed, total } = health;
+  const notYet = notStarted(facts, health);
+  if (notYet !== undefined) return notYet;
+  const limitMs = blockLimitMs(facts) + patienceMs;
+  const ageMs = credibleCommitAgeMs(facts);
+  if (ageMs !== undefined && ageMs <= limitMs) {
+    const message = `blocks are decided; ${shareOf(needed, total, "validator", ["is", "are"])} needed for that`;
+    return { status: "True", reason: "CommitsFresh", message };
+  }
+  // External validators cannot be probed.
+  if (ageMs === undefined && isShared(facts.network)) {
+    const late = facts.members.find((each) => validAnswer(facts, each, STALE_MS)?.isCatchingUp);
+    const message =
+      late === undefined
+        ? `too few members respond to determine whether blocks are decided${whyPodsWait(facts)}`
+        : `${late.member.name} must catch up before it can report whether blocks are decided`;
+    return { status: "Unknown", reason: "ProbesUnanswered", message };
+  }
+  if (answered + othersOf(facts) < needed) {
+    const message = `${shareOf(answered, total, "validator", ["responds", "respond"])}, ${counted(needed, "is", "are")} needed to determine the chain's state${whyPodsWait(facts)}`;
+    return { status: "Unknown", reason: "ProbesUnanswered", message };
+  }
+  const message = `no block was decided for ${limitMs} ms${whoWaits(facts)}${whereToLook(facts)}`;
+  return { status: "False", reason: "NoRecentCommit", message };
+}
+
+/**
+ * Whether the chain has decided nothing for a while. Members that are ready but unresponsive may still be deciding
+ * blocks.
+ */
+export function standsStill(facts: Facts, health: Health): boolean {
+  // The status of a large network reports even a short halt for a minute, so check the responses first.
+  if (quorateVerdict(facts, health, PATIENCE_MS).status === "True") return false;
+  const told = facts.network.status.conditions?.find(({ type }) => type === "Quorate");
+  if (told === undefined || told.status === "True") return false;
+  if (facts.nowMs - Date.parse(told.lastTransitionTime) < PATIENCE_MS) return false;
+  const ready = facts.members.filter((each) => isVoter(each) && each.pod?.ready === true).length;
+  return told.status === "False" || ready + othersOf(facts) < health.needed;
+}
+
+/** A chain of which no block was ever seen. */
+function notStarted(facts: Facts, { height }: Health): Verdict | undefined {
+  const hasRun = facts.members.some((each) => isValidator(each) && each.workload !== undefined);
+  const no = (message: string): Verdict => ({ status: "False", reason: "NotStarted", message });
+  if (chainHash(facts) === undefined && !hasRun) return no("the chain has no genesis yet");
+  if ((height ?? facts.network.status.chain?.height ?? 0) > 0) return undefined;
+  return no(`no block was decided yet${whyPodsWait(facts)}${whoWaits(facts)}${whereToLook(facts)}`);
+}
+
+/** The members cannot distinguish a halted chain from one that they cannot reach. */
+const whereToLook = ({ network }: Facts): string =>
+  isShared(network)
+    ? "; or the members have not caught up with the external validators: check spec.externalPeers"
+    : "";
+
+/** The validators that do not know what their keys have signed, and so wait for blocks. */
+const lostStates = (facts: Facts) =>
+  facts.members
+    .filter(isVoter)
+    .filter((member) => validAnswer(facts, member, STALE_MS)?.isStateLost === true);
+
+/** If validators with a lost sign state wait for blocks, names them and the remedy. */
+function whoWaits(facts: Facts): string {
+  const lost = lostStates(facts);
+  if (lost.length === 0) return "";
+  const names = lost.map(({ member }) => member.name).join(", ");
+  const total = facts.members.filter(isVoter).length + othersOf(facts);
+  const rest = total - lost.length;
+  const wait =
+    lost.length === 1
+      ? `; the sign state of ${names} is lost, so it waits for blocks`
+      : `; the sign states of ${names} are lost, so they wait for blocks`;
+  if (rest >= quorumOf(total)) return wait;
+  return `${wait}, and the other ${rest} cannot decide any: restore the claims that hold their sign states, or run a TimeCoinTask RecoverQuorum, or end this chain by deleting the network and then its claims`;
+}
+
+/** Why validator pods are not running, if one of them gives a reason. */
+function whyPodsWait(facts: Facts): string {
+  const waiting = facts.members.filter(isVoter).filter(({ pod }) => (pod?.waiting ?? "") !== "");
+  const [first] = waiting;
+  if (first?.pod === undefined) return "";
+  return `; ${counted(waiting.length, "pod waits", "pods wait")}, ${first.pod.name} for ${first.pod.waiting}`;
+}
+
+/**
+ * The commit age that f + 1 validators report or beat, so that one of them is honest. On a shared chain, every member
+ * that has caught up counts.
+ */
+function credibleCommitAgeMs(facts: Facts): number | undefined {
+  const witnesses = isShared(facts.network) ? facts.members : facts.members.filter(isVoter);
+  const ages = witnesses
+    .map((member) => validAnswer(facts, member, STALE_MS))
+    .filter((answer) => answer?.isCatchingUp !== true || !isShared(facts.network))
+    .map((answer) =>
+      answer?.commitAgeMs === undefined ? undefined : answer.ageMs + answer.commitAgeMs,
+    )
+    .filter((age) => age !== undefined)
+    .toSorted((a, b) => a - b);
+  return ages[toleratedFaults(witnesses.length)];
+}
+
+/** The height that f + 1 validators have reached, so that one of them is honest. Undefined while fewer respond. */
+export function credibleHeight(facts: Facts): number | undefined {
+  const validators = facts.members.filter(isVoter);
+  const heights = validators.flatMap(
+    (member) => validAnswer(facts, member, STALE_MS)?.height ?? [],
+  );
+  return heights.toSorted((a, b) => b - a)[toleratedFaults(validators.length)];
+}
+
+export function faultTolerantVerdict(facts: Facts, health: Health, quorate: Verdict): Verdict {
+  const { total, needed, reserve } = health;
+  if (quorate.reason === "NotStarted") {
+    return { status: "Unknown", reason: "NotApplicable", message: quorate.message };
+  }
+  if (total < 4) {
+    const message = `${counted(total, "validator tolerates", "validators tolerate")} no fault; the smallest tolerant network has 4`;
+    return { status: "False", reason: "TooFewValidators", message };
+  }
+  if (quorate.status === "Unknown") return quorate;
+  const { signing, margin: spare } = quorumFigures(health, quorate);
+  if (spare < Math.max(1, reserve)) {
+    const message = `${signing} of ${total} ${signing === 1 ? "signs" : "sign"}, ${needed} are needed: no further fault is tolerated`;
+    return { status: "False", reason: "NoReserve", message };
+  }
+  if (quorate.reason === "NoRecentCommit") {
+    return {
+      status: "False",
+      reason: "NoReserve",
+      message: "no block is decided: no further fault is tolerated",
+    };
+  }
+  const crowded = crowdedNode(facts, toleratedFaults(total));
+  if (crowded !== undefined) {
+    const message = `node ${crowded.name} runs ${crowded.count} of ${total} validators; its loss stops the chain. Add nodes, and spread the members with spec.template.scheduling.topologySpread`;
+    return { status: "False", reason: "DomainTooLarge", message };
+  }
+  const region = crowdedRegion(facts, toleratedFaults(total));
+  if (region !== undefined) {
+    const message = `region ${region.name} has ${region.count} of ${total} validators; its loss stops the chain. Give each region less than a third of them with spec.validators.groups`;
+    return { status: "False", reason: "DomainTooLarge", message };
+  }
+  return { status: "True", reason: "ReserveHeld", message: `${spare} more may fail` };
+}
+
+function crowdedNode(facts: Facts, tolerated: number) {
+  const counts = new Map<string, number>();
+  for (const { pod } of facts.members.filter(isVoter)) {
+    if (pod === undefined || pod.nodeName === "") continue;
+    counts.set(pod.nodeName, (counts.get(pod.nodeName) ?? 0) + 1);
+  }
+  const [worst] = [...counts].toSorted(([a, x], [b, y]) => y - x || (a < b ? -1 : 1));
+  return worst !== undefined && worst[1] > tolerated
+    ? { name: worst[0], count: worst[1] }
+    : undefined;
+}

@@ -1,0 +1,57 @@
+/**
+ * The height and block that more than a third of the validators report, so that one of them is honest. The status
+ * stores both: members without blocks trust that block, and a recovery must not lose that height (docs/adr/0051).
+ */
+import type { NetworkStatus } from "../../api/network-status.ts";
+import { isRestoredBySnapshot } from "../../api/task/task-permit.ts";
+import type { BuildContext, GenesisFacts } from "../../desired/context.ts";
+import type { Member } from "../../desired/names.ts";
+import type { Trust } from "../../desired/pod-template.ts";
+import { type ClaimFacts, type Facts, isVoter, STALE_MS } from "../facts.ts";
+import { healthOf, validAnswer } from "./health.ts";
+import { toleratedFaults } from "./quorum.ts";
+
+type Proven = Pick<NonNullable<NetworkStatus["chain"]>, "decidedHeight" | "trustedBlock">;
+
+/** Values that the responses do not prove now are kept from the status. */
+export function provenOf(facts: Facts): Proven {
+  const { genesis, network } = facts;
+  const isSame =
+    genesis.state === "Present" && genesis.genesis.hash === network.status.chain?.genesisHash;
+  const before = (isSame ? network.status.chain : undefined) ?? {};
+  const faults = toleratedFaults(healthOf(facts).total);
+  const answers = facts.members
+    .filter(isVoter)
+    .flatMap((member) => validAnswer(facts, member, STALE_MS) ?? [])
+    .toSorted((a, b) => b.height - a.height);
+  const blocks = answers.flatMap(({ height, blockHash }) =>
+    height === 0 || blockHash === undefined ? [] : [`${height}:${blockHash}`],
+  );
+  const agreed = blocks.find((block) => blocks.filter((each) => each === block).length > faults);
+  const trustedBlock = agreed ?? before.trustedBlock;
+  return {
+    decidedHeight: Math.max(before.decidedHeight ?? 0, answers[faults]?.height ?? 0),
+    ...(trustedBlock === undefined ? {} : { trustedBlock }),
+  };
+}
+
+interface TrustFacts {
+  readonly genesis: GenesisFacts;
+  readonly claim: ClaimFacts | undefined;
+  /** Its node has refused to start, because it has no recent block to trust. */
+  readonly asksForTrust: boolean;
+}
+
+/** What the member's next pod trusts; undefined if it needs nothing but the genesis and its own blocks. */
+export function trustFor(
+  network: BuildContext["network"],
+  member: Member,
+  { genesis, claim, asksForTrust }: TrustFacts,
+): Trust | undefined {
+  const { genesisHash, trustedBlock } = network.status.chain ?? {};
+  const block = genesisHash === genesis.hash ? trustedBlock : undefined;
+  const group = network.spec.fullNodes.find(({ name }) => name === member.group);
+  const isNew = group?.startFrom === "Snapshot" && (claim?.signsFor ?? "") === "";
+  const bySnapshot = isNew || isRestoredBySnapshot(network, member.name);
+  return bySnapshot || asksForTrust ? { block, bySnapshot, isVouched: asksForTrust } : undefined;
+}

@@ -1,0 +1,188 @@
+import { describe, expect, it } from "vitest";
+import { genesisOf, healthyFacts, withMembers } from "../../../test/facts-fixture.ts";
+import type { Facts, MemberFacts } from "../facts.ts";
+import { plan } from "../plan.ts";
+import { isFirstClaim } from "./custody.ts";
+
+/** A network that has just been applied: nothing is there but its object. */
+function newFacts(): Facts {
+  const bare = withMembers(healthyFacts(), (member) => ({
+    ...member,
+    identity: { state: "Missing" },
+    claim: undefined,
+    workload: undefined,
+    wanted: undefined,
+    pod: undefined,
+    answer: undefined,
+    safety: undefined,
+    node: undefined,
+  }));
+  return { ...bare, genesis: { state: "Missing" } };
+}
+
+const ALL = ["val-0", "val-1", "val-2", "val-3"];
+
+const claimed = (member: MemberFacts): MemberFacts => ({
+  ...member,
+  claim: {
+    uid: `${member.member.name}-claim`,
+    deleting: false,
+    signsFor: "",
+  },
+});
+
+const keyed = (member: MemberFacts, index: number): MemberFacts => ({
+  ...member,
+  identity: healthyFacts().members[index]?.identity ?? { state: "Missing" },
+});
+
+const without = (facts: Facts, name: string, lost: Partial<MemberFacts>): Facts =>
+  withMembers(facts, (member) => (member.member.name === name ? { ...member, ...lost } : member));
+
+describe("a new network", () => {
+  it("gets keys and claims first, the genesis once all of them are there", () => {
+    const first = plan(newFacts());
+    expect(first.createKeys).toEqual(ALL);
+    expect(first.applyClaims).toEqual(ALL);
+    expect(first.genesis.kind).toBe("Wait");
+    const keysOnly = plan(withMembers(newFacts(), keyed));
+    expect(keysOnly.createKeys).toEqual([]);
+    expect(keysOnly.genesis.kind).toBe("Wait");
+    const both = plan(withMembers(withMembers(newFacts(), keyed), claimed));
+    expect(both.genesis.kind).toBe("Create");
+  });
+
+  it("starts a member once its TimeCoinNode is there, without a status", () => {
+    const ready = without(healthyFacts(), "val-1", { workload: undefined, pod: undefined });
+    expect(plan(ready).applyWorkloads).toEqual(["val-1"]);
+    const withNode = (node: MemberFacts["node"]) =>
+      plan(without(ready, "val-1", { node })).applyWorkloads;
+    expect([withNode({ generation: 1, status: {} }), withNode(undefined)]).toEqual([["val-1"], []]);
+  });
+
+  it("refuses what no genesis can be made of", () => {
+    const address = `TIME0${"1".repeat(33)}`;
+    const create = { allocations: [{ address, amount: "1" }] };
+    const chain = { id: "demo-1", profile: "Testnet" as const, genesis: { create } };
+    const typo = { ...newFacts(), network: healthyFacts({ spec: { chain } }).network };
+    expect(plan(typo).verdicts.Accepted.reason).toBe("InvalidSpec");
+    expect(plan(typo).genesis.kind).toBe("Keep");
+  });
+});
+
+describe("what is lost", () => {
+  it("a validator's key is never recreated once there is a genesis", () => {
+    const decision = plan(without(healthyFacts(), "val-2", { identity: { state: "Missing" } }));
+    expect(decision.createKeys).toEqual([]);
+    expect(decision.verdicts.Accepted.reason).toBe("KeyMissing");
+    expect(decision.verdicts.Ready.status).toBe("False");
+  });
+
+  it("a validator's claim is not replaced by an empty one", () => {
+    const decision = plan(without(healthyFacts(), "val-2", { claim: undefined }));
+    expect(decision.applyClaims).not.toContain("val-2");
+    expect(decision.genesis.kind).toBe("Keep");
+    expect(decision.verdicts.Accepted).toMatchObject({ status: "False", reason: "StateLost" });
+  });
+
+  it.each([
+    [1, "a Restore task with source Peers", false],
+    [2, "recovery.md#the-quorum-is-lost", false],
+    [4, "backup.md#all-claims-are-lost", true],
+  ])("the way back from %i lost claims of 4 is %s", (lost, way, isAllLost) => {
+    const facts = withMembers(healthyFacts({ status: { chain: {} } }), (member, index) =>
+      index < lost ? { ...member, claim: undefined } : member,
+    );
+    const { message } = plan(facts).verdicts.Accepted;
+    expect(message).toContain(way);
+    expect(message.includes("new chain")).toBe(isAllLost);
+  });
+
+  it("a genesis is replaced where all claims are gone and nothing runs", () => {
+    const gone = withMembers(healthyFacts(), (member) => ({
+      ...member,
+      claim: undefined,
+      workload: undefined,
+      pod: undefined,
+      answer: undefined,
+    }));
+    expect(plan(gone).genesis.kind).toBe("Replace");
+    expect(plan(gone).applyClaims).toEqual([]);
+    const running = withMembers(healthyFacts(), (member) => ({ ...member, claim: undefined }));
+    expect(plan(running).genesis.kind).toBe("Wait");
+    const keyless = without(gone, "val-0", { identity: { state: "Missing" } });
+    expect(plan(keyless).genesis.kind).toBe("Keep");
+  });
+
+  it("claims with the data of a chain without its genesis start no new chain", () => {
+    const holding = (signsFor: string) =>
+      withMembers(withMembers(newFacts(), keyed), (member) => ({
+        ...member,
+        claim: { uid: "old", deleting: false, signsFor },
+      }));
+    expect(plan(holding("9f")).genesis.kind).toBe("Keep");
+    expect(plan(holding("9f")).verdicts.Accepted.reason).toBe("GenesisMismatch");
+    // Nor is one of them made empty beside the others.
+    const fewer = plan(without(holding("9f"), "val-1", { claim: undefined }));
+    expect(fewer.applyClaims).not.toContain("val-1");
+    // Claims that no validator ever used are not lost data, however old they are.
+    expect(plan(holding("")).genesis.kind).toBe("Create");
+  });
+
+  it("a genesis that this operator remembers is restored under its own data only", () => {
+    const facts = (remembered: string): Facts => ({
+      ...healthyFacts(),
+      genesis: { state: "Missing", remembered },
+    });
+    expect(plan(facts(genesisOf(4).hash)).genesis.kind).toBe("Restore");
+    expect(plan(facts("another")).genesis.kind).toBe("Keep");
+  });
+
+  it("members that ran from a genesis that is gone keep running and get no other", () => {
+    const facts: Facts = { ...healthyFacts(), genesis: { state: "Missing" } };
+    const decision = plan(facts);
+    expect(decision.genesis.kind).toBe("Keep");
+    expect(decision.createKeys).toEqual([]);
+    expect(decision.evict).toBeUndefined();
+    expect(decision.verdicts.Accepted.reason).toBe("GenesisMismatch");
+  });
+
+  it("two members with one key are refused", () => {
+    const [first] = healthyFacts().members;
+    const identity = first?.identity ?? { state: "Missing" };
+    const decision = plan(without(healthyFacts(), "val-1", { identity }));
+    expect(decision.verdicts.Accepted.reason).toBe("DuplicateKey");
+  });
+});
+
+describe("the first claim of a validator", () => {
+  const member = { name: "val-1", group: "val", index: 1, role: "Validator" } as const;
+  const genesis = genesisOf(4);
+  const first = { uid: "val-1-claim", deleting: false, signsFor: "" };
+
+  it("is the one that the genesis names, until its node has answered", () => {
+    expect(isFirstClaim(genesis, member, first)).toBe(true);
+    expect(isFirstClaim(genesis, member, { ...first, uid: "made-again" })).toBe(false);
+    expect(isFirstClaim(genesis, member, { ...first, signsFor: genesis.hash })).toBe(false);
+    expect(isFirstClaim(genesis, member, { ...first, signsFor: "another genesis" })).toBe(true);
+    expect(isFirstClaim(genesis, { ...member, role: "FullNode" }, first)).toBe(false);
+    expect(isFirstClaim({ ...genesis, firstClaims: {} }, member, first)).toBe(false);
+    expect(isFirstClaim(genesis, member, undefined)).toBe(false);
+  });
+
+  it("is marked once its own node has answered about this very chain", () => {
+    const fresh = without(healthyFacts(), "val-1", { claim: first });
+    expect(plan(fresh).markClaims).toEqual(["val-1"]);
+    expect(plan(healthyFacts()).markClaims).toEqual([]);
+    expect(plan(without(fresh, "val-1", { answer: undefined })).markClaims).toEqual([]);
+    // A claim that a person recreated is marked, too: it holds the data of this chain from now on.
+    const again = { ...first, uid: "made-again" };
+    expect(plan(without(fresh, "val-1", { claim: again })).markClaims).toEqual(["val-1"]);
+  });
+});
+
+it("makes nothing for a spec that is refused, and looks at it every half minute", () => {
+  const decision = plan({ ...newFacts(), refusal: "exceeded quota" });
+  expect(decision).toMatchObject({ isHeld: true, requeueAfterMs: 30_000 });
+  expect(plan(newFacts()).requeueAfterMs).toBe(1_000);
+});

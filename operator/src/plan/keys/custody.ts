@@ -1,0 +1,167 @@
+/**
+ * Custody of keys, claims and the genesis (docs/adr/0015).
+ *
+ * 1. Keys are created only while no genesis names them. (Validators that join later get theirs in roster-steps.ts.)
+ * 2. Every validator's claim is created before the genesis. So once there is a genesis, a missing claim is a lost one
+ * and is never replaced by an empty one.
+ * 3. A genesis is replaced only if the network was applied again and finds no validator claim and no chain data. Then
+ * nobody holds a vote of the old chain, and a fresh nonce makes the old votes worthless in the new one.
+ * 4. A sign state is initialized only on the claim that the genesis names, and only until it is known to exist.
+ */
+import type { GenesisFacts } from "../../desired/context.ts";
+import type { Member } from "../../desired/names.ts";
+import {
+  type ClaimFacts,
+  type Facts,
+  isValidator,
+  isVoter,
+  type MemberFacts,
+  STALE_MS,
+} from "../facts.ts";
+import { validAnswer } from "../health/health.ts";
+import { importsKeys } from "./imported.ts";
+
+export type GenesisDecision =
+  /** Nothing to do, or nothing that may be done now. */
+  | { readonly kind: "Keep" }
+  | { readonly kind: "Wait"; readonly reason: string }
+  | { readonly kind: "Create" }
+  /** Recreate the genesis that was deleted while its chain's data still exists. */
+  | { readonly kind: "Restore" }
+  /** After fresh reads have shown that no claim and no running pod is left. */
+  | { readonly kind: "Replace" };
+
+/** Validators whose claim existed when the genesis was created, and is gone now. */
+export function lostMembers(facts: Facts): readonly MemberFacts[] {
+  if (facts.genesis.state !== "Present" || hasEnded(facts)) return [];
+  return facts.members.filter(isVoter).filter(({ claim }) => claim === undefined);
+}
+
+/**
+ * Members whose claims hold chain data although the genesis is missing. A claim on which no node has run counts as
+ * empty. Full nodes are listed only if no validator has data.
+ */
+export function claimsWithoutGenesis(facts: Facts): readonly MemberFacts[] {
+  if (facts.genesis.state !== "Missing") return [];
+  const holders = facts.members.filter(({ claim }) => (claim?.signsFor ?? "") !== "");
+  return holders.some(isValidator) ? holders.filter(isValidator) : holders;
+}
+
+/** Whether a genesis existed and is lost: chain data exists, or workloads that ran from it. */
+export const hasLostGenesis = (facts: Facts): boolean =>
+  claimsWithoutGenesis(facts).length > 0 ||
+  orphanedWorkloads(facts).length > 0 ||
+  (facts.genesis.state === "Missing" && facts.genesis.claimWithData !== undefined);
+
+/**
+ * Whether the claims may belong to another chain: this network has never had a genesis, and theirs is lost or does not
+ * match the spec. Such a network is often created by mistake and deleted again, so it must not write, own or delete any
+ * claim.
+ */
+export const mayHaveForeignClaims = (facts: Facts): boolean =>
+  facts.network.status.chain?.genesisHash === undefined &&
+  (facts.genesis.state === "Invalid" || hasLostGenesis(facts));
+
+/** Members whose claims hold the data of another chain than that of the genesis. Their nodes refuse to start. */
+export function membersOfAnotherChain(facts: Facts): readonly MemberFacts[] {
+  const { genesis } = facts;
+  if (genesis.state !== "Present") return [];
+  return facts.members
+    .filter(({ claim }) => !["", genesis.genesis.hash].includes(claim?.signsFor ?? ""))
+    .filter((member) => validAnswer(facts, member, STALE_MS) === undefined);
+}
+
+/** Whether the genesis that is lost is the one that this operator remembers. */
+export function isGenesisRestorable(facts: Facts): boolean {
+  const { genesis } = facts;
+  if (genesis.state !== "Missing" || genesis.remembered === undefined) return false;
+  const claims = claimsWithoutGenesis(facts);
+  return claims.length > 0 && claims.every(({ claim }) => claim?.signsFor === genesis.remembered);
+}
+
+/** Validators that ran from a genesis that is no longer there. */
+export function orphanedWorkloads(facts: Facts): readonly MemberFacts[] {
+  if (facts.genesis.state !== "Missing") return [];
+  return facts.members.filter(isValidator).filter(({ workload }) => workload !== undefined);
+}
+
+/** Members that need new keys. Never a validator once there is a genesis, or if keys are imported. */
+export function keysToCreate(facts: Facts): readonly MemberFacts[] {
+  return facts.members.filter((member) => {
+    if (member.identity.state !== "Missing") return false;
+    if (!isValidator(member)) return true;
+    if (importsKeys(facts.network)) return false;
+    return facts.genesis.state === "Missing" && !hasLostGenesis(facts);
+  });
+}
+
+/** Members whose claim may be created or kept as intended. */
+export function claimsToApply(facts: Facts): readonly MemberFacts[] {
+  if (mayHaveForeignClaims(facts)) return [];
+  const { genesis } = facts;
+  const mayCreate = genesis.state === "Missing" && !hasLostGenesis(facts);
+  return facts.members.filter((member) => {
+    if (member.claim?.deleting === true) return false;
+    return member.claim !== undefined || !isValidator(member) || mayCreate || isJoining(member);
+  });
+}
+
+/** Its key has never had a vote, so an empty claim is the right one. */
+const isJoining = ({ standing }: MemberFacts) => standing === "New" || standing === "Registered";
+
+export function genesisDecision(facts: Facts): GenesisDecision {
+  const { genesis } = facts;
+  if (genesis.state === "Invalid") return { kind: "Keep" };
+  const validators = facts.members.filter(isValidator);
+  if (genesis.state === "Present") {
+    if (!hasEnded(facts)) return { kind: "Keep" };
+    const running = validators.filter(({ pod }) => pod?.running === true);
+    if (running.length > 0) return { kind: "Wait", reason: "pods of the old chain still run" };
+    return { kind: "Replace" };
+  }
+  if (hasLostGenesis(facts)) return { kind: isGenesisRestorable(facts) ? "Restore" : "Keep" };
+  const noKey = validators.filter(
+    ({ identity }) => identity.state !== "Present" || identity.deleting === true,
+  ).length;
+  if (noKey > 0) return { kind: "Wait", reason: `${noKey} validators have no keys yet` };
+  const noClaim = validators.filter(({ claim }) => claim === undefined || claim.deleting).length;
+  if (noClaim > 0) return { kind: "Wait", reason: `${noClaim} validators have no claim yet` };
+  return { kind: "Create" };
+}
+
+/**
+ * Whether the validator has never run on this claim: the genesis names the claim, and its node has not responded yet.
+ * Only then may it initialize a new sign state.
+ */
+export function isFirstClaim(
+  genesis: GenesisFacts,
+  { name, role }: Member,
+  claim: ClaimFacts | undefined,
+): boolean {
+  if (role !== "Validator" || claim === undefined) return false;
+  return genesis.firstClaims[name] === claim.uid && claim.signsFor !== genesis.hash;
+}
+
+/**
+ * Members whose unmarked claim now holds data of this chain. A validator responds only after it has initialized or
+ * loaded its sign state.
+ */
+export function claimsToMark(facts: Facts): readonly MemberFacts[] {
+  const { genesis } = facts;
+  if (genesis.state !== "Present") return [];
+  return facts.members
+    .filter(({ claim }) => claim !== undefined && claim.signsFor !== genesis.genesis.hash)
+    .filter((member) => validAnswer(facts, member, STALE_MS) !== undefined);
+}
+
+/**
+ * Whether a network that was applied again finds no validator claim, and no other claim with data of its chain. A
+ * network that has had such a claim has `status.chain`, and waits for its claims instead. Example: a single validator
+ * has no claim while someone moves its volume.
+ */
+export function hasEnded({ genesis, members, network }: Facts): boolean {
+  if (network.status.chain !== undefined) return false;
+  // The claim of a full node may be the last copy of the chain, and it is of no use without the genesis.
+  if (genesis.state === "Present" && genesis.hasData === true) return false;
+  return members.filter(isValidator).every(({ claim }) => claim === undefined);
+}

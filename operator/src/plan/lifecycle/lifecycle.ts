@@ -1,0 +1,130 @@
+/** How a pause, a suspension and the restart after it restrict a decision (docs/adr/0044). */
+
+import type { Verdict } from "../../api/condition.ts";
+import { durationMs } from "../../api/quantity.ts";
+import { counted, shareOf } from "../../api/wording.ts";
+import { imageName, isPromoted } from "../../desired/member-image.ts";
+import { type Facts, isStopped } from "../facts.ts";
+import { riskVerdict } from "../keys/at-risk.ts";
+import { NOT_REFUSED } from "../membership/scaling.ts";
+import { NOT_BLOCKED, patchPending } from "../permits/rollout.ts";
+import type { Decision } from "../plan.ts";
+import type { UpgradeDecision } from "../upgrade/upgrade.ts";
+
+export function withLifecycle(facts: Facts, decision: Decision): Decision {
+  const { spec } = facts.network;
+  const unpaused = spec.suspend ? suspended(facts, decision) : resuming(facts, decision);
+  return spec.paused ? paused(facts, unpaused) : unpaused;
+}
+
+/**
+ * A suspension lasts until an image that was promoted during it has passed its check. Otherwise the members would
+ * start with the old image, and the two versions would run side by side.
+ */
+export function withLastingSuspension(network: Facts["network"]): Facts["network"] {
+  const { spec, status } = network;
+  const { upgrade, conditions = [] } = status;
+  const isDue =
+    isPromoted(spec) && upgrade !== undefined && upgrade.stable !== imageName(spec.image);
+  const isAway = conditions.some(({ reason }) => reason === "Suspended" || reason === "Suspending");
+  return isDue && isAway ? { ...network, spec: { ...spec, suspend: true } } : network;
+}
+
+/** When the network is deleted (epoch); undefined for never. */
+export const expiryMsOf = ({ createdAtMs, spec: { ttl } }: Facts["network"]) =>
+  ttl === undefined ? undefined : createdAtMs + durationMs(ttl);
+
+const REST_MS = 10_000;
+/** After this time, a member that is still not back counts as failing, and upgrades continue. */
+const RESUME_MS = 300_000;
+
+const NO_STEP = { evict: undefined, scale: undefined, needsFreshAnswers: false };
+
+/** Keeps the upgrade as it is, but drops the open measurement: an interrupted period says nothing about a canary. */
+export function frozenUpgrade({ network: { status } }: Facts): UpgradeDecision {
+  return { status: status.upgrade && { ...status.upgrade, reading: undefined } };
+}
+
+function paused(facts: Facts, decision: Decision): Decision {
+  const { verdicts } = decision;
+  const isDue = verdicts.Progressing.status === "True";
+  const message = `spec.paused blocks every change${isDue ? ", and one is due" : ""}`;
+  // The chain goes on towards the height of an upgrade.
+  const { progress } = decision.upgrade;
+  const atHeight = facts.network.spec.upgrade.atHeight && progress ? `; ${progress.message}` : "";
+  const pause = { status: "False", reason: "Paused", message: `${message}${atHeight}` } as const;
+  const failed = `the new image has failed: ${decision.upgrade.status?.failure}; ${message}`;
+  const ready: Verdict =
+    verdicts.Ready.reason === "RollingBack"
+      ? { status: "False", reason: "Degraded", message: failed }
+      : verdicts.Ready;
+  const blocked = riskVerdict(facts) ?? (isDue ? { ...pause, status: "True" } : NOT_BLOCKED);
+  return {
+    ...decision,
+    ...NO_STEP,
+    isExpired: false,
+    genesis: { kind: "Keep" },
+    upgrade: frozenUpgrade(facts),
+    disruptions: facts.network.status.disruptions ?? [],
+    verdicts: { ...verdicts, Ready: ready, Progressing: pause, DisruptionBlocked: blocked },
+    requeueAfterMs: REST_MS,
+  };
+}
+
+const SUSPENDED: Verdict = {
+  status: "False",
+  reason: "Suspended",
+  message: "spec.suspend has stopped all members; their keys and data are kept",
+};
+
+function suspended(facts: Facts, decision: Decision): Decision {
+  if (decision.isHeld) return decision;
+  const { members, network } = facts;
+  const risk = riskVerdict(facts);
+  const pods = members.filter(({ pod }) => pod !== undefined).length;
+  const pending = members.filter(patchPending).map(({ member }) => member.name);
+  const upgrade = isPromoted(network.spec) && pods === 0 ? decision.upgrade : frozenUpgrade(facts);
+  const message = risk?.message ?? `${counted(pods, "pod is", "pods are")} still there`;
+  const stopping = { status: "True", reason: "Suspending", message } as const;
+  const told: Partial<Decision["verdicts"]> =
+    pods > 0
+      ? { Ready: { ...stopping, status: "False" }, Progressing: stopping }
+      : {
+          Ready: SUSPENDED,
+          Quorate: SUSPENDED,
+          FaultTolerant: { ...SUSPENDED, status: "Unknown", reason: "NotApplicable" },
+          Progressing: upgrade.progress ?? SUSPENDED,
+        };
+  const nothingWaits = { DisruptionBlocked: risk ?? NOT_BLOCKED, ScaleRefused: NOT_REFUSED };
+  return {
+    ...decision,
+    ...NO_STEP,
+    upgrade,
+    applyWorkloads: risk === undefined ? pending : [],
+    // Keep the permit, in case the suspension is cancelled while its member is still down.
+    disruptions: pods > 0 ? (network.status.disruptions ?? []) : [],
+    verdicts: { ...decision.verdicts, ...nothingWaits, ...told },
+    requeueAfterMs: REST_MS,
+  };
+}
+
+function resuming(facts: Facts, decision: Decision): Decision {
+  const { verdicts } = decision;
+  const { conditions = [], upgrade } = facts.network.status;
+  const wasAway = conditions.some(({ type, reason, lastTransitionTime }) => {
+    if (reason === "Suspended" || reason === "Suspending") return true;
+    const isYoung = facts.nowMs - Date.parse(lastTransitionTime) < RESUME_MS;
+    return type === "Progressing" && reason === "Resuming" && isYoung;
+  });
+  if (!wasAway || verdicts.Accepted.status !== "True") return decision;
+  const away = facts.members.filter((each) => each.pod?.ready !== true && !isStopped(facts, each));
+  if (away.length === 0 && verdicts.Quorate.status === "True") return decision;
+  const message = `${shareOf(away.length, facts.members.length, "member", ["is", "are"])} not ready yet; ${verdicts.Quorate.message}`;
+  const progress = { status: "True", reason: "Resuming", message } as const;
+  return {
+    ...decision,
+    // A chain that waits for an upgrade at a height decides no block before it.
+    upgrade: upgrade?.stopHeight === undefined ? frozenUpgrade(facts) : decision.upgrade,
+    verdicts: { ...verdicts, Progressing: progress, Ready: { ...progress, status: "False" } },
+  };
+}

@@ -1,0 +1,116 @@
+/**
+ * How the validators differ from the spec: who leaves next, why it may have to stay, and which join or exit may be in
+ * flight.
+ */
+
+import type { Verdict } from "../../api/condition.ts";
+import { counted } from "../../api/wording.ts";
+import { type Facts, isValidator, isVoter, type MemberFacts, type Standing } from "../facts.ts";
+import type { Health } from "../health/health.ts";
+import { neededBeside, reserveOf } from "../health/quorum.ts";
+import { guestsOf, wantedValidators } from "../permits/experiments.ts";
+import { excessOf, isToLeave } from "./shares.ts";
+
+/** The validators' surplus and shortage relative to the spec. */
+export interface Gap {
+  /** Those that are to leave, and those of groups beyond their share. The first leaves next. */
+  readonly surplus: readonly MemberFacts[];
+  /** The group with the largest shortage; undefined if there is none. */
+  readonly short: string | undefined;
+}
+
+/** Validators without a vote leave first, in this order. */
+export const LEAVES_FIRST: readonly Standing[] = ["Ejected", "New", "Registered"];
+
+/**
+ * After LEAVES_FIRST, validators that do not sign leave first. Ties go to those that the spec marks Leave, then to the
+ * highest index in the fullest group.
+ */
+export function gapOf(facts: Facts, validators: readonly MemberFacts[], { signing }: Health): Gap {
+  const spec = wantedValidators(facts);
+  const excess = excessOf(
+    spec,
+    validators.map(({ member }) => member),
+  );
+  const over = ({ member }: MemberFacts) => excess.get(member.group) ?? 0;
+  const rank = ({ standing, member }: MemberFacts) => {
+    if (LEAVES_FIRST.includes(standing)) return LEAVES_FIRST.indexOf(standing);
+    return (
+      LEAVES_FIRST.length + (signing.has(member.name) ? 2 : 0) + (isToLeave(spec, member) ? 0 : 1)
+    );
+  };
+  const surplus = validators
+    .filter((each) => isToLeave(spec, each.member) || over(each) > 0)
+    .toSorted((a, b) => rank(a) - rank(b) || over(b) - over(a) || b.member.index - a.member.index);
+  const [emptiest] = [...excess].filter(([, count]) => count < 0).toSorted((a, b) => a[1] - b[1]);
+  return { surplus, short: emptiest?.[0] };
+}
+
+/** Why this voting member may not leave, with the next step; undefined if it may. */
+export function whyItStays(
+  facts: Facts,
+  { member }: MemberFacts,
+  { total }: Health,
+): Omit<Verdict, "status"> | undefined {
+  const { validators, disruption } = facts.network.spec;
+  const least = facts.chain?.minValidators ?? total;
+  if (total - 1 < least) {
+    const hasEjected = facts.members.some((each) => each.standing === "Ejected");
+    const next =
+      hasEjected && validators.replicas >= least
+        ? `${member.name} stays until the ejected ones are replaced: give them state Leave in validators.members`
+        : `Set validators.replicas to ${least} or more`;
+    const message = `the chain keeps at least ${counted(least, "validator")}. ${next}`;
+    return { reason: "BelowMinimum", message };
+  }
+  const { reserve = 0 } = disruption;
+  const kept = reserveOf(total - 1, reserve);
+  const voters = facts.members.filter(isVoter).length;
+  // Not a scale-down: a silent validator that leaves before its replacement joins, or a guest of an experiment.
+  const isScaleDown = voters > validators.replicas && !guestsOf(facts).includes(member.name);
+  if (!isScaleDown || kept === reserveOf(total, reserve)) return undefined;
+  const message = `disruption.reserve is ${reserve}, and ${counted(total - 1, "validator")} can keep a reserve of only ${kept}. Set validators.replicas to ${voters} or more, or disruption.reserve to ${kept}`;
+  return { reason: "BelowReserve", message };
+}
+
+/** While blocks are decided, a request is committed well within this time, or it is lost. */
+const REQUEST_MS = 10_000;
+
+/**
+ * Whether a join or exit may be in flight. None is sent while a rollout or a task has a permit, so none is in flight
+ * once blocks have followed that permit.
+ */
+function mayHaveSent({ network: { spec, status }, tasks, members, nowMs }: Facts): boolean {
+  const times = [status.disruptions?.[0]?.since, ...tasks.map((task) => task.status.startTime)];
+  const blockAgesMs = members.map(({ answer }) =>
+    answer?.commitAgeMs === undefined ? nowMs : answer.ageMs + answer.commitAgeMs,
+  );
+  const blockAtMs = nowMs - Math.min(...blockAgesMs);
+  const isOld = (time?: string) => time !== undefined && blockAtMs - Date.parse(time) > REQUEST_MS;
+  return spec.validators.membership.mode !== "Manual" && !times.some(isOld);
+}
+
+export interface StopRule {
+  /** The registered member whose `ready` request may be in flight. It counts as a validator. */
+  readonly joiner: MemberFacts | undefined;
+  /** How many others must sign while one is stopped, including the joiner. */
+  readonly needed: number;
+}
+
+/**
+ * How many validators must keep signing during a stop, so that quorum and reserve hold both before and after a join or
+ * exit in flight. That is one more than the smaller set needs. Example: without a reserve, 7 validators need 5, and so
+ * do 6. While one of the 7 leaves, 6 must sign.
+ */
+export function stopRuleOf(facts: Facts, health: Health, reserve?: number): StopRule {
+  const validators = facts.members.filter(isValidator);
+  const isOpen = mayHaveSent(facts);
+  const joiner = validators.find(({ standing }) => isOpen && standing === "Registered");
+  const [spare] = isOpen ? gapOf(facts, validators, health).surplus : [];
+  const exits = Number(
+    validators.some(({ standing }) => standing === "Leaving") ||
+      (spare?.standing === "Voting" && whyItStays(facts, spare, health) === undefined),
+  );
+  const joins = Number(joiner !== undefined);
+  return { joiner, needed: neededBeside(health.total - exits, reserve) + exits + joins };
+}

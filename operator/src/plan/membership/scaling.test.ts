@@ -1,0 +1,244 @@
+import { describe, expect, it } from "vitest";
+import {
+  CHAIN,
+  healthyFacts,
+  networkOf,
+  podOf,
+  withMembers,
+  withStatus,
+} from "../../../test/facts-fixture.ts";
+import type { ChainFacts, Facts, MemberFacts, Standing } from "../facts.ts";
+import { plan } from "../plan.ts";
+
+/** A healthy network of `size`, whose spec asks for `wanted`. */
+function scaled(size: number, wanted: number, chain: Partial<ChainFacts> = {}): Facts {
+  const facts = healthyFacts({ spec: { validators: { replicas: size } } });
+  const { network } = healthyFacts({ spec: { validators: { replicas: wanted } } });
+  return { ...facts, network, chain: { ...CHAIN, ...chain } };
+}
+
+const change = (facts: Facts, name: string, fields: Partial<MemberFacts>): Facts =>
+  withMembers(facts, (each) => (each.member.name === name ? { ...each, ...fields } : each));
+
+const standing = (facts: Facts, name: string, now: Standing): Facts =>
+  change(facts, name, { standing: now });
+
+const refusalOf = (facts: Facts) => plan(facts).verdicts.ScaleRefused.reason;
+
+describe("more validators", () => {
+  it("come one after the other: a key, register, ready", () => {
+    const first = plan(scaled(4, 7));
+    expect(first.scale).toEqual({ kind: "Add", group: "val" });
+    expect(first.verdicts.Progressing).toMatchObject({ status: "True", reason: "Scaling" });
+    expect(first.verdicts.Progressing.message).toContain("4 of 7 validators vote");
+    expect(first.verdicts.Ready.status).toBe("True");
+    const joining = scaled(5, 7);
+    expect(plan(standing(joining, "val-4", "New")).scale).toEqual({
+      kind: "Register",
+      member: "val-4",
+    });
+    expect(plan(standing(joining, "val-4", "Registered")).scale).toEqual({
+      kind: "Begin",
+      member: "val-4",
+    });
+    expect(plan(joining).scale).toEqual({ kind: "Add", group: "val" });
+    expect(plan(scaled(7, 7)).verdicts.Progressing.reason).toBe("Complete");
+  });
+
+  it("wait until the newcomer serves, and say why it does not", () => {
+    const starting = standing(scaled(5, 5), "val-4", "New");
+    const stuck = withMembers(starting, (each) =>
+      each.member.name === "val-4" && each.pod !== undefined
+        ? { ...each, pod: { ...each.pod, ready: false, running: false, waiting: "ErrImagePull" } }
+        : each,
+    );
+    expect(plan(stuck).scale).toBeUndefined();
+    expect(plan(stuck).verdicts.Progressing.message).toContain("val-4 is not ready yet (ErrImage");
+    expect(plan(stuck).verdicts.Ready.reason).toBe("MemberFailing");
+    // The chain does not count on it.
+    expect(plan(stuck).health.total).toBe(4);
+  });
+
+  it.each([
+    [5, undefined],
+    [7, { kind: "Begin", member: "val-6" }],
+  ])(
+    "get no vote while their key waits, unless a set of %i can lose another one, too",
+    (size, step) => {
+      const name = `val-${size - 1}`;
+      const registered = standing(scaled(size, size), name, "Registered");
+      const waiting = withMembers(registered, (each) =>
+        each.member.name === name && each.answer !== undefined
+          ? { ...each, answer: { ...each.answer, isStateLost: true } }
+          : each,
+      );
+      expect(plan(registered).scale).toEqual({ kind: "Begin", member: name });
+      expect(plan(waiting).scale).toEqual(step);
+    },
+  );
+
+  it("get a claim, also where the chain has begun; one that votes gets no empty one", () => {
+    const bare = change(scaled(5, 5), "val-4", { claim: undefined, pod: undefined });
+    expect(plan(standing(bare, "val-4", "New")).applyClaims).toContain("val-4");
+    expect(plan(bare).applyClaims).not.toContain("val-4");
+    expect(plan(bare).verdicts.Accepted.reason).toBe("StateLost");
+  });
+
+  it("do not begin while the larger set could not do without them", () => {
+    const registered = standing(scaled(5, 5), "val-4", "Registered");
+    const silent = withMembers(registered, (each) =>
+      each.member.name === "val-1" ? { ...each, answer: undefined } : each,
+    );
+    expect(plan(silent).scale).toBeUndefined();
+    expect(refusalOf(silent)).toBe("QuorumReserve");
+  });
+
+  it("keep rollouts from stopping anybody while the set is about to change", () => {
+    const registered = standing(scaled(5, 5), "val-4", "Registered");
+    const outdated = withMembers(registered, (each) => ({
+      ...each,
+      workload: { intent: "new", observed: true },
+      ...(each.pod === undefined ? {} : { pod: { ...each.pod, templateHash: "old" } }),
+    }));
+    expect(plan(outdated).scale?.kind).toBe("Begin");
+    expect(plan(outdated).disruptions).toEqual([]);
+  });
+});
+
+describe("fewer validators", () => {
+  it("leave from the highest number on, and are removed once they have left", () => {
+    const facts = scaled(7, 5);
+    expect(plan(facts).scale).toEqual({ kind: "Exit", member: "val-6" });
+    const leaving = standing(facts, "val-6", "Leaving");
+    expect(plan(leaving).scale).toBeUndefined();
+    expect(plan(leaving).health.total).toBe(7);
+    const left = plan(standing(facts, "val-6", "Left"));
+    expect(left.scale).toEqual({ kind: "Remove", member: "val-6" });
+    expect(left.health.total).toBe(6);
+    expect(left.applyClaims).not.toContain("val-6");
+  });
+
+  it("let one that has left start again, where a task waits for that", () => {
+    const workload = { intent: "without a replica", observed: true };
+    const left = change(scaled(5, 4), "val-4", { standing: "Left", workload, pod: undefined });
+    const task = { name: "a", uid: "a", action: "Snapshot" as const, members: ["val-4"], held: [] };
+    const { applyWorkloads, scale } = plan(withStatus(left, { task }));
+    expect([applyWorkloads, scale]).toEqual([["val-4"], undefined]);
+  });
+
+  it("lose those first who have no vote", () => {
+    const one = standing(scaled(7, 6), "val-2", "Ejected");
+    expect(plan(one).scale).toEqual({ kind: "Remove", member: "val-2" });
+    expect(plan(standing(scaled(7, 6), "val-4", "Registered")).scale).toEqual({
+      kind: "Exit",
+      member: "val-4",
+    });
+  });
+
+  it("stay as many as the chain keeps, with a word what to do", () => {
+    const facts = scaled(4, 3);
+    expect(plan(facts).scale).toBeUndefined();
+    expect(refusalOf(facts)).toBe("BelowMinimum");
+    expect(plan(facts).verdicts.ScaleRefused.message).toContain("replicas to 4 or more");
+  });
+
+  it("stay as many as a reserve in the spec needs, with a word what to do", () => {
+    const withReserve = (size: number, replicas: number, reserve: number): Facts => ({
+      ...scaled(size, replicas),
+      network: networkOf({ spec: { validators: { replicas }, disruption: { reserve } } }),
+    });
+    expect(plan(withReserve(11, 4, 2)).scale?.kind).toBe("Exit");
+    expect(plan(withReserve(10, 4, 1)).scale?.kind).toBe("Exit");
+    // This set has never had room for it.
+    expect(plan(withReserve(5, 4, 1)).scale?.kind).toBe("Exit");
+    const { scale, verdicts, budget } = plan(withReserve(10, 4, 2));
+    expect([scale, verdicts.ScaleRefused.reason]).toEqual([undefined, "BelowReserve"]);
+    expect(verdicts.ScaleRefused.message).toBe(
+      "disruption.reserve is 2, and 9 validators can keep a reserve of only 1. Set validators.replicas to 10 or more, or disruption.reserve to 1",
+    );
+    expect(budget.needed).toBe(9);
+  });
+
+  it("let a silent one be replaced, also where the set is too small for its reserve meanwhile", () => {
+    const members = [{ name: "val-0", state: "Leave" } as const];
+    const spec = { validators: { replicas: 7, members }, disruption: { reserve: 1 } };
+    const facts = change(healthyFacts({ spec }), "val-0", { answer: undefined });
+    expect(plan(facts).scale).toEqual({ kind: "Exit", member: "val-0" });
+  });
+
+  it("have an ejected one among them until fewer are wanted: a person should look first", () => {
+    const facts = standing(scaled(7, 7), "val-2", "Ejected");
+    expect(plan(facts).scale).toBeUndefined();
+    expect(plan(facts).verdicts.Progressing.reason).toBe("Complete");
+  });
+});
+
+/** The last responses of these members are three seconds old. */
+const late = (facts: Facts, ...names: readonly string[]): Facts =>
+  withMembers(facts, (each) =>
+    names.includes(each.member.name) && each.answer !== undefined
+      ? { ...each, answer: { ...each.answer, ageMs: 3_000, signedAgeMs: 3_000 } }
+      : each,
+  );
+
+describe("a change of the set waits", () => {
+  it.each([
+    ["a leave", scaled(7, 6)],
+    ["a join", standing(scaled(8, 8), "val-7", "Registered")],
+  ])("for fresh responses, and asks for them: %s just after two of seven froze", (_, facts) => {
+    const frozen = late(facts, "val-0", "val-1");
+    expect(plan(frozen)).toMatchObject({ scale: undefined, needsFreshAnswers: true });
+    expect(refusalOf(frozen)).toBe("ProbeUnanswered");
+    expect(plan(facts).scale).toBeDefined();
+  });
+
+  it("while validators that it counts on are being stopped", () => {
+    const pod = podOf("demo", "val-0", { deleting: true });
+    const both = change(change(scaled(7, 6), "val-0", { pod }), "val-1", { pod });
+    expect(plan(both).scale).toBeUndefined();
+  });
+
+  it("for the next epoch, without a refusal", () => {
+    const facts = scaled(7, 5, { setChanges: 1, maxSetChanges: 1, nextEpoch: 1021 });
+    expect(plan(facts).scale).toBeUndefined();
+    expect(refusalOf(facts)).toBe("None");
+    expect(plan(facts).verdicts.Progressing.message).toContain("from height 1021 on");
+  });
+
+  it("while a member is stopped for a rollout", () => {
+    const permit = {
+      id: "rollout-1-val-0-val-0-po",
+      kind: "Rollout",
+      member: "val-0",
+      podUID: "val-0-pod-1",
+      since: "2026-11-22T10:00:00Z",
+      deadline: "2026-11-22T10:10:00Z",
+    } as const;
+    const facts = withStatus(scaled(7, 5), { disruptions: [permit] });
+    expect(plan(facts).scale).toBeUndefined();
+    expect(refusalOf(facts)).toBe("RolloutOpen");
+  });
+
+  it("while too few members report the validator set", () => {
+    const facts = { ...scaled(7, 5), chain: undefined };
+    expect(plan(facts).scale).toBeUndefined();
+    expect(refusalOf(facts)).toBe("ProbeUnanswered");
+    expect(refusalOf({ ...scaled(7, 7), chain: undefined })).toBe("None");
+  });
+});
+
+describe("validators outside of the cluster", () => {
+  it("count for the quorum, and nobody here is asked for them", () => {
+    const facts = scaled(4, 4, { others: 2, othersSigning: 2 });
+    const { health, verdicts, budget } = plan(facts);
+    expect(health).toMatchObject({ total: 6, needed: 5, othersSigning: 2 });
+    expect(verdicts.Quorate.status).toBe("True");
+    expect(verdicts.FaultTolerant.status).toBe("True");
+    expect(budget).toMatchObject({ active: 4, needed: 3 });
+  });
+});
+
+it("a silent validator leaves before one that signs", () => {
+  const facts = change(scaled(5, 4), "val-1", { answer: undefined });
+  expect(plan(facts).scale).toEqual({ kind: "Exit", member: "val-1" });
+});

@@ -1,0 +1,266 @@
+/**
+ * Scales the validator set towards the spec: returns the next step, or what it waits for. The step follows from the
+ * members and their states on the chain alone, so a reconcile can continue wherever the last one ended (docs/adr/0038).
+ */
+
+import type { Verdict } from "../../api/condition.ts";
+import { taskInTheWay } from "../../api/task/task-permit.ts";
+import { counted, shareOf } from "../../api/wording.ts";
+import { mayHideReplacement } from "../drain/drain.ts";
+import { type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
+import { type Health, signersOf } from "../health/health.ts";
+import { neededBeside, quorumOf } from "../health/quorum.ts";
+import { risksOf } from "../keys/at-risk.ts";
+import { freshSignersBeside } from "../permits/arbiter.ts";
+import {
+  experimentInTheWay,
+  lacksGuest,
+  wantedReserve,
+  wantedValidators,
+} from "../permits/experiments.ts";
+import { type Gap, gapOf, LEAVES_FIRST, whyItStays } from "./gap.ts";
+import { leftToAPerson } from "./manual.ts";
+import { isToLeave } from "./shares.ts";
+
+/** What a validator asks the chain for: `register`, `ready` or `exit`. */
+export type RequestKind = "Register" | "Begin" | "Exit";
+
+export type ScaleStep =
+  /** Create the key of the next validator number, and add it to this group. */
+  | { readonly kind: "Add"; readonly group: string; readonly isGuest?: true }
+  | { readonly kind: RequestKind; readonly member: string }
+  /** Delete the objects of a validator that has no vote. */
+  | { readonly kind: "Remove"; readonly member: string };
+
+export interface ScalingDecision {
+  readonly step: ScaleStep | undefined;
+  /** A message about the progress; undefined if the chain has the validators of the spec. */
+  readonly progress: string | undefined;
+  readonly refused: Verdict;
+  /** The set is changing or about to change, so no member may be stopped. */
+  readonly isSetChanging: boolean;
+  /** The next step changes the set, and needs responses younger than FRESH_MS. */
+  readonly needsFreshAnswers: boolean;
+}
+
+export const NOT_REFUSED: Verdict = {
+  status: "False",
+  reason: "None",
+  message: "nothing blocks scaling",
+};
+
+const AT_REST: ScalingDecision = {
+  step: undefined,
+  progress: undefined,
+  refused: NOT_REFUSED,
+  isSetChanging: false,
+  needsFreshAnswers: false,
+};
+
+interface Plan {
+  readonly step: ScaleStep | undefined;
+  /** Who does what. */
+  readonly text: string;
+  readonly refused?: Verdict;
+  readonly needsFreshAnswers?: boolean;
+}
+
+const waits = (text: string, reason?: Verdict["reason"]): Plan => ({
+  step: undefined,
+  text,
+  ...(reason === undefined ? {} : { refused: { status: "True", reason, message: text } }),
+});
+
+export interface ScalingInput {
+  readonly health: Health;
+  /** Without a grace period, as the arbiter uses it. */
+  readonly quorate: Verdict;
+}
+
+const votersText = (voting: number, wanted: number): string =>
+  voting > wanted
+    ? `${voting} validators vote, and the spec asks for ${wanted}`
+    : shareOf(voting, wanted, "validator", ["votes", "vote"]);
+
+/** A message up to the end of `votersText`. */
+const UP_TO_STEP = /^.*? validators? votes?(, and the spec asks for \d+)?; /;
+
+/** If the message ends with the progress of scaling, replaces its step with `wait`. */
+export function withWait(verdict: Verdict, wait: Verdict): Verdict {
+  const [count] = UP_TO_STEP.exec(verdict.message) ?? [];
+  return count === undefined ? verdict : { ...verdict, message: `${count}${wait.message}` };
+}
+
+export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision {
+  const validators = facts.members.filter(isValidator);
+  const wanted = wantedValidators(facts).replicas;
+  if (facts.genesis.state !== "Present") return AT_REST;
+  const gap = gapOf(facts, validators, input.health);
+  if (facts.chain === undefined && isClosed(gap)) return AT_REST;
+  const next = nextPlan(facts, validators, gap, input);
+  if (next === undefined) return AT_REST;
+  const {
+    step,
+    text,
+    refused = NOT_REFUSED,
+    needsFreshAnswers = false,
+  } = unlessByHand(facts, unlessAtRisk(facts, keepingOne(validators, gap, next)));
+  const voting = validators.filter(isVoter).length;
+  const isLeaving = validators.some(({ standing }) => standing === "Leaving");
+  return {
+    step,
+    progress: `${votersText(voting, wanted)}; ${text}`,
+    refused,
+    isSetChanging: isLeaving || step?.kind === "Begin" || step?.kind === "Exit",
+    needsFreshAnswers,
+  };
+}
+
+/** The operator sees the chain through its validators, so the next one is added before the last one is removed. */
+function keepingOne(validators: readonly MemberFacts[], gap: Gap, next: Plan): Plan {
+  const [last, ...more] = validators;
+  if (next.step?.kind !== "Remove" || last === undefined || more.length > 0) return next;
+  const text = `${last.member.name} has no vote, and is removed once another validator is there`;
+  return { step: { kind: "Add", group: gap.short ?? last.member.group }, text };
+}
+
+function unlessByHand(facts: Facts, next: Plan): Plan {
+  const refused = leftToAPerson(facts, next.step);
+  return refused === undefined
+    ? next
+    : { ...next, step: undefined, text: refused.message, refused };
+}
+
+/** No step is taken for a member whose data would go with its pod. */
+function unlessAtRisk(facts: Facts, next: Plan): Plan {
+  const { step } = next;
+  if (step === undefined || step.kind === "Add") return next;
+  const subject = facts.members.find(({ member }) => member.name === step.member);
+  const [risk] = subject === undefined ? [] : risksOf(facts, subject);
+  return risk === undefined ? next : waits(`${step.member} is left alone: ${risk}`, "DataAtRisk");
+}
+
+function nextPlan(
+  facts: Facts,
+  validators: readonly MemberFacts[],
+  gap: Gap,
+  input: ScalingInput,
+): Plan | undefined {
+  const { chain, network } = facts;
+  if (chain === undefined)
+    return waits("too few members report the validator set", "ProbeUnanswered");
+  const wanted = wantedValidators(facts).replicas;
+  const gone = validators.find(({ standing }) => standing === "Left");
+  // A task may wait for that member to start again, and nothing is started that is being removed.
+  const task = taskInTheWay(network);
+  if (gone !== undefined) return task === undefined ? removal(gone) : waits(task, "TaskRunning");
+  const leaving = validators.find(({ standing }) => standing === "Leaving");
+  if (leaving !== undefined) return waits(`${leaving.member.name} votes for the last time`);
+  const isNew = ({ standing }: MemberFacts) => standing === "New" || standing === "Registered";
+  const newcomer = validators.find(isNew);
+  if (isClosed(gap) && newcomer === undefined) return undefined;
+  const experiment = experimentInTheWay(facts, "Join", "Leave");
+  if (experiment !== undefined) return waits(experiment, "ExperimentRunning");
+  if (task !== undefined) return waits(task, "TaskRunning");
+  const [open] = network.status.disruptions ?? [];
+  if (open !== undefined) {
+    const text = `it waits until ${open.member} is back, which was stopped for a rollout`;
+    return waits(text, "RolloutOpen");
+  }
+  const [spare] = gap.surplus;
+  if (spare && mayHideReplacement(facts) && !isToLeave(wantedValidators(facts), spare.member))
+    return waits("no validator is chosen to leave until cordons are known");
+  if (spare !== undefined && goesAtOnce(facts, spare, input.health))
+    return leave(facts, spare, input);
+  if (newcomer !== undefined) return join(facts, newcomer, input);
+  if (validators.length > wanted || gap.short === undefined) return leave(facts, spare, input);
+  const add = { kind: "Add", group: gap.short } as const;
+  const step: ScaleStep = lacksGuest(facts) ? { ...add, isGuest: true } : add;
+  return { step, text: "the next one gets its key" };
+}
+
+const isClosed = ({ surplus, short }: Gap) => surplus.length === 0 && short === undefined;
+
+/**
+ * A replaced validator normally leaves after its replacement has joined. One that does not vote or sign leaves first,
+ * because it would raise the quorum of the larger set.
+ */
+function goesAtOnce({ chain }: Facts, { standing, member }: MemberFacts, health: Health): boolean {
+  if (LEAVES_FIRST.includes(standing)) return true;
+  return !health.signing.has(member.name) && health.total > (chain?.minValidators ?? 0);
+}
+
+const removal = ({ member: { name } }: MemberFacts): Plan => ({
+  step: { kind: "Remove", member: name },
+  text: `${name} has no vote and is removed`,
+});
+
+function leave(facts: Facts, subject: MemberFacts | undefined, input: ScalingInput) {
+  if (subject === undefined) return undefined;
+  const { member, standing } = subject;
+  if (standing === "Ejected" || standing === "New") return removal(subject);
+  const exit: Plan = { step: { kind: "Exit", member: member.name }, text: `${member.name} leaves` };
+  if (standing === "Registered") return exit;
+  const stays = whyItStays(facts, subject, input.health);
+  if (stays !== undefined) return waits(stays.message, stays.reason);
+  return changeOfSet(facts, input, { subject, total: input.health.total - 1, change: exit });
+}
+
+function join(facts: Facts, newcomer: MemberFacts, input: ScalingInput): Plan {
+  const { member, identity, pod, standing } = newcomer;
+  const { name } = member;
+  if (standing === "New" && identity.state === "Missing") return removal(newcomer);
+  if (pod?.ready !== true) {
+    const why = pod?.noNode || pod?.waiting || "it starts or catches up";
+    return waits(`${name} is not ready yet (${why})`);
+  }
+  if (standing === "New") {
+    return { step: { kind: "Register", member: name }, text: `${name} is registered` };
+  }
+  // A key with a lost sign state skips its first blocks. In a very large set it may never have enough peers to prove
+  // that it is new.
+  const canSpareTwo = signersOf(input.health) > quorumOf(input.health.total + 1);
+  if (newcomer.answer?.isStateLost === true && !canSpareTwo)
+    return waits(
+      `${name} may not sign yet: it needs links to more than two thirds of the validators to prove that its key is new`,
+    );
+  const change: Plan = {
+    step: { kind: "Begin", member: name },
+    text: `${name} is registered and votes soon`,
+  };
+  return changeOfSet(facts, input, { subject: newcomer, total: input.health.total + 1, change });
+}
+
+interface SetChange {
+  /** The one that joins or leaves. */
+  readonly subject: MemberFacts;
+  /** How many vote afterwards. */
+  readonly total: number;
+  readonly change: Plan;
+}
+
+/** The change, or why the set may not change now. Fresh responses are requested only once nothing else blocks it. */
+function changeOfSet(
+  facts: Facts,
+  { health, quorate }: ScalingInput,
+  { subject, total, change }: SetChange,
+): Plan {
+  const { chain } = facts;
+  const others = signersOf(health) - Number(health.signing.has(subject.member.name));
+  if (quorate.status !== "True") return waits(quorate.message, "FinalityDegraded");
+  // A set below four has no spare validator, so all others must sign.
+  const needed = Math.min(neededBeside(total, wantedReserve(facts)), Math.max(1, total - 1));
+  if (others < needed) {
+    const text = `a set of ${total} needs ${counted(needed, "other that signs", "others that sign")}, and ${counted(others, "does", "do")}`;
+    return waits(text, "QuorumReserve");
+  }
+  if (chain !== undefined && chain.setChanges >= chain.maxSetChanges) {
+    return waits(
+      `the set has changed ${counted(chain.setChanges, "time")} in this epoch, and may again from height ${chain.nextEpoch} on`,
+    );
+  }
+  // A validator that has frozen just now still counts among `others` for a minute.
+  const fresh = freshSignersBeside(facts, subject);
+  const text = `a set of ${total} needs ${counted(needed, "other that signs", "others that sign")}, and ${counted(fresh, "has", "have")} confirmed that just now`;
+  return { ...(fresh < needed ? waits(text, "ProbeUnanswered") : change), needsFreshAnswers: true };
+}

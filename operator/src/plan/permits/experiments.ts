@@ -1,0 +1,241 @@
+/**
+ * Decides which experiment holds the network's permit (docs/adr/0041). At most one does, and only a network at rest
+ * grants it.
+ */
+import { type Change, timesOf } from "@timecoin/chaos/plan/changes";
+import {
+  type ExperimentSpec,
+  ejectsTargets,
+  harmsData,
+  hitsFullNodes,
+} from "@timecoin/chaos/plan/experiment";
+import type { TimeCoinChaos } from "../../api/chaos.ts";
+import type { Verdict } from "../../api/condition.ts";
+import { isFenced } from "../../api/lifecycle-spec.ts";
+import type { TimeCoinNetwork } from "../../api/network.ts";
+import { type ExperimentPermit, MAX_MEMBERS } from "../../api/network-chaos.ts";
+import type { Disruption } from "../../api/network-status.ts";
+import { rfc3339 } from "../../api/rfc3339.ts";
+import type { ValidatorBudgetInput } from "../../desired/budgets.ts";
+import { hasFaultInjection } from "../../desired/chaos-secret.ts";
+import { intentHash } from "../../desired/intent-hash.ts";
+import { replacedForDrain } from "../drain/drain.ts";
+import { type Facts, FRESH_MS, isValidator, isVoter } from "../facts.ts";
+import { signingMembers } from "../health/health.ts";
+import { riskVerdict } from "../keys/at-risk.ts";
+import { groupRegionsOf } from "../membership/regions.ts";
+
+/** For the runner to start, and to read the chain at the end. */
+const OVERHEAD_MS = 300_000;
+/** The liveness probe restarts a member that does not respond for a minute. */
+const MAX_PAUSE_MS = 45_000;
+
+/** After the last step the members come back, their links are measured, and the load drains. */
+export const permitMsOf = ({ deadline, recovery }: ExperimentSpec): number =>
+  deadline + 3 * recovery.within + OVERHEAD_MS;
+
+const refused = (reason: Verdict["reason"], message: string): Verdict => ({
+  status: "False",
+  reason,
+  message,
+});
+
+/** Why this experiment may not run on this network; undefined if it may. */
+export function experimentRefusal(
+  network: TimeCoinNetwork,
+  { steps, allowQuorumLoss }: ExperimentSpec,
+): Verdict | undefined {
+  const { name, spec } = network;
+  if (!hasFaultInjection(network)) {
+    return refused(
+      "NoFaultInjection",
+      `the genesis of network ${name} allows no faults. Make a network with spec.chain.genesis.create.faultInjection: true`,
+    );
+  }
+  const { policy } = spec.chaos;
+  const forbids = (what: string, needed: typeof policy) =>
+    refused(
+      "PolicyForbids",
+      `network ${name} has spec.chaos.policy ${policy}, and ${what} needs ${needed}. Ask its owner to set that`,
+    );
+  if (policy === "Forbidden") return forbids("an experiment", "WithinBudget");
+  if (policy === "WithinBudget") {
+    if (allowQuorumLoss) return forbids("allowQuorumLoss", "AllowQuorumLoss");
+    if (steps.some(({ faults }) => faults.some(ejectsTargets)))
+      return forbids("a Byzantine fault that can eject a validator permanently", "AllowQuorumLoss");
+    if (steps.some(({ faults }) => faults.some(harmsData)))
+      return forbids("a disk that is wiped or damaged", "AllowQuorumLoss");
+    if (timesOf(steps, "Join") > 0)
+      return forbids("a Join, which locks a bond of the treasury,", "AllowQuorumLoss");
+  }
+  const scaleOf = (group: string) =>
+    network.status.groups?.find((each) => each.name === group)?.desired ?? 1;
+  const fullNodes = spec.fullNodes.reduce(
+    (sum, group) => sum + (group.replicas ?? scaleOf(group.name)),
+    0,
+  );
+  if (hitsFullNodes({ steps }) && spec.validators.replicas + fullNodes > MAX_MEMBERS)
+    return refused(
+      "InvalidExperiment",
+      `full nodes can be hit in a network of at most ${MAX_MEMBERS} members`,
+    );
+  const long = steps.find(
+    (step) =>
+      step.for > MAX_PAUSE_MS && step.faults.some(({ process }) => process?.action === "Pause"),
+  );
+  if (long === undefined) return undefined;
+  return refused(
+    "InvalidExperiment",
+    `step ${long.name} pauses a pod for more than ${MAX_PAUSE_MS / 1_000} s, and its liveness probe would end it. Shorten the step`,
+  );
+}
+
+export interface ExperimentDecision {
+  readonly permit: ExperimentPermit | undefined;
+  /** An experiment is waiting only for fresh responses that show every validator signing. */
+  readonly needsFreshAnswers: boolean;
+}
+
+const NONE: ExperimentDecision = { permit: undefined, needsFreshAnswers: false };
+
+/** @param isAtRest blocks are decided, and no member is being created, replaced, added or removed. */
+export function planExperiment(
+  facts: Facts,
+  accepted: Verdict,
+  isAtRest: boolean,
+): ExperimentDecision {
+  const { network, nowMs, chain } = facts;
+  if (accepted.status !== "True" || riskVerdict(facts) !== undefined) return NONE;
+  const { paused, suspend } = network.spec;
+  if (paused || suspend || facts.members.some(({ member }) => isFenced(network.spec, member)))
+    return NONE;
+  const open = facts.experiments.filter(
+    ({ spec }) => spec !== undefined && experimentRefusal(network, spec) === undefined,
+  );
+  const held = network.status.experiment;
+  if (held !== undefined) return { ...NONE, permit: kept(held, open, facts) };
+  const [next] = open
+    .filter(({ status }) => status.startTime === undefined)
+    .toSorted((a, b) => a.createdAtMs - b.createdAtMs || a.name.localeCompare(b.name));
+  // The runner cannot inject faults into external validators, or observe them.
+  if (next?.spec === undefined || !isAtRest || chain?.others !== 0) return NONE;
+  const voters = facts.members.filter(isVoter);
+  // The runner would mistake a non-voting validator for the guest that the experiment adds.
+  const isExact = voters.length === facts.members.filter(isValidator).length;
+  if (timesOf(next.spec.steps, "Join") > 0 && !isExact) return NONE;
+  const signing = signingMembers(facts, FRESH_MS);
+  if (!voters.every(({ member, pod }) => pod?.ready === true && signing.has(member.name)))
+    return { ...NONE, needsFreshAnswers: true };
+  const fullNodes = hitsFullNodes(next.spec)
+    ? facts.members.filter((one) => !isValidator(one))
+    : [];
+  if (fullNodes.some(({ pod }) => pod?.ready !== true)) return NONE;
+  const deadline = rfc3339(nowMs + permitMsOf(next.spec));
+  const members = [...voters, ...fullNodes].map(({ member }) => member.name);
+  const { name, uid } = next;
+  const permit = { name, uid, deadline, members, down: [], ...latencyOf(network) };
+  const hasChanges = next.spec.steps.some(({ change }) => change !== undefined);
+  return { ...NONE, permit: hasChanges ? { ...permit, generation: network.generation } : permit };
+}
+
+function latencyOf({ spec }: TimeCoinNetwork): Pick<ExperimentPermit, "latency"> {
+  if (spec.latency === undefined) return {};
+  if (groupRegionsOf(spec).length === 0) return { latency: intentHash(spec.latency) };
+  const places = spec.validators.groups?.map(({ name, region = "" }) => [name, region]);
+  return { latency: intentHash([spec.latency, places]) };
+}
+
+/** The open permit with the members that its runner wants down now; undefined if it has ended. */
+function kept(
+  permit: ExperimentPermit,
+  open: readonly TimeCoinChaos[],
+  { nowMs, members, network }: Facts,
+) {
+  const holder = open.find(({ uid }) => uid === permit.uid);
+  if (holder === undefined || nowMs > Date.parse(permit.deadline)) return undefined;
+  // The experiment's verdict would blame the network for a latency that the runner does not know about.
+  if (latencyOf(network).latency !== permit.latency) return undefined;
+  // The owner's spec change would be applied as part of the experiment's rollout or join.
+  if ((permit.generation ?? network.generation) !== network.generation) return undefined;
+  const guests = (permit.changes?.guests ?? 0) > 0 ? members.filter(isVoter) : [];
+  const mayHit = [...permit.members, ...guests.map(({ member }) => member.name)];
+  const down = (holder.status.down ?? []).filter(({ member }) => mayHit.includes(member));
+  // After a change of the spec, killing members would be a rollout without its safeguards.
+  const wouldUpdate = members.some(
+    ({ member, pod, wanted }) =>
+      down.some((each) => each.member === member.name) &&
+      pod !== undefined &&
+      pod.templateHash !== wanted?.templateHash,
+  );
+  return wouldUpdate ? undefined : { ...permit, down, ...changesOf(holder) };
+}
+
+/** What the runner asks for, as far as the spec of its experiment has such steps. */
+function changesOf({
+  spec,
+  status: { changes },
+}: TimeCoinChaos): Pick<ExperimentPermit, "changes"> {
+  if (spec === undefined || changes === undefined) return {};
+  const { open, rollouts, guests } = changes;
+  return {
+    changes: {
+      ...(open !== undefined && timesOf(spec.steps, open) > 0 ? { open } : {}),
+      rollouts: Math.min(rollouts, timesOf(spec.steps, "Rollout")),
+      guests: Math.min(guests, timesOf(spec.steps, "Join")),
+    },
+  };
+}
+
+const wantedGuests = ({ network }: Facts): number =>
+  network.status.experiment?.changes?.guests ?? 0;
+
+/** The names of the guests (validators that experiments have added), oldest first. */
+export const guestsOf = ({ genesis }: Facts): readonly string[] =>
+  genesis.state === "Present"
+    ? genesis.genesis.roster.validators.filter(({ isGuest }) => isGuest).map(({ name }) => name)
+    : [];
+
+/** The next validator that is added is one that an experiment has asked for. */
+export const lacksGuest = (facts: Facts): boolean => guestsOf(facts).length < wantedGuests(facts);
+
+/**
+ * The validators that the chain should have: those of the spec plus the requested guests. Other guests leave, and so do
+ * validators that a drain replaces.
+ */
+export function wantedValidators(facts: Facts): TimeCoinNetwork["spec"]["validators"] {
+  const { validators } = facts.network.spec;
+  const names = [...guestsOf(facts).slice(wantedGuests(facts)), ...replacedForDrain(facts)];
+  const leaving = names.map((name) => ({ name, state: "Leave" as const }));
+  const replicas = validators.replicas + wantedGuests(facts);
+  return { ...validators, replicas, members: [...validators.members, ...leaving] };
+}
+
+/** The reserve that a stop or a change of the set must leave. An experiment may use it up. */
+export const wantedReserve = ({ network: { spec, status } }: Facts) =>
+  status.experiment === undefined ? spec.disruption.reserve : 0;
+
+/** What an action says while a permit is open; undefined if none is, or where the experiment asks for one of `own`. */
+export function experimentInTheWay(
+  { network }: Facts,
+  ...own: readonly Change[]
+): string | undefined {
+  const { name, changes } = network.status.experiment ?? {};
+  if (changes?.open !== undefined && own.includes(changes.open)) return undefined;
+  return name === undefined ? undefined : `it waits for the verdict of experiment ${name}`;
+}
+
+/** The members that must have no pod now, according to the permit in the status. */
+export const heldDown = ({ status }: Pick<TimeCoinNetwork, "status">): readonly string[] =>
+  status.experiment?.down.map(({ member }) => member) ?? [];
+
+/** An experiment takes the whole disruption budget: only the members that it holds down or restarts may be evicted. */
+export function budgetUnder(
+  permit: ExperimentPermit | undefined,
+  budget: ValidatorBudgetInput,
+  disruptions: readonly Disruption[],
+): ValidatorBudgetInput {
+  if (permit === undefined) return budget;
+  const going = [...permit.down, ...(permit.changes?.open === "Rollout" ? disruptions : [])];
+  const withoutVote = [...budget.withoutVote, ...going.map(({ member }) => member)];
+  return { ...budget, needed: budget.active, withoutVote };
+}

@@ -1,0 +1,218 @@
+/**
+ * Decides which task holds the network's permit, and which of its members must have no pod (docs/adr/0050). At most one
+ * task does. The permit is written to the status in one reconcile, and acted on in a later one.
+ */
+import type { Verdict } from "../../api/condition.ts";
+import { isFenced } from "../../api/lifecycle-spec.ts";
+import { rfc3339 } from "../../api/rfc3339.ts";
+import { isApproved, type TimeCoinTask } from "../../api/task/task.ts";
+import { isHeldByTask, type TaskPermit, taskInTheWay } from "../../api/task/task-permit.ts";
+import { type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
+import { healthOf, quorateVerdict, toldQuorate, validAnswer } from "../health/health.ts";
+import { risksOf } from "../keys/at-risk.ts";
+import { nextKeyFault } from "../keys/next-key.ts";
+import { frozenUpgrade } from "../lifecycle/lifecycle.ts";
+import type { Decision } from "../plan.ts";
+import { mayStop } from "./arbiter.ts";
+import { experimentInTheWay } from "./experiments.ts";
+import { NOT_BLOCKED, outdatedMembers, patchPending } from "./rollout.ts";
+import { progressOf } from "./task-progress.ts";
+
+/** The transaction of a deleted rotation task may still be in flight. The validator keeps both keys for this long. */
+const ROTATION_MS = 30_000;
+const BUSY_MS = 1_000;
+
+/** The two conditions that decide whether a task may start. */
+type Told = Readonly<
+  Record<"Accepted" | "Progressing", Omit<Verdict, "reason"> & { reason: string }>
+>;
+
+/** Grants or keeps a task's permit, and withdraws the actions that would interfere with it. */
+export function withTask(facts: Facts, decision: Decision): Decision {
+  const { network } = facts;
+  if (network.spec.paused) return { ...decision, task: network.status.task };
+  const due = facts.tasks.filter(isDue);
+  const open = network.status.task;
+  const task = open === undefined ? adopted(facts, due, decision) : kept(facts, due, open);
+  // No member starts while a worker pod uses its claim, even if the network was applied again and has no permit yet.
+  const worked = facts.tasks.flatMap((each) => workedOn(facts, each));
+  const free = decision.applyWorkloads.filter((name) => !worked.includes(name));
+  if (open === undefined && task === undefined)
+    return due.length === 0
+      ? decision
+      : { ...decision, applyWorkloads: free, needsFreshAnswers: true };
+  // A StatefulSet is scaled to zero only if the stored permit says so and the arbiter still agrees.
+  const written = open?.held ?? [];
+  const holder = due.find(({ uid }) => uid === task?.uid);
+  const goesDown = facts.members
+    .filter(({ member }) => written.includes(member.name) && task?.held.includes(member.name))
+    .filter((each) => patchPending(each) || decision.applyWorkloads.includes(each.member.name))
+    .filter((each) => holder !== undefined && whyNotStop(facts, holder, each) === undefined)
+    .map(({ member }) => member.name);
+  const others = free.filter((name) => !written.includes(name));
+  return {
+    ...decision,
+    task,
+    applyWorkloads: [...others, ...goesDown],
+    scale: undefined,
+    experiment: undefined,
+    upgrade: frozenUpgrade(facts),
+    // The task has the whole disruption budget, so no drain takes a second member.
+    budget: { ...decision.budget, needed: decision.budget.active },
+    verdicts: network.spec.suspend ? decision.verdicts : verdictsUnder(facts, task, decision),
+    needsFreshAnswers: true,
+    requeueAfterMs: BUSY_MS,
+  };
+}
+
+function verdictsUnder(facts: Facts, task: TaskPermit | undefined, { verdicts }: Decision) {
+  const message = task === undefined ? "a task ends" : progressOf(facts, task);
+  const Progressing: Verdict = { status: "True", reason: "RunningTask", message };
+  // The task restarts its own members, so their updates are not reported as blocked.
+  const own = (task ?? facts.network.status.task)?.members;
+  const isOwn =
+    verdicts.DisruptionBlocked.reason === "TaskRunning" &&
+    outdatedMembers(facts).every(({ member }) => own?.includes(member.name));
+  return { ...verdicts, Progressing, ...(isOwn ? { DisruptionBlocked: NOT_BLOCKED } : {}) };
+}
+
+const isDue = ({ spec, status: { plan, planHash, startTime } }: TimeCoinTask): boolean =>
+  plan !== undefined && (startTime !== undefined || isApproved(spec, planHash ?? "none"));
+
+const hasBegun = ({ status }: TimeCoinTask): boolean => status.startTime !== undefined;
+
+/** The members whose claims a pod of the task may write to. */
+const workedOn = ({ workers }: Facts, { uid, status }: TimeCoinTask): readonly string[] =>
+  workers.some(({ task, isOnClaim }) => task === uid && isOnClaim)
+    ? (status.plan?.members ?? [])
+    : [];
+
+/** A task that has already started comes first: its network was applied again, or has lost its status. */
+function adopted(facts: Facts, due: readonly TimeCoinTask[], decision: Decision) {
+  if (decision.experiment !== undefined) return undefined;
+  const next = due
+    .toSorted(
+      (a, b) =>
+        Number(hasBegun(b)) - Number(hasBegun(a)) ||
+        a.createdAtMs - b.createdAtMs ||
+        a.name.localeCompare(b.name),
+    )
+    .find((task) => whyNotAdopted(facts, task, decision.verdicts) === undefined);
+  return next && permitOf(next);
+}
+
+function permitOf({ name, uid, spec: { action, source }, status }: TimeCoinTask): TaskPermit {
+  const { plan, step = "Preparing" } = status;
+  const nextKeyNumber = step === "Preparing" ? undefined : plan?.keyNumber;
+  return {
+    name,
+    uid,
+    action,
+    members: plan?.members ?? [],
+    held: [],
+    ...(source === "PeerSnapshot" && step === "Starting" ? { bySnapshot: true } : {}),
+    ...(nextKeyNumber === undefined ? {} : { nextKeyNumber }),
+    ...(action === "RotateKey" && step === "Rotating" ? { isRotating: true } : {}),
+  };
+}
+
+function kept(
+  facts: Facts,
+  due: readonly TimeCoinTask[],
+  open: TaskPermit,
+): TaskPermit | undefined {
+  const holder = due.find(({ uid }) => uid === open.uid);
+  // Whatever has become of the task, no member starts on a claim that its worker may still write to.
+  const isWorked = facts.workers.some(({ task }) => task === open.uid);
+  if (holder === undefined) return isWorked ? open : ending(facts, open);
+  const worked = workedOn(facts, holder);
+  if (worked.length > 0) return { ...permitOf(holder), held: [...worked] };
+  const { step } = holder.status;
+  const held = subjectsOf(facts, holder)
+    .filter(() => step === "Stopping" || step === "Working")
+    .filter(
+      (each) =>
+        open.held.includes(each.member.name) || whyNotStop(facts, holder, each) === undefined,
+    )
+    .map(({ member }) => member.name);
+  return { ...permitOf(holder), held };
+}
+
+function ending({ nowMs, members }: Facts, open: TaskPermit): TaskPermit | undefined {
+  const own = members.find(({ member }) => open.members.includes(member.name))?.member;
+  const isChanged = open.nextKeyNumber !== undefined && own?.keyNumber === open.nextKeyNumber;
+  if (open.isRotating !== true || isChanged) return undefined;
+  const { endsAt = rfc3339(nowMs + ROTATION_MS) } = open;
+  return nowMs < Date.parse(endsAt) ? { ...open, held: [], endsAt } : undefined;
+}
+
+/** Its StatefulSet is already scaled to zero. */
+export const isGoingDown = ({ network }: Facts, subject: MemberFacts): boolean =>
+  isHeldByTask(network, subject.member.name) && !patchPending(subject);
+
+/** The members that the plan of the task names. */
+export const subjectsOf = ({ members }: Facts, { status }: TimeCoinTask): readonly MemberFacts[] =>
+  members.filter(({ member }) => status.plan?.members.includes(member.name));
+
+/** Why the network gives this task no permit now; undefined if it does. */
+export function whyNotAdopted(facts: Facts, task: TimeCoinTask, told: Told): string | undefined {
+  const { network } = facts;
+  if (network.spec.paused) return `network ${network.name} is paused`;
+  const other = taskInTheWay(network) ?? experimentInTheWay(facts);
+  if (other !== undefined) return other;
+  const { Accepted, Progressing } = told;
+  if (Accepted.status !== "True" && Accepted.reason !== "StateLost")
+    return `network ${network.name} is not accepted: ${Accepted.message}`;
+  if (hasBegun(task)) return undefined;
+  const subjects = subjectsOf(facts, task);
+  const { action } = task.spec;
+  const isDown = subjects.every(({ pod }) => pod?.ready !== true);
+  if (action === "RotateKey" && isDown) return `${task.spec.member} must be ready first`;
+  // A rollout or a join may be waiting for the very member that the task repairs.
+  const mends =
+    action === "RecoverQuorum" || (action === "Restore" && (isDown || isStanding(facts)));
+  if (Progressing.status === "True" && !mends)
+    return `network ${network.name} is not at rest: ${Progressing.message}`;
+  return subjects.map((each) => whyNotStop(facts, task, each)).find((why) => why !== undefined);
+}
+
+/** Why the task may not stop this member now; undefined if it may. */
+export function whyNotStop(
+  all: Facts,
+  { spec, status }: TimeCoinTask,
+  subject: MemberFacts,
+): string | undefined {
+  const { network } = all;
+  const facts = { ...all, network: { ...network, status: { ...network.status, task: undefined } } };
+  const { member, pod, claim } = subject;
+  const quorate = quorateVerdict(facts, healthOf(facts));
+  const isRunning = pod?.running === true;
+  // A pod that waits for a lost claim has no copy of it.
+  const [risk] = claim === undefined && !isRunning ? [] : risksOf(facts, subject);
+  if (risk !== undefined) return `${member.name} is left alone: ${risk}`;
+  const fault = nextKeyFault(facts, subject, subject.nextIdentity);
+  if (spec.action === "RotateKey" && fault !== undefined) return fault;
+  const { isEmpty = false, keepsOldChain = false } = status.plan ?? {};
+  const losesData = spec.action === "Restore" && claim !== undefined && !isEmpty && !keepsOldChain;
+  if (losesData && quorate.status !== "True")
+    return `the data of ${member.name} is deleted only while blocks are decided, because else it may have the only copy of a block: ${quorate.message}. A new Restore without newClaim sets the old chain aside instead`;
+  // A pod that is down for a moment would come back. A backup keeps it down, so that is checked like a stop.
+  if (!isRunning && (spec.action !== "Snapshot" || isMeantDown(facts, subject))) return undefined;
+  if (network.spec.suspend) return `${member.name} is being suspended`;
+  if (keepsOldChain && isStanding(facts)) return undefined;
+  // On a halted chain, a validator without its sign state cannot sign. So stopping it loses no vote.
+  const isLost = validAnswer(facts, subject, FRESH_MS)?.isStateLost === true;
+  if (isLost && quorate.status !== "True") return undefined;
+  const ruling = mayStop(facts, subject, quorate);
+  if (ruling.allowed) return undefined;
+  const other = isRunning ? "" : `. To back up ${member.name} while it is down, fence it first`;
+  return `${ruling.verdict.message}${other}`;
+}
+
+/** The spec keeps it down, with or without a task. */
+export const isMeantDown = ({ network: { spec } }: Facts, { member }: MemberFacts): boolean =>
+  spec.suspend || isFenced(spec, member);
+
+/** The members respond, and report that no block is decided. A short pause does not count. */
+export const isStanding = (facts: Facts): boolean =>
+  toldQuorate(facts, healthOf(facts)).status === "False";

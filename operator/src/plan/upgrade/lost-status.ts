@@ -1,0 +1,65 @@
+/**
+ * Handles a spec with `atHeight` but no `status.upgrade`: the status was lost, or the network was applied again. The
+ * workloads would be built with the spec's image, which may be wrong for the chain's height. So none is written until
+ * the pods have shown how far the upgrade has come (docs/adr/0055).
+ */
+import type { Verdict } from "../../api/condition.ts";
+import type { UpgradeStatus } from "../../api/upgrade-status.ts";
+import { imageName } from "../../desired/member-image.ts";
+import type { Facts } from "../facts.ts";
+import type { Decision } from "../plan.ts";
+import { isCurrent } from "./upgrade.ts";
+
+interface Found {
+  /** The reconstructed status; undefined if there are no pods to derive it from. */
+  readonly status: UpgradeStatus | undefined;
+  readonly progress: Verdict;
+}
+
+/** Undefined if the status exists, or if the spec's image is right for all members. */
+export function lostUpgrade({ network: { spec, status }, members }: Facts): Found | undefined {
+  const { atHeight } = spec.upgrade;
+  if (atHeight === undefined || status.upgrade !== undefined) return undefined;
+  const target = imageName(spec.image);
+  if (members.every(({ pod }) => pod === undefined)) {
+    if (members.every(({ claim }) => (claim?.signsFor ?? "") === "")) return undefined;
+    const message = `no member is started: nothing shows whether the chain has reached height ${atHeight}, after which ${target} is to run. If it has, remove spec.upgrade.atHeight. If not, name the old image in the same change, and ask for the upgrade again once the network is Ready`;
+    return { status: undefined, progress: { status: "False", reason: "ImageWithheld", message } };
+  }
+  const others = members.flatMap((each) => (isCurrent(each) ? [] : (each.pod ?? [])));
+  const old = others.find(({ image }) => image !== target);
+  if (old === undefined) return undefined;
+  const set = others.find(({ stopHeight }) => stopHeight !== undefined);
+  const stable = (set ?? old).image;
+  const switched = members.filter(({ pod }) => pod !== undefined && pod.image !== stable);
+  const names = switched.map(({ member }) => member.name);
+  const image = switched[0]?.pod?.image;
+  const message = `the upgrade at height ${atHeight} is resumed`;
+  return {
+    status: {
+      stable,
+      stopHeight: set?.stopHeight ?? (image === undefined ? undefined : atHeight),
+      ...(image === undefined ? {} : { assigned: [{ image, members: names }] }),
+    },
+    progress: { status: "True", reason: "Preparing", message },
+  };
+}
+
+/** Withholds all workload changes while the status is lost. A suspension still stops the members. */
+export function withLostUpgrade(facts: Facts, decision: Decision): Decision {
+  const upgrade = lostUpgrade(facts);
+  if (upgrade === undefined) return decision;
+  const { spec, status } = facts.network;
+  if (spec.suspend || spec.paused) return { ...decision, upgrade };
+  const { verdicts } = decision;
+  const { progress } = upgrade;
+  const isCause = progress.status === "False" && verdicts.Accepted.status === "True";
+  return {
+    ...decision,
+    upgrade,
+    applyWorkloads: [],
+    evict: undefined,
+    disruptions: status.disruptions ?? [],
+    verdicts: { ...verdicts, Progressing: progress, Ready: isCause ? progress : verdicts.Ready },
+  };
+}

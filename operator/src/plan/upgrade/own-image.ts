@@ -1,0 +1,57 @@
+/**
+ * Validators with an image of their own (`validators.members[].image`). It is pulled and checked on the validator's
+ * worker before it is written to the workload. The check pod is the only record of that, and stays until then.
+ */
+import type { Verdict } from "../../api/condition.ts";
+import { type Check, checkName } from "../../desired/check-pod.ts";
+import { ownImageOf } from "../../desired/member-image.ts";
+import type { Facts, MemberFacts } from "../facts.ts";
+import type { UpgradeDecision } from "./upgrade.ts";
+
+/** A pod that is not ready may be on a worker that is gone, so the scheduler chooses one for its check. */
+export const ownCheckOf = (
+  { member, pod }: Pick<MemberFacts, "member" | "pod">,
+  image: string,
+): Check => ({ member, worker: pod?.ready === true ? pod.nodeName : "", image });
+
+/** Undefined if none is needed. */
+function checkOf(facts: Facts, subject: MemberFacts): Check | undefined {
+  const { member, wanted, workload } = subject;
+  const image = ownImageOf(facts.network.spec, member.name);
+  if (image === undefined || wanted === undefined) return undefined;
+  const check = ownCheckOf(subject, image);
+  const isRecord = podOf(facts, check)?.hasPassed === true && workload?.intent !== wanted.intent;
+  return isRecord || facts.network.heldImages?.[member.name] !== undefined ? check : undefined;
+}
+
+const podOf = ({ checks, network }: Facts, check: Check) =>
+  checks.find(({ name }) => name === checkName(network, check));
+
+/** The decision with the checks of these images, and what they wait for. */
+export function withOwnImages(facts: Facts, upgrade: UpgradeDecision): UpgradeDecision {
+  const own = facts.members.flatMap((each) => checkOf(facts, each) ?? []);
+  if (own.length === 0) return upgrade;
+  const checks = [...(upgrade.checks ?? []), ...own];
+  const told = verdictOn(facts, own);
+  if (told === undefined) return { ...upgrade, checks };
+  const running = own.filter((check) => (podOf(facts, check)?.failure ?? "") === "");
+  const waiting = [...(upgrade.waiting ?? []), ...running.map(({ member }) => member.name)];
+  const first = upgrade.progress;
+  const progress = first && { ...first, message: `${first.message}; ${told.message}` };
+  return { ...upgrade, checks, waiting, progress: progress ?? told };
+}
+
+function verdictOn(facts: Facts, checks: readonly Check[]): Verdict | undefined {
+  const open = checks
+    .map((check) => ({ ...check, pod: podOf(facts, check) }))
+    .filter(({ pod }) => pod?.hasPassed !== true);
+  const first = open.find(({ pod }) => (pod?.failure ?? "") !== "") ?? open[0];
+  if (first === undefined) return undefined;
+  const { member, image, pod } = first;
+  if (pod === undefined || pod.failure === "") {
+    const message = `${image} is pulled and checked for ${member.name}`;
+    return { status: "True", reason: "Preparing", message };
+  }
+  const message = `${member.name} does not get ${image}: pod ${pod.name} failed: ${pod.failure}. Correct its image in spec.validators.members, or delete that pod to try again`;
+  return { status: "False", reason: "PreparationFailed", message };
+}

@@ -1,0 +1,86 @@
+/**
+ * Whether the ResourceQuotas have capacity for everything that a new network still lacks. A dry run cannot show that,
+ * because it sees one object at a time. Sidecars and LimitRange defaults are not counted, so the API server may still
+ * refuse later. Amounts are in thousandths, so that sums of CPU are exact.
+ */
+import { quantityValue } from "../../api/quantity.ts";
+import { templateOf } from "../../desired/member-template.ts";
+import type { Facts, MemberFacts } from "../facts.ts";
+
+type Quantities = Readonly<Record<string, string>>;
+
+export interface Quota {
+  readonly name: string;
+  readonly hard: Quantities;
+  readonly used: Quantities;
+}
+
+/** A resource as a quota names it, and how much of it is needed. */
+type Need = readonly [string, string];
+
+/** A quota has two names for the count of a core kind. */
+const countOf = (plural: string, count = 1): Need[] => [
+  [plural, String(count)],
+  [`count/${plural}`, String(count)],
+];
+
+/** Existing objects are skipped: the quota already counts them as used. */
+function needsOf({ network }: Facts, subject: MemberFacts): readonly Need[] {
+  const { resources, storage } = templateOf(network.spec, subject.member);
+  const { requests, limits } = resources;
+  const ofClass = `${storage.className}.storageclass.storage.k8s.io`;
+  const ofClaim: Need[] = [
+    ...countOf("persistentvolumeclaims"),
+    ["requests.storage", storage.size],
+    [`${ofClass}/persistentvolumeclaims`, "1"],
+    [`${ofClass}/requests.storage`, storage.size],
+  ];
+  const ofPod: Need[] = [
+    ...countOf("pods"),
+    ["cpu", requests.cpu],
+    ["memory", requests.memory],
+    ["requests.cpu", requests.cpu],
+    ["requests.memory", requests.memory],
+    ["limits.cpu", limits.cpu ?? "0"],
+    ["limits.memory", limits.memory],
+  ];
+  return [
+    ...(subject.claim === undefined ? ofClaim : []),
+    ...(subject.pod === undefined ? ofPod : []),
+    ...(subject.workload === undefined ? countOf("statefulsets.apps") : []),
+    ...(subject.node === undefined ? countOf("timecoinnodes.timecoin.dev") : []),
+  ];
+}
+
+/**
+ * The first quota that is too small, with its figures; undefined if all suffice. `secrets`: how many are to be created.
+ */
+export function quotaFault(
+  facts: Facts,
+  quotas: readonly Quota[],
+  secrets: number,
+): string | undefined {
+  const needs = [
+    ...facts.members.flatMap((member) => needsOf(facts, member)),
+    ...countOf("secrets", secrets),
+    ...countOf("configmaps"), // the genesis
+  ];
+  for (const { name, hard, used } of quotas) {
+    for (const [resource, limit] of Object.entries(hard)) {
+      const needed = needs
+        .filter(([each]) => each === resource)
+        .reduce((sum, [, amount]) => sum + thousandthsOf(amount), 0);
+      const taken = used[resource] ?? "0";
+      if (needed === 0 || needed <= thousandthsOf(limit) - thousandthsOf(taken)) continue;
+      return `exceeded quota: ResourceQuota ${name} allows ${resource}=${limit}, of which ${taken} are used, and this network needs ${textOf(needed / 1_000)} more. Raise the quota, or ask for less in the spec`;
+    }
+  }
+  return undefined;
+}
+
+const thousandthsOf = (quantity: string): number => Math.round(quantityValue(quantity) * 1_000);
+
+function textOf(amount: number): string {
+  const unit = ["Gi", "Mi"].find((each) => amount % quantityValue(`1${each}`) === 0) ?? "";
+  return `${amount / quantityValue(`1${unit}`)}${unit}`;
+}

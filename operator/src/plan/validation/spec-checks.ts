@@ -1,0 +1,91 @@
+/**
+ * Validates the spec before anything is created for it. The node's own code checks the genesis, and a dry run
+ * (dry-run.ts) shows what the API server would refuse. While a check fails for a new network nothing exists yet, so the
+ * spec may be corrected in place (docs/adr/0029).
+ */
+import { checkGenesisPlan } from "@timecoin/protocol/genesis";
+import type { Verdict } from "../../api/condition.ts";
+import type { BuildContext } from "../../desired/context.ts";
+import { genesisPlanOf } from "../../desired/genesis-config-map.ts";
+import { type Facts, isValidator, type MemberFacts } from "../facts.ts";
+import { hasLostGenesis } from "../keys/custody.ts";
+import { externalsFault } from "../keys/external-validators.ts";
+import { latencyFault } from "../membership/regions.ts";
+import { lacksGroup, missingGroupFault } from "../membership/shares.ts";
+import { quantityFault } from "./quantity-checks.ts";
+
+/** The network has no genesis, and no trace of a lost one. */
+export const isUnbegun = (facts: Facts): boolean =>
+  facts.genesis.state === "Missing" && !hasLostGenesis(facts);
+
+/** A full node that was just added to the spec. Nothing is created for it while the spec is refused. */
+export const isUnmade = ({ member, claim, workload }: MemberFacts): boolean =>
+  member.role === "FullNode" && claim === undefined && workload === undefined;
+
+/** The members for which objects may be written. */
+export function membersToWrite({ members, network, refusal }: Facts): readonly MemberFacts[] {
+  const isRefused = refusal !== undefined || quantityFault(network.spec) !== undefined;
+  return members
+    .filter((each) => !isRefused || !isUnmade(each))
+    .filter(({ member }) => !lacksGroup(network.spec.validators, member));
+}
+
+/** Whether the status already says that this generation of a new network is refused. */
+export function isToldRefused({ generation, status }: Facts["network"]): boolean {
+  const accepted = status.conditions?.find(({ type }) => type === "Accepted");
+  return (
+    status.chain === undefined &&
+    accepted?.status === "False" &&
+    accepted.observedGeneration === generation
+  );
+}
+
+const refused = (reason: Verdict["reason"], message: string): Verdict => ({
+  status: "False",
+  reason,
+  message,
+});
+
+/** Field names in the genesis file, and their counterparts in the spec. */
+const FIELDS: readonly (readonly [string, string])[] = [
+  ["parameters.emptyBlockIntervalMs", "emptyBlockInterval"],
+  ["minBlockMs", "blockInterval"],
+  ["parameters.", ""],
+];
+
+const inWordsOfTheSpec = (reason: string): string =>
+  FIELDS.reduce((text, [ofFile, ofSpec]) => text.replaceAll(ofFile, ofSpec), reason);
+
+/** Why the spec cannot be acted on; undefined if it can. */
+export function specFault(facts: Facts): Verdict | undefined {
+  if (isUnbegun(facts)) {
+    if (facts.sourceFault !== undefined)
+      return refused("InvalidSpec", `spec.chain.genesis.from: ${facts.sourceFault}`);
+    const fault = chainFault(facts.network) ?? externalsFault(facts);
+    if (fault !== undefined) {
+      return refused("InvalidSpec", `spec.chain.genesis.create: ${fault}; correct it in place`);
+    }
+  }
+  const { spec } = facts.network;
+  const validators = facts.members.filter(isValidator).map(({ member }) => member);
+  const ofGroups = missingGroupFault(spec.validators, validators);
+  if (ofGroups !== undefined) return refused("InvalidSpec", `spec.validators.groups: ${ofGroups}`);
+  const ofMap = latencyFault(spec);
+  if (ofMap !== undefined)
+    return refused("InvalidSpec", `spec.latency: ${ofMap}; correct it in place`);
+  const ofQuantities = quantityFault(spec);
+  if (ofQuantities !== undefined)
+    return refused("InvalidSpec", `${ofQuantities}; correct it in place`);
+  const { refusal } = facts;
+  return refusal === undefined ? undefined : refused("Refused", refusal);
+}
+
+function chainFault(network: BuildContext["network"]): string | undefined {
+  const { allocations } = network.spec.chain.genesis.create;
+  const addresses = allocations.map(({ address }) => address);
+  const twice = addresses.find((address, i) => addresses.indexOf(address) !== i);
+  if (twice !== undefined)
+    return `allocations: ${twice} is listed twice; list it once, and set coins`;
+  const checked = checkGenesisPlan(genesisPlanOf(network), network.spec.validators.replicas);
+  return checked.ok ? undefined : inWordsOfTheSpec(checked.reason);
+}

@@ -1,0 +1,45 @@
+import { expect, it } from "vitest";
+import { healthyFacts } from "../../test/facts-fixture.ts";
+import { plan } from "../plan/plan.ts";
+import { Patience } from "./debouncer.ts";
+
+const FAILING = {
+  status: "False",
+  reason: "MemberFailing",
+  message: "val-1 is not ready",
+} as const;
+
+/** The reported status of Ready, for reconciles that are a minute apart. "x" is a reconcile with a failing member. */
+function toldOf(replicas: number, passes: string): string[] {
+  const well = plan(healthyFacts({ spec: { validators: { replicas } } }));
+  const failing = { ...well, verdicts: { ...well.verdicts, Ready: FAILING } };
+  const patience = new Patience();
+  return passes.split("").map((pass, minute) => {
+    const told = patience.told("chain/demo", pass === "x" ? failing : well, minute * 60_000);
+    return told.verdicts.Ready.status;
+  });
+}
+
+it("reports a failing member of a large network at once, and Ready two minutes after the last one", () => {
+  expect(toldOf(32, ".x.x..")).toEqual(["True", "False", "False", "False", "False", "True"]);
+});
+
+it("does not delay the first Ready of a large network, nor any of a small one", () => {
+  expect(toldOf(32, "x.")).toEqual(["False", "True"]);
+  expect(toldOf(31, ".x.")).toEqual(["True", "False", "True"]);
+});
+
+it.each([
+  [32, ["True", "False", "False", "False", "True"]],
+  [31, ["True", "False", "True", "True", "True"]],
+])("with %i validators, a short halt is reported as %j", (replicas, told) => {
+  const well = plan(healthyFacts({ spec: { validators: { replicas } } }));
+  const Quorate = { status: "False", reason: "NoRecentCommit", message: "no block" } as const;
+  const halted = { ...well, verdicts: { ...well.verdicts, Quorate } };
+  const patience = new Patience();
+  const statuses = [well, halted, well, well, well].map(
+    (decision, pass) =>
+      patience.told("chain/demo", decision, pass * 20_000).verdicts.Quorate.status,
+  );
+  expect(statuses).toEqual(told);
+});
